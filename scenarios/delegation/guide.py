@@ -16,7 +16,7 @@ GUIDE = Guide(
     main_view=(
         "Each side shows who holds the unfinished tasks. The scheduler keeps them until a worker is free, while the "
         "hierarchy hands them all out in advance. A task is `stuck` at a worker that is down until it is "
-        "reassigned. The bar counts a task as soon as its worker finishes it, and the metric `done` only when the "
+        "reassigned. The bar counts a task as soon as its worker finishes it, and it is `reported` when the "
         "result reaches the top.\n\n"
         "Press {stage} again to select the other side. Agents, Messages and Metrics show the selected side. {zoom} "
         "shows a Gantt chart of the central side, and the delegation tree of the hierarchy."
@@ -37,7 +37,7 @@ def faults(sim: Simulation) -> Iterator[FaultToTry]:
     yield FaultToTry(
         title="Crash the top",
         command="crash scheduler,root",
-        effect="Central workers stop after one task; the teams work through their orders.",
+        effect="Central workers stopped after one task each; the teams kept working.",
         causes="Central: scheduler crashed; Hierarchy: root crashed and returned",
         stops="Central: started",
     )

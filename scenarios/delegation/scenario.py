@@ -9,7 +9,8 @@ from engine.base.duration import SECOND
 from engine.base.streams import Stream
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import StageView
-from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.declarations.decorators import counter, hears, metric, sees
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import param
@@ -18,6 +19,7 @@ from engine.declarations.scenario import ComparedSide
 from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from engine.views.rows import row_of
 from scenarios.common.side_by_side import SideBySide
 from scenarios.common.tasks import Task
 from scenarios.common.work_params import WorkParams
@@ -31,6 +33,7 @@ from scenarios.hierarchy.params import HierarchyParams
 from scenarios.hierarchy.scenario import Hierarchy
 from scenarios.hierarchy.views import root_of
 from scenarios.scheduling.fleet import Fleet
+from scenarios.scheduling.messages import SCHEDULER
 from scenarios.scheduling.metrics import scheduler_of
 from scenarios.scheduling.params import Policy, SchedulingParams, TaskSize
 from scenarios.scheduling.scenario import Scheduling
@@ -121,6 +124,7 @@ class CentralSide(Scheduling):
         **dict.fromkeys(METRICS, ""),
         **Scheduling.metric_labels,
         "reassigned": "reassigned",
+        "done": "reported",
         "top_messages": "messages at the top",
     }
 
@@ -141,6 +145,11 @@ class CentralSide(Scheduling):
 
     top_messages = counter("work messages", TOP_MESSAGES_HELP, unit="messages")
 
+    def agent_row(self, sim: Simulation, agent: Agent) -> AgentRow:
+        if agent.id != SCHEDULER:
+            return super().agent_row(sim, agent)
+        return row_of(sim, agent, f"{views.central_waiting(sim):,} waiting", tone="accent", category="waiting")
+
     def stage(self, sim: Simulation) -> StageView:
         return views.central_main_view(sim, len(self.file_tasks) or self.params.count, super().stage(sim))
 
@@ -153,6 +162,7 @@ class HierarchySide(Hierarchy):
     metric_labels: ClassVar[Mapping[str, str]] = {
         **dict.fromkeys(METRICS, ""),
         **Hierarchy.metric_labels,
+        "done": "reported",
         "top_messages": "messages at the top",
     }
 

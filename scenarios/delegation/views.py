@@ -43,6 +43,11 @@ def hierarchy_unreported(sim: Simulation) -> int:
     return len({task for member in sim.alive(Member) for task in member.values} & root_of(sim).tasks.keys())
 
 
+def central_waiting(sim: Simulation) -> int:
+    """Count the tasks that are ready, and that the scheduler has not assigned."""
+    return sum([record.is_ready and record.task.status == "pending" for record in scheduler_of(sim).tasks.values()])
+
+
 def central_finished(sim: Simulation) -> int:
     """Count the tasks that the workers have finished, whether or not the scheduler has their results."""
     return sim.meters.value("done") + central_unreported(sim)
@@ -64,11 +69,10 @@ def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> Sta
         cells.append(_worker_cell(sim, worker.id, int(worker.task is not None), assigned))
     total = max(batch_size, len(scheduler.tasks))
     done = min(total - len(scheduler.tasks), sim.meters.value("done"))  # no task has arrived before the first event
-    waiting = sum([record.is_ready and record.task.status == "pending" for record in scheduler.tasks.values()])
     unreported = central_unreported(sim)
     rows = [
-        _progress_row(sim, SCHEDULER, scheduler.workload.generated, done, unreported, total),
-        _top_row(sim, SCHEDULER, waiting, unreported),
+        _progress_row(scheduler.workload.generated, done, unreported, total),
+        _top_row(sim, SCHEDULER, central_waiting(sim), unreported),
     ]
     rows += _team_rows(TableCell(), cells, round(sim.params.workers**0.5))
     return _table_view(rows, len(workers), chart)
@@ -91,7 +95,7 @@ def hierarchy_main_view(sim: Simulation, batch_size: int, chart: StageView) -> S
     total = len(root.job.tasks) if root.job else batch_size
     unreported = hierarchy_unreported(sim)
     rows = [
-        _progress_row(sim, ROOT, root.jobs.started, len(root.values), unreported, total),
+        _progress_row(root.jobs.started, len(root.values), unreported, total),
         _top_row(sim, ROOT, waiting, unreported),
     ]
     for lead, cells in teams.items():
@@ -107,10 +111,10 @@ def _table_view(rows: Sequence[Row], workers: int, chart: StageView) -> StageVie
     return StageView(TITLE, (table,), zoomed_parts=chart.parts, zoomed_title=chart.title, large_parts=large)
 
 
-def _progress_row(sim: Simulation, top: int, batch: int, reported: int, unreported: int, total: int) -> Row:
-    """Return the bar of finished tasks. During a fault that delays results, also count those that `top` has."""
+def _progress_row(batch: int, reported: int, unreported: int, total: int) -> Row:
+    """Return the bar of finished tasks, and the number whose results have reached the top."""
     done = reported + unreported
-    remark = f", {reported:,} reported" if sim.network.cuts or not sim.lifecycle.is_up(top) else ""
+    remark = f"; batch {batch - 1:,} is done" if batch > 1 and not done else f", {reported:,} reported"
     length = PROGRESS_WIDTH * done // max(1, total)
     bar: Pieces = (DONE * length, "good"), (NOT_DONE * (PROGRESS_WIDTH - length), "dim")
     label = TableCell(((f"batch {max(1, batch):,}", "dim"),))

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from engine.base.plural import list_names, plural
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import fitting_brief, violation_stop
+from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
 from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.invariants import participating_generals
 from scenarios.generals.messages import Order
@@ -47,9 +47,13 @@ class SplitOrders(Story):
 
     def open(self, sim: GeneralsRun) -> Stop:
         count, m = sim.params.generals, sim.params.m
+        plan = (
+            f"The commander g0 is now the only traitor. In order {self.order}, it will tell some lieutenants to "
+            "attack and others to retreat."
+        )
+        bound = f"{count:,} generals tolerate {plural(m, 'traitor')}, because {count:,} > 3 × {m:,}."
         return Stop(
-            f"The commander g0 is now the only traitor, and will split order {self.order}. "
-            f"The {count:,} generals tolerate {plural(m, 'traitor')}, because {count:,} > 3 × {m:,}.",
+            fitting_text(f"{plan} {bound}", plan),
             f"Only g0 is a traitor now. {count:,} generals tolerate {m:,}: {count:,} > 3 × {m:,}.",
         )
 
@@ -93,7 +97,7 @@ class SplitOrders(Story):
         order, count = decided.data.order, sim.params.generals - 1
         cost = f"Order {self.order} took {plural(self.messages, 'message')}, instead of {count:,} without relays."
         return violation_stop(sim, cost) or Stop(
-            f"All {count:,} loyal lieutenants {order}, whatever g0 told them: they agree (IC1). {cost}",
+            f"All {count:,} loyal lieutenants {order}, whatever g0 told them: they agree. {cost}",
             f"All {count:,} loyal lieutenants agree to {order}, after {plural(self.messages, 'message')}.",
             verdict,
             "good",

@@ -61,7 +61,8 @@ def main_view(sim: GeneralsRun) -> StageView:
     params = sim.params
     legend = " · ? = omission fault" if participating_generals(sim, "omission") else ""
     order = f", order {sim.meters.value('campaigns')}" if params.order_interval else ""
-    title = f"Message tree of {params.algorithm.upper()}({params.m}), {params.generals} generals{order}{legend}"
+    signed = " with signatures" if params.algorithm == "sm" else ""
+    title = f"Message tree of {params.generals} generals{signed}{order}{legend}"
     height = SMALL_TREE_ROWS if _is_small_tree(sim) else at_least(SMALL_TREE_ROWS)
     tree = message_tree(sim)
     full = tree, sequence_diagram(sim)
@@ -73,15 +74,18 @@ def _traitor_warning(sim: GeneralsRun) -> tuple[str, ...]:
     """Return a warning if the campaign has more traitors than theorems 1 and 2 cover, or else ()."""
     params, traitors = sim.params, len(participating_generals(sim, "traitor"))
     if traitors and params.tolerated_traitors < params.m:
-        cause = f"OM({params.m}) needs {3 * params.m + 1:,} generals"
+        cause = f"m={params.m} needs {3 * params.m + 1:,} generals"
         return f"{cause}: agreement is not guaranteed", cause
     return bound_warning(traitors, "general", params.m, "agreement", symbol="m")
 
 
 def sequence_diagram(sim: GeneralsRun) -> SpaceTime:
-    """Return the latest messages, with a tag on each lie."""
+    """Return the latest messages, with a tag on each lie. Like the tree, it is empty until a new order is sent."""
     diagram = spacetime(sim, sim.present()[:MAX_LANES], notes={})
     suspects = [passage for passage in diagram.passages if passage.source in sim.lifecycle.misbehaved]
+    latest = message_of(sim, diagram.passages[-1]) if diagram.passages else None
+    if isinstance(latest, OrderMessage) and latest.campaign != sim.meters.value("campaigns"):
+        return replace(diagram, passages=(), marks=(), folds=())
     return replace(diagram, tags=tuple([(one.number, FALSE_MESSAGE) for one in suspects if _is_lie(sim, one)]))
 
 

@@ -16,7 +16,8 @@ LEAD_IN_JOBS = 2  # the durations of a job for which `N` waits for the team to b
 
 GUIDE = Guide(
     summary=(
-        "The root does the serial part of a job and splits the rest into tasks. Each lead divides its tasks among "
+        "The root prepares a job alone, which is its serial part, and splits the rest into tasks. "
+        "Each lead divides its tasks among "
         "its team, by the number of workers below each member, and sends the orders one after another. A member "
         "returns one combined result when its order is complete, and reports its progress at every heartbeat."
     ),

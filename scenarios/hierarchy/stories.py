@@ -55,6 +55,7 @@ class LeadReplaced(Story):
         super().__init__(sim)
         self.lead = lead.name
         self.job = one_of(Root, sim, ROOT).jobs.started
+        self.job_size = len(job.tasks) if (job := one_of(Root, sim, ROOT).job) else 0
         self.successor, *self.siblings = [member.id for member in _team_of(sim, lead)]
         self.tasks = frozenset(lead.tasks)
         self.finishers = {  # the worker that finished each of the tasks first

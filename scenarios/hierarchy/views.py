@@ -102,7 +102,7 @@ def _status(sim: HierarchyRun, agent: Delegator) -> tuple[float | None, str, Ton
     total, done = len(agent.tasks), len(agent.values)
     if isinstance(agent, Root):
         if agent.job is not None and not agent.job.is_decomposed:
-            return 1 - agent.ctx.remaining_work(SERIAL_PART) / max(1, agent.job.serial_work), "serial part", "violet"
+            return 1 - agent.ctx.remaining_work(SERIAL_PART) / max(1, agent.job.serial_work), "preparing", "violet"
         total = len(agent.job.tasks) if agent.job else done
     if not total or (done == total and _has_only_earlier_tasks(sim, agent)):
         return None, "idle", "dim"
@@ -164,15 +164,29 @@ def org_chart(sim: HierarchyRun) -> OrgChart:
 def _title(sim: HierarchyRun) -> str:
     """Return the number of the job, and that of a story's job once the next one has replaced it."""
     job, story = root_of(sim).jobs.started, sim.fault_log.stories.current
+    if _size_of_finished_job(sim):
+        return f"job {job - 1} is done; root prepares job {job}"
     if isinstance(story, LeadReplaced) and story.job != job:
         return f"job {job} (job {story.job} is done)"
     return f"job {job}"
+
+
+def _size_of_finished_job(sim: HierarchyRun) -> int:
+    """Return the number of tasks in a story's job if the tree still shows that, as the root prepares the next, or 0."""
+    job, story = root_of(sim).job, sim.fault_log.stories.current
+    if not isinstance(story, LeadReplaced) or job is None or job.is_decomposed:
+        return 0
+    return story.job_size if job.number == story.job + 1 else 0
 
 
 def _node(sim: HierarchyRun, agent: Agent, layout: Layout) -> OrgNode:
     assert isinstance(agent, Delegator)
     stopped = stopped_label(sim, agent.id)
     progress, text, tone = (None, *stopped) if stopped else _status(sim, agent)
+    if progress is None or agent.id == ROOT:
+        size = _size_of_finished_job(sim)
+        if not stopped and size and (done := size if agent.id == ROOT else len(agent.values)):
+            progress, text, tone = 1.0, f"{done}/{done}", "good"
     health = sim.health(agent.id)
     if not isinstance(agent, Member):
         return OrgNode(agent.id, agent.name, -1, health, progress, text, tone)
@@ -181,7 +195,10 @@ def _node(sim: HierarchyRun, agent: Agent, layout: Layout) -> OrgNode:
         parent = layout.home(parent)
     lead = sim.agents[agent.lead]
     is_up = sim.lifecycle.is_up
-    is_linked = is_up(agent.id) and is_up(lead.id) and isinstance(lead, Delegator) and agent.id in lead.team
+    is_known = isinstance(lead, Delegator) and agent.id in lead.team
+    # A new lead does not know a member until its first report arrives.
+    is_joining = not is_known and agent.serial == 0 and not is_silent(sim, agent.id, lead.id)
+    is_linked = is_up(agent.id) and is_up(lead.id) and (is_known or is_joining)
     badge = ACTING_LEAD.glyph if agent.is_acting_lead and is_up(agent.id) else ""
     return OrgNode(agent.id, agent.name, parent, health, progress, text, tone, badge, is_linked)
 

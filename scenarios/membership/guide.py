@@ -6,7 +6,7 @@ from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of, nth_name
 from scenarios.membership.run import MembershipRun
-from scenarios.membership.stories import Detection, is_undisputed
+from scenarios.membership.stories import Detection, is_undisputed, running_suspects
 
 LEAD_IN_PERIODS = 30
 
@@ -47,7 +47,7 @@ def faults(sim: MembershipRun) -> Iterator[FaultToTry]:
         effect=f"The members suspect {victim}, and then it is dead in every view.",
         causes=f"{victim} crashed and removal_periods > 0 and failures-detected holds",
         story=Detection,
-        lead_in=LeadIn(_is_victim_undisputed, LEAD_IN_PERIODS * sim.params.period, f"views that agree about {victim}"),
+        lead_in=LeadIn(_is_calm, LEAD_IN_PERIODS * sim.params.period, "a moment without suspects"),
     )
     if sim.params.detector in ("swim", "lifeguard"):  # the others have no acks
         yield FaultToTry(
@@ -68,5 +68,5 @@ def _victim(sim: MembershipRun) -> str:
     return nth_name(sim, "member", 3)
 
 
-def _is_victim_undisputed(sim: MembershipRun) -> bool:
-    return is_undisputed(sim, sim.ids[_victim(sim)])
+def _is_calm(sim: MembershipRun) -> bool:
+    return is_undisputed(sim, sim.ids[_victim(sim)]) and not running_suspects(sim)

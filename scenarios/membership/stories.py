@@ -49,21 +49,29 @@ def _all_views_say(sim: MembershipRun, member: int, state: int) -> bool:
     return all(opinion(holder.view, member) == state for holder, *_ in census(sim).holders)
 
 
-def _with_other_suspects(sim: MembershipRun, text: str) -> str:
-    """Add to `text` the running members that the main view shows as suspects, if there are any and they fit."""
+def running_suspects(sim: MembershipRun) -> list[str]:
+    """Return the names of the running members that some view has as suspects."""
     views = [holder.view for holder, *_ in census(sim).holders]
     suspects = {member for view in views for member in view.changes if opinion(view, member) == SUSPECT}
-    names = [sim.names[member] for member in sorted(suspects) if sim.lifecycle.is_up(member)]
+    return [sim.names[member] for member in sorted(suspects) if sim.lifecycle.is_up(member)]
+
+
+def _with_other_suspects(sim: MembershipRun, text: str) -> str:
+    """Add to `text` the running members that the main view shows as suspects, if there are any and they fit."""
+    names = running_suspects(sim)
     if not names:
         return text
-    return fitting_text(f"{text} A missed ack has also made a suspect of {abbreviate_list(names)}.", text)
+    listed = abbreviate_list(names)
+    return fitting_text(
+        f"{text} A missed ack has also made a suspect of {listed}.", f"{text} Also suspected: {listed}.", text
+    )
 
 
 class Detection(PlannedStory):
     """Follows a crashed member from the first unanswered ping until it is dead in every view."""
 
     hears = (notes.Suspected, notes.DeclaredDead)
-    usual_plan = ("probe", "suspicion", "declaration", "removal")
+    usual_plan = ("probe", "suspicion", "removal")
 
     def __init__(self, sim: MembershipRun, member: Member) -> None:
         super().__init__(sim)
@@ -110,29 +118,20 @@ class Detection(PlannedStory):
             note,
         )
 
-    @stage("Wait for the timeout", "No member declared {name} dead")
-    def declaration(self, sim: MembershipRun) -> Stop | None:
-        if (note := self.first(notes.DeclaredDead)) is None:
-            return None
-        judge, timeout = sim.names[note.agent], format_span(self.timeout)
-        return Stop(
-            f"{self.name} did not refute the suspicion within {timeout}, so {judge} declares it dead. "
-            "That update spreads on pings and acks.",
-            f"No refutation in {timeout}, so {judge} declares {self.name} dead.",
-            note,
-        )
-
-    @stage("Wait for all views", "{name} was not dead in every view")
+    @stage("Wait for the timeout", "{name} was not dead in every view")
     def removal(self, sim: MembershipRun) -> Stop | None:
-        if not _all_views_say(sim, self.member, DEAD):
+        if (note := self.first(notes.DeclaredDead)) is None or not _all_views_say(sim, self.member, DEAD):
             return None
         self.is_removed = True
-        fact = f"{self.name} is dead in all {len(census(sim).running):,} views"
-        delay = format_span(sim.now + 1 - self.start)
-        cost = f"That took {delay} from the crash."
-        return violation_stop(sim, cost) or Stop(
-            _with_other_suspects(sim, f"{fact}: every running member has detected the failure. {cost}"),
-            f"{fact}, {delay} after its crash.",
+        judge, timeout = sim.names[note.agent], format_span(self.timeout)
+        views, delay = len(census(sim).running), format_span(sim.now + 1 - self.start)
+        text = (
+            f"{self.name} did not refute the suspicion within {timeout}, so {judge} declared it dead and gossiped "
+            f"that. It is dead in all {views:,} views, {delay} after its crash."
+        )
+        return violation_stop(sim, f"The detection took {delay}.") or Stop(
+            _with_other_suspects(sim, text),
+            f"No refutation: {self.name} is dead in all {views:,} views after {delay}.",
             tone="good",
         )
 

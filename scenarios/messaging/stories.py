@@ -6,14 +6,12 @@ from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_moment, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
-from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stop, Story, Trigger, stage
 from engine.runtime.events import KIND, SENT, SOURCE, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import PlannedStory, violation_stop
 from scenarios.common.sole_fault import sole_fault
 from scenarios.messaging import notes
-from scenarios.messaging.delivery import MessagingAgent
 from scenarios.messaging.outstanding import count_outstanding
 from scenarios.messaging.run import MessagingRun
 from scenarios.messaging.traffic import Hop, Traffic
@@ -32,10 +30,10 @@ def choose(sim: MessagingRun, trigger: Trigger) -> Story | None:
 
 
 class LostAck(PlannedStory):
-    """Follows the first message, on the link `hop`, whose first attempt arrives and whose ack is lost."""
+    """Follows the first message, on the link `hop`, whose ack is lost and whose first retry gets through."""
 
     hears = (notes.Duplicate,)
-    usual_plan = ("lost_ack", "retry", "duplicate", "verdict")
+    usual_plan = ("lost_ack", "duplicate", "verdict")
 
     def __init__(self, sim: MessagingRun, loss: float) -> None:
         super().__init__(sim)
@@ -52,59 +50,41 @@ class LostAck(PlannedStory):
             f"Links lose {loss}; a sender retries until it gets an ack.",
         )
 
-    def _attempts(self, sim: MessagingRun, hop: Hop | None) -> int:
-        """Return how often the sender has sent the message of `hop`, or 0 if it has stopped waiting for an ack."""
-        assert hop is not None
-        source, target, id = hop
-        waiting = one_of(MessagingAgent, sim, source).unacked.get((target, id))
-        return waiting[1] if waiting else 0
-
-    @stage("Wait for a lost ack", "No first attempt lost its ack")
+    @stage("Wait for a lost ack", "No first retry got through after a lost ack")
     def lost_ack(self, sim: MessagingRun) -> Stop | None:
+        """Wait for the retry before choosing a message, because the network decides its fate when it is sent."""
         since = max(self.start, sim.now - sim.fault_log.stories.interval)
-        for hop, transmissions in Traffic(sim, since).hops.items():
+        traffic = Traffic(sim, since)
+        for hop, transmissions in traffic.hops.items():
             source, target, (_, number, _) = hop
-            fates = [(event[SOURCE], event[KIND]) for index, event in transmissions if index]
-            is_new = transmissions[0][1][SENT] >= self.start
-            if is_new and fates == [(source, Kind.DELIVER), (target, Kind.LOST)] and self._attempts(sim, hop) == 1:
+            fates = [(event[SOURCE], event[KIND]) for _, event in transmissions[:3]]
+            is_repeated = fates == [(source, Kind.DELIVER), (target, Kind.LOST), (source, Kind.DELIVER)]
+            # `traffic` may lack the first attempts of an older message.
+            if is_repeated and transmissions[0][1][SENT] == traffic.messages[hop].born >= self.start:
                 self.hop, self.sender, self.receiver = hop, sim.names[source], sim.names[target]
                 self.label = f"{self.sender}#{number}"
+                timeout = format_span(round(sim.params.timeout * SECOND))
                 return Stop(
-                    f"{self.receiver} received and processed the message {self.label}, but its ack was lost. "
-                    f"{self.sender} cannot tell a lost ack from a lost message.",
-                    f"{self.receiver} processed {self.label}, but its ack was lost.",
+                    f"{self.receiver} processed the message {self.label}, but its ack was lost. {self.sender} cannot "
+                    f"tell a lost ack from a lost message, so it retried after its timeout of {timeout}.",
+                    f"The ack of {self.label} was lost, so {self.sender} retried after {timeout}.",
                     tone="warn",
                 )
         return None
-
-    @stage("Wait for the retry", "{sender} did not retry {label}")
-    def retry(self, sim: MessagingRun) -> Stop | None:
-        attempts = self._attempts(sim, self.hop)
-        if attempts < 2:
-            return None if attempts else self.pass_on(sim)
-        timeout = format_span(round(sim.params.timeout * SECOND))
-        return Stop(
-            f"{self.sender} had no ack for {self.label} within its timeout of {timeout}, so it sent the message "
-            f"again, although {self.receiver} already has it.",
-            f"No ack within {timeout}, so {self.sender} sent {self.label} again.",
-        )
 
     @stage("Wait for the duplicate", "No retry of {label} arrived")
     def duplicate(self, sim: MessagingRun) -> Stop | None:
         assert self.hop is not None
         noted = next((one for one in self.take(notes.Duplicate) if one.data.id == self.hop[2]), None)
-        if noted:
-            return Stop(
-                f"A retry of {self.label} arrived, and {self.receiver} processed the message a second time. "
-                "At-least-once delivery does not discard duplicates.",
-                f"A retry arrived: {self.receiver} processed {self.label} a second time.",
-                noted,
-                "warn",
-            )
-        if self._attempts(sim, self.hop):
+        if noted is None:
             return None
-        brief = f"No retry arrived, so {self.receiver} processed {self.label} only once."
-        return Stop(f"{self.sender} has stopped retrying. {brief}", brief)
+        return Stop(
+            f"The retry of {self.label} arrived, and {self.receiver} processed the message a second time. "
+            "At-least-once delivery does not discard duplicates.",
+            f"The retry arrived: {self.receiver} processed {self.label} a second time.",
+            noted,
+            "warn",
+        )
 
     @stage("Count the duplicates", "The duplicates were not counted")
     def verdict(self, sim: MessagingRun) -> Stop:

@@ -23,7 +23,7 @@ GUIDE = Guide(
         "Each client has a row with its latest call, the result and its time, and the replicas that it asked. "
         "A put reads first, and then writes. Below, each key has a row with the value at each replica. A value is "
         "`stale` if a newer write replaces it. "
-        "`a, no b` means that the replica has `a`, and only lacks the concurrent write `b`. "
+        "`a, lacks b` means that the replica has `a`, but not the concurrent write `b`. "
         "A `hint` is a copy that a node keeps for another node. Select a key or a node for details.\n\n"
         "Press {stage} and then {zoom} for the ring, each node's share of it, and the vector clocks, which have an "
         "entry for each client. A key's replicas are the next `n` nodes clockwise. Labels that would overlap are "

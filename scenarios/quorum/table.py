@@ -47,7 +47,9 @@ def answer_table(sim: QuorumRun, ring: HashRing) -> TextTable:
         if not dict(copies).keys() >= set(placement.replicas(key.name)):  # `ring` has only the first nodes
             hidden += 1
             continue
-        cells = [_agent_cell(sim, node, *_describe_copy(copy)) for node, copy in copies]
+        cells = [
+            _agent_cell(sim, node, *_describe_copy(copy, _former_value(sim, node, key.name))) for node, copy in copies
+        ]
         mark = _text("◀", "accent") if key.name == followed else TableCell()
         rows.append((TableCell(((key.name, "plain"),), key.key), mark, *cells))
     headings = "latest call", "result, time", "replicas that it asked"
@@ -81,8 +83,16 @@ def _result_time(sim: QuorumRun, client: Client) -> str:
     return ""
 
 
-def _describe_copy(copy: KeyCopy) -> tuple[str, Tone]:
+def _former_value(sim: QuorumRun, node: int, key: str) -> str:
+    """Return the stale value with which `node` restarted, if the story follows that copy."""
+    story = sim.fault_log.stories.current
+    return story.old if isinstance(story, StaleReplica) and (story.node, story.key) == (node, key) else ""
+
+
+def _describe_copy(copy: KeyCopy, former: str) -> tuple[str, Tone]:
     value = copy.text or "nothing"
+    if copy.status == "latest" and former:
+        return f"{value}, was {former}", "good"
     if copy.status == "latest":
         return value, "plain" if copy.text else "dim"
     return f"{value}, {copy.status}", "warn" if copy.status == "stale" else "violet"

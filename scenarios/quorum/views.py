@@ -117,7 +117,7 @@ def _copy(sim: QuorumRun, ring: Ring, node: Node, key: str, latest: Versions) ->
     else:
         return None
     note = f"{len(versions)} siblings" if len(versions) > 1 else _brief_clock(sim, versions[0]) if versions else ""
-    lacking = f", no {' or '.join([_values((version,)) for version in reversed(missing)])}" if missing else ""
+    lacking = f", lacks {' or '.join([_values((version,)) for version in reversed(missing)])}" if missing else ""
     return KeyCopy(_values(versions) + lacking, status, note)
 
 

@@ -43,7 +43,7 @@ def faults(sim: SecurityRun) -> Iterator[FaultToTry]:
         return
     if sim.params.signatures and sim.params.attack not in ("impersonate", "stolen-key"):
         replay = StoryStep(
-            title="Replay requests instead",
+            title="Return to replays",
             command="attack replay",
             effect="The workers reject each copy, because its nonce is already used.",
             causes="broker attack = replay and attacked 3 times and denied 5 times and at-most-once holds",

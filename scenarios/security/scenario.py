@@ -88,7 +88,7 @@ class Security(SecurityMetrics, SecurityInvariants):
     phases = "handshake", "call", "response"
     metric_labels: ClassVar[Mapping[str, str]] = {
         "attacks": "attacks",
-        "read_by_adversary": "read by adversary",
+        "read_by_adversary": "secrets read",
         "forged_accepted": "forgeries accepted",
         "replays_accepted": "replays accepted",
         "denied": "denied",
@@ -177,6 +177,7 @@ class Security(SecurityMetrics, SecurityInvariants):
         if kind != adversary.attack:
             evidence_of(sim).score = Score()
         adversary.attack = kind
+        sim.note(None, "command-effect", {"text": f"The adversary's attack is now “{kind}”"})
         if kind in ("none", self.params.attack):
             sim.end_fault("attack")
         else:

@@ -49,8 +49,9 @@ class Forgery(AttackStory):
     """Follows the first task that the adversary forges in a client's name."""
 
     def open(self, sim: SecurityRun) -> Stop:
+        change = "switches from its usual replays to" if sim.params.attack == "replay" else "now sends"
         return Stop(
-            "The adversary now forges tasks in the names of clients. It has no client's key, "
+            f"The adversary {change} forged tasks. It has no client's key, "
             "so it uses its own, with a certificate that it has issued itself.",
             "The adversary poses as clients, with its own certificate.",
         )
@@ -85,9 +86,9 @@ class Replay(AttackStory):
 
     def open(self, sim: SecurityRun) -> Stop:
         return Stop(
-            "The adversary now sends copies of real requests instead. A copy has the client's valid signature, "
-            "so the signature check cannot stop it.",
-            "The adversary now replays real, validly signed requests.",
+            "The adversary returns to its usual attack, and replays real requests. A copy has the client's valid "
+            "signature, so the signature check cannot stop it.",
+            "The adversary returns to replaying validly signed requests.",
         )
 
     @stage("Wait for a replay", "No worker rejected a replay")

@@ -79,7 +79,7 @@ class ConsumerCrash(Story):
         self.pause, owner = noted.time - self.start, sim.names[noted.agent]
         return Stop(
             f"{owner} took over {self.partition} with a lag of {plural(self.backlog, 'record')}. It resumed at the "
-            f"committed offset {self.offset:,}, so it repeats any work that {self.name} had not committed.",
+            f"committed offset {self.offset:,}, the group's record of its progress.",
             f"{owner} took over {self.partition} at the committed offset {self.offset:,}; lag {self.backlog:,}.",
             noted,
         )

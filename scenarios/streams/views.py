@@ -109,7 +109,7 @@ def agent_row(sim: StreamsRun, agent: Agent) -> AgentRow:
             state = "rebalancing" if agent.group.is_rebalancing else "stable" if agent.group.members else "empty"
             return row_of(sim, agent, state, tone=tone)
         case Registry():
-            return row_of(sim, agent, sim.params.compatibility, {"schema": f"v{agent.latest}"})
+            return row_of(sim, agent, "active", {"schema": f"v{agent.latest}"})
     assert isinstance(agent, Controller)
     return row_of(sim, agent, "active")
 

@@ -10,6 +10,7 @@ from engine.base.errors import abbreviate
 from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
+from engine.declarations.decorators import one_of
 from scenarios.workflow.asl import history, model
 from scenarios.workflow.asl.execution import SUCCEEDED, Execution, Thread
 from scenarios.workflow.asl.values import to_text
@@ -21,6 +22,7 @@ from scenarios.workflow.orchestrator import Orchestrator
 from scenarios.workflow.report import duration_of
 from scenarios.workflow.results import Summary
 from scenarios.workflow.run import WorkflowRun
+from scenarios.workflow.worker import Worker
 
 MAX_LINES = 12
 LIST_WIDTH = 56  # the title is padded to it, so that the history beside the list does not move
@@ -41,7 +43,8 @@ def activity(sim: WorkflowRun, execution: Execution, thread: Thread) -> str:
     if (stopped := stopped_agent(sim, thread)) is not None:
         return f"waits for {sim.names[stopped]}"
     if (worker := orchestrator.holders.get(thread.token)) is not None:
-        return f"on {sim.names[worker]}"
+        is_running = one_of(Worker, sim, worker).is_running(thread.token)
+        return f"{'on' if is_running else 'assigned to'} {sim.names[worker]}"
     if poll := orchestrator.polls.get(thread.token):
         return f"has {poll.yes} of {poll.quorum} votes"
     if "callback" in thread.timers:

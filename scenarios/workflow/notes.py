@@ -40,7 +40,7 @@ class Timed(Note):
 class ExecutionStarted(Note):
     execution: int
     definition: str
-    event_text = "e-{execution} started with the definition {definition}."
+    event_text = "e-{execution} started the workflow “{definition}”."
     tone = "dim"
 
 

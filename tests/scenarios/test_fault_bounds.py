@@ -27,7 +27,7 @@ def warning_of(sim):
         ("raft", {}, "", "s1 forgets-vote", "1 Byzantine server, but none is tolerated: safety"),
         ("paxos", {}, "", "a-1 forgetful", "1 Byzantine agent, but none is tolerated: agreement"),
         ("generals", {"traitors": 0}, "g1 flip", "g2 flip", "2 Byzantine generals, but only m = 1 is tolerated"),
-        ("generals", {"traitors": 0, "generals": 3}, "", "g1 flip", "OM(1) needs 4 generals: agreement"),
+        ("generals", {"traitors": 0, "generals": 3}, "", "g1 flip", "m=1 needs 4 generals: agreement"),
         ("hybrid", {}, "v1 silent", "v2 silent", "2 Byzantine validators, but only 1 is tolerated: finality"),
         ("hybrid", {"mode": "committee"}, "miner-1 silent", "miner-2 silent", "2 Byzantine seats, but only 1"),
         ("security", {"mode": "mpc"}, "p-1 curious", "p-2 curious", "2 Byzantine parties, but only t = 1"),

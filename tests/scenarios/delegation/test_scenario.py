@@ -96,7 +96,13 @@ def test_an_explicit_limit_applies_to_each_side(capsys, limit, key, value):
 
 @pytest.mark.parametrize(
     ("agents", "label"),
-    [("scheduler", "Central only"), ("root", "Hierarchy only"), ("w-1", ""), ("scheduler w-1", "Central")],
+    [
+        ("scheduler", "Central only"),
+        ("root", "Hierarchy only"),
+        ("w-1", ""),
+        ("scheduler w-1", "Central"),
+        ("scheduler root", ""),
+    ],
 )
 def test_a_badge_names_its_side_unless_both_have_the_fault(agents, label):
     script = "\n".join(f"at 0.01s crash {agent}" for agent in agents.split())

@@ -24,3 +24,16 @@ async def test_the_last_stop_gives_the_reverted_payments_and_the_wait_of_pbft(se
     assert "PBFT waits for a quorum" in effect.status
     assert f"reverted {reverted or 'no'} settled payment" in stops[-1].status
     assert f"PBFT waited for {(heal.now - split.now) / 1e6:g} s, and reverted none" in stops[-1].status
+
+
+@pytest.mark.parametrize(
+    "seed", [pytest.param(1, marks=pytest.mark.integration), pytest.param(2, marks=pytest.mark.slow)]
+)
+async def test_every_fault_ends_by_comparing_the_sides(seed):
+    async with open_demo("finality", seed, WIDE) as (screen, pilot):
+        walkthrough, endings = screen.suggestions.walkthrough, []
+        while walkthrough.offer:
+            stop = await press_next(screen, pilot)
+            if walkthrough.offer in ("", *[fault.title for fault in walkthrough.faults]):
+                endings.append(stop.status)
+    assert len(endings) == 3 and all("and reverted none" in status for status in endings), endings

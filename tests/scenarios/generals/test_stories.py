@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.generals.views import main_view
+from scenarios.generals.views import main_view, sequence_diagram
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 
 RUNS = [
@@ -18,7 +18,8 @@ def test_the_lieutenants_agree_by_majority(seed, start_s):
     lieutenants = sim.agents[1:]
 
     text, order = next(stops).told.stop.text, sim.agents[0].campaign.number
-    assert f"only traitor, and will split order {order}." in text and main_view(sim).title.endswith(f"order {order}")
+    assert f"only traitor. In order {order}, it" in text and main_view(sim).title.endswith(f"order {order}")
+    assert not sequence_diagram(sim).passages
     assert [general.campaign.status for general in sim.agents] == ["traitor", "loyal", "loyal", "loyal"]
     sent = sim.messages["sent"]
 
@@ -33,6 +34,7 @@ def test_the_lieutenants_agree_by_majority(seed, start_s):
     assert last.is_last and last.stop.text.startswith("All 3 loyal lieutenants attack")
     assert f"Order {order} took {sim.messages['sent'] - sent} messages" in last.stop.text
     assert [(one.campaign.number, one.campaign.decision) for one in lieutenants] == 3 * [(order, "attack")]
+    assert sim.metrics()["valid"] and "valid" not in [row.name for row in sim.scenario.metric_views(sim)]
 
 
 @pytest.mark.integration

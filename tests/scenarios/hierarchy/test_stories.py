@@ -38,13 +38,15 @@ def test_the_story_follows_the_team_to_the_end_of_its_job(seed, monkeypatch):
     (results,) = read(rf"^w-1 now leads the team .* has (\d+) of {total} results", text)
     assert team[0].is_acting_lead and [worker.lead for worker in team[1:]] == [team[0].id] * 2
     assert len(team[0].values) == int(results) >= finished
+    assert [node.name for node in org_chart(sim).nodes[1:] if not node.is_linked] == ["lead-1"]
 
     _, text = next(stops)
     (outage,) = read(rf"^Job {number} is done, and its result is correct.* no finished task .* ([\d.]+) s\.", text)
     [done], [took_over] = (notes_since(sim, crash, kind) for kind in (notes.JobDone, notes.TookOver))
     assert done.data.total == sum(map(value_of, job.tasks)) and {runs[task] for task in tasks} == {1}
     assert (took_over.time - crash) / SECOND == pytest.approx(float(outage), abs=0.051)
-    assert org_chart(sim).title == f"job {number + 1} (job {number} is done)"
+    assert org_chart(sim).title == f"job {number} is done; root prepares job {number + 1}"
+    assert org_chart(sim).nodes[0].text == f"{len(job.tasks)}/{len(job.tasks)}"
 
 
 def test_the_tree_has_no_bars_of_a_job_that_is_over():

@@ -25,6 +25,7 @@ def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
 
     crash = next(stops).told
     assert "every view still says that it is alive" in crash.stop.text and statuses() == {"alive"}
+    assert all(one.status != "suspect" for member in sim.alive(Member) for one in member.view.changes.values())
 
     prober = sim.agents[sim.ids[next(stops).told.stop.text.split()[0]]]
     assert (prober.probe.target.member, prober.probe.helpers, statuses()) == (victim, 1, {"alive"})
@@ -34,13 +35,15 @@ def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
     assert f"so {sim.names[suspicion.note.agent]} suspects m3" in suspicion.text and "gets 9 s" in suspicion.text
     assert "suspect" in statuses() and "dead" not in statuses()
 
-    death = next(stops).told.stop
-    assert isinstance(death.note.data, notes.DeclaredDead) and sim.agents[death.note.agent].view.is_dead(victim)
-    assert death.note.time - suspicion.note.time == 9 * SECOND
-
     last = next(stops).told
+    death = next(
+        note
+        for note in sim.trace.notes
+        if isinstance(note.data, notes.DeclaredDead) and note.data.member == victim and note.time > crash.time
+    )
+    assert death.time - suspicion.note.time == 9 * SECOND and f"so {sim.names[death.agent]} declared" in last.stop.text
     assert last.is_last and statuses() == {"dead"}
-    assert last.stop.brief == f"m3 is dead in all 7 views, {format_span(last.time - crash.time)} after its crash."
+    assert f"dead in all 7 views, {format_span(last.time - crash.time)} after its crash." in last.stop.text
 
     text = next(stops).told.stop.text
     assert f"announces incarnation {sim.agents[victim].incarnation}." in text

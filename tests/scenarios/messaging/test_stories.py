@@ -14,21 +14,18 @@ def test_a_lost_ack_causes_a_duplicate(seed):
     assert "lose 50%" in next(stops).text
     start = sim.now
 
-    receiver, sender, number = re.match(r"(\S+) processed (\S+)#(\d+), but its ack", next(stops).brief).groups()
+    receiver, sender, number = re.match(r"(\S+) processed the message (\S+)#(\d+), but", next(stops).text).groups()
     id, label = (sim.ids[sender], int(number), 0), f"{sender}#{number}"
 
     def count(kind):
         return len([note for note in notes_of(sim, kind) if note.data.id == id])
 
-    assert (count("delivered"), count("retried"), count("duplicate")) == (1, 0, 0)
+    assert (count("delivered"), count("retried")) == (1, 1)
     assert (sim.ids[receiver], id) in sim.agents[id[0]].unacked
     assert f"[{label}]" in "".join(drawn(sim))
 
-    assert f"{sender} sent {label} again" in next(stops).brief and count("retried") == 1
-
     stop = next(stops)
-    assert label in stop.text and count("duplicate") == ("a second time" in stop.text)
-    assert count("duplicate") or count("given-up")
+    assert label in stop.text and "a second time" in stop.text and count("duplicate") == 1
     assert f"[{label}]" in "".join(drawn(sim))
 
     stop = next(stops)

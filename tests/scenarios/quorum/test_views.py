@@ -39,14 +39,14 @@ def test_the_default_view_shows_which_replicas_answered_and_what_they_hold():
 def test_a_replica_that_only_lacks_a_concurrent_write_is_not_stale():
     script = "at 0s put c1 x a\nat 1s partition n1,c1 | n2,c2 | n3\nat 1s put c1 x b\nat 2s put c2 x c"
     sim = run(script, r=1, w=1, until=5)
-    assert "x n1 b, no c n2 c, no b n3 a, stale" in rows(sim)
+    assert "x n1 b, lacks c n2 c, lacks b n3 a, stale" in rows(sim)
     assert sorted([text for text, _ in sim.scenario.detail(sim, "key x").lines[-3:]]) == [
         "n1 lacks the concurrent write c",
         "n2 lacks the concurrent write b",
         "n3 is stale: it has a",
     ]
     zoomed = "\n".join(text_lines(compose((hash_ring(sim),), 78, 12)))
-    assert all(text in zoomed for text in ("● b, no c", "● c, no b", "○ a"))
+    assert all(text in zoomed for text in ("● b, lacks c", "● c, lacks b", "○ a"))
     assert next(iter(sim.scenario.headlines(sim))).texts[-1] == "replicas of x disagree"
 
 

@@ -35,7 +35,7 @@ TOKEN_GLYPHS = {"running": "●", "queued": "○", "waiting": "◷", "retrying":
 GRAPH_LEGEND = (
     LegendEntry("━", CRITICAL_INK, "critical path"),
     LegendEntry("┄", ERROR_INK, "on error"),
-    LegendEntry("5╮", "dim", "5 visits"),
+    LegendEntry("N╮", "dim", "entered N times"),
 )
 UNREACHED_LEGEND = (LegendEntry("┈▷", "dim", "never reached"),)
 RUNNING_LEGEND = LegendEntry(f"{TOKEN_GLYPHS['running']}N", "plain", "execution N is running")
