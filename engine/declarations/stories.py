@@ -35,7 +35,7 @@ def screen_time(sim: Simulation, seconds: float) -> int:
     return max(1, round(seconds * sim.declared.default_speed * SECOND))
 
 
-class Stop(NamedTuple):
+class StoryStop(NamedTuple):
     """What has happened, and by which rule, in whole sentences with the numbers of the run.
 
     Attributes:
@@ -58,10 +58,10 @@ class Stage(NamedTuple):
 
     offer: str
     missed: str
-    find: Callable[[Any, Simulation], Stop | None]
+    find: Callable[[Any, Simulation], StoryStop | None]
 
 
-def stage(offer: str, missed: str) -> Callable[[Callable[[Any, Simulation], Stop | None]], Stage]:
+def stage(offer: str, missed: str) -> Callable[[Callable[[Any, Simulation], StoryStop | None]], Stage]:
     """Declare a method of a story that returns its next stop, or None while the run has yet to reach that.
 
     `offer` is the title under which `N` leads there, such as "Wait for the vote". `missed` ends the story if the stop
@@ -90,7 +90,7 @@ class Story:
         """The number of stops that have been told."""
         self.is_over = False
 
-    def open(self, sim: Simulation) -> Stop:
+    def open(self, sim: Simulation) -> StoryStop:
         """Return the first stop, at the moment of the fault or the repair."""
         raise NotImplementedError
 
@@ -102,7 +102,7 @@ class Story:
     def follow(self, sim: Simulation) -> None:
         """Collect evidence that is no note, whichever stage comes next."""
 
-    def restate(self, sim: Simulation) -> Stop | None:
+    def restate(self, sim: Simulation) -> StoryStop | None:
         """Return the latest stop as it is at present, if its sentence can go out of date. This must change nothing."""
         return None
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.blackboard import notes
 from scenarios.blackboard.cluster import board_of
@@ -66,8 +66,8 @@ class WrongGuess(PlannedStory):
         self.dependents: tuple[int, ...] = ()
         self.posted_at = self.lifetime = 0
 
-    def open(self, sim: BlackboardRun) -> Stop:
-        return Stop(
+    def open(self, sim: BlackboardRun) -> StoryStop:
+        return StoryStop(
             f"{self.name} now changes the digit of each guess. The board does not check an entry, but records which "
             "entries support it.",
             f"{self.name} now falsifies its guesses; the board checks none.",
@@ -79,13 +79,13 @@ class WrongGuess(PlannedStory):
             self.dependents = tuple(with_dependents(entries, self.entry.number))[1:]
 
     @stage("Wait for a wrong guess", "No guess of {name} could be refuted")
-    def posting(self, sim: BlackboardRun) -> Stop | None:
+    def posting(self, sim: BlackboardRun) -> StoryStop | None:
         entries = board_of(sim).contents.entries
         for noted in self.take(notes.Guessed):
             entry = entries.get(noted.data.entry)
             if entry and entry.author == self.source and _steps_to_contradiction([*entries.values()]) is not None:
                 self.entry, self.posted_at = entry, noted.time
-                return Stop(
+                return StoryStop(
                     f"{self.name} posted the wrong guess {entry.text} as entry {entry.number}. The other sources trust "
                     "the board, so they deduce further digits from it.",
                     f"{self.name} posted the wrong guess {entry.text}; others trust it.",
@@ -95,7 +95,7 @@ class WrongGuess(PlannedStory):
         return None
 
     @stage("Wait for a contradiction", "The wrong entry caused no contradiction")
-    def contradiction(self, sim: BlackboardRun) -> Stop | None:
+    def contradiction(self, sim: BlackboardRun) -> StoryStop | None:
         assert self.entry is not None
         contents, text = board_of(sim).contents, self.entry.text
         if self.entry.number not in contents.entries or not contents.is_open:
@@ -104,7 +104,7 @@ class WrongGuess(PlannedStory):
         if blame is None or blame.retracts != self.entry.number:
             return None
         built = f"{plural(len(self.dependents), 'entry')} built on {text}"
-        return Stop(
+        return StoryStop(
             f"With {built}, the grid reached a contradiction (!). The checker traces its support back, and blames "
             "the latest guess behind it.",
             f"Contradiction (!), with {built}.",
@@ -112,14 +112,14 @@ class WrongGuess(PlannedStory):
         )
 
     @stage("Wait for the retraction", "The wrong entry was not retracted")
-    def retraction(self, sim: BlackboardRun) -> Stop | None:
+    def retraction(self, sim: BlackboardRun) -> StoryStop | None:
         assert self.entry is not None
         board, text = board_of(sim), self.entry.text
         if self.entry.number in board.contents.entries and board.contents.is_open:
             return None
         changes = [one for one in board.topic.records if isinstance(one, Change) and self.entry in one.retracted]
         if not changes:
-            return Stop(f"The problem was closed with {text} still on the board.", tone="warn", is_ending=True)
+            return StoryStop(f"The problem was closed with {text} still on the board.", tone="warn", is_ending=True)
         root, by = changes[0].retracted[0], sim.names[changes[0].author]
         retracted = {entry.number: entry for entry in changes[0].retracted}
         self.dependents = tuple(with_dependents(retracted, self.entry.number))[1:]
@@ -128,14 +128,14 @@ class WrongGuess(PlannedStory):
         brief = f"{by} retracted {text} and {plural(len(self.dependents), 'dependent entry')}."
         if root != self.entry:
             brief = f"{by} retracted {root.text}, and with it the wrong {text}."
-        return Stop(f"{brief} {rule}", brief)
+        return StoryStop(f"{brief} {rule}", brief)
 
     @stage("Check the board", "The board was not checked")
-    def verdict(self, sim: BlackboardRun) -> Stop:
+    def verdict(self, sim: BlackboardRun) -> StoryStop:
         assert self.entry is not None
         lost = plural(len(self.dependents), "entry")
         cost = f"In {format_span(self.lifetime)} on the board, it wasted {lost} of other work."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"No entry rests on {self.entry.text} any more: each remaining entry has all its support on the board. "
             f"{cost}",
             f"Nothing rests on {self.entry.text} any more; it wasted {lost}.",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import ClassVar
 
-from engine.declarations.stories import MAX_BRIEF_CELLS, MAX_TEXT_CELLS, NoteT, Stage, Stop, Story
+from engine.declarations.stories import MAX_BRIEF_CELLS, MAX_TEXT_CELLS, NoteT, Stage, Story, StoryStop
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 
@@ -26,7 +26,7 @@ class PlannedStory(Story):
         """Remove the stages with these `names` from the plan, if it has them."""
         self.plan = [name for name in self.plan if name not in names]
 
-    def pass_on(self, sim: Simulation) -> Stop | None:
+    def pass_on(self, sim: Simulation) -> StoryStop | None:
         """Omit the present stage, which the run has bypassed, and return the stop of the next one if it is due."""
         del self.plan[self.stops - 1]
         return self.stages()[self.stops - 1].find(self, sim)
@@ -37,19 +37,19 @@ class PlannedStory(Story):
 
 
 def fitting_text(*texts: str) -> str:
-    """Return the first of `texts` that fits into `Stop.text`, or else the last."""
+    """Return the first of `texts` that fits into `StoryStop.text`, or else the last."""
     return next((text for text in texts if len(text) <= MAX_TEXT_CELLS), texts[-1])
 
 
 def fitting_brief(*texts: str) -> str:
-    """Return the first of `texts` that fits into `Stop.brief`, or else the last."""
+    """Return the first of `texts` that fits into `StoryStop.brief`, or else the last."""
     return next((text for text in texts if len(text) <= MAX_BRIEF_CELLS), texts[-1])
 
 
-def violation_stop(sim: Simulation, cost: str) -> Stop | None:
+def violation_stop(sim: Simulation, cost: str) -> StoryStop | None:
     """Return the last stop of a story if the run has violated an invariant, or else None. `cost` is a sentence."""
     name = next(iter(sim.invariant_checker.broken), None)
     if name is None:
         return None
     brief = f"This run has violated the invariant {name}."
-    return Stop(fitting_text(f"{brief} {cost}", brief), brief, tone="bad", is_ending=True)
+    return StoryStop(fitting_text(f"{brief} {cost}", brief), brief, tone="bad", is_ending=True)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import fitting_text, violation_stop
 from scenarios.crdt.cluster import replica_of, replicas_of
@@ -49,15 +49,15 @@ class Divergence(Story):
     def patience(self, sim: CrdtRun) -> int:
         return CONFLICT_PATIENCE * super().patience(sim)
 
-    def open(self, sim: CrdtRun) -> Stop:
-        return Stop(
+    def open(self, sim: CrdtRun) -> StoryStop:
+        return StoryStop(
             f"{self.name} is cut off. A replica applies each update at once and tells the others later, "
             "so both sides can still change the set.",
             f"{self.name} is cut off, but both sides still accept updates.",
         )
 
     @stage("Wait for a conflict", "The two sides made no opposite updates")
-    def conflict(self, sim: CrdtRun) -> Stop | None:
+    def conflict(self, sim: CrdtRun) -> StoryStop | None:
         updates = [update for update in history_of(sim).updates.values() if not update.is_in(self.clock)]
         latest = {(update.request.text, update.origin == self.isolated): update for update in updates}
         for (element, is_isolated), add in latest.items():
@@ -67,7 +67,7 @@ class Divergence(Story):
             if has_element(sim, add.origin, add) and not has_element(sim, remove.origin, remove):
                 self.pair, self.element = (add, remove), abbreviate(element, MAX_ELEMENT_LENGTH)
                 fact = f"{sim.names[add.origin]} added {self.element} and {sim.names[remove.origin]} removed it"
-                return Stop(
+                return StoryStop(
                     f"{fact}. Neither has seen the other's update, so their sets have diverged.",
                     f"{fact}: the sets diverge.",
                 )
@@ -89,36 +89,36 @@ class Merging(Story):
         if not self.merge_time and len(self._holders(sim)) == len(replicas_of(sim)):
             self.merge_time = sim.now + 1
 
-    def open(self, sim: CrdtRun) -> Stop:
-        return Stop(
+    def open(self, sim: CrdtRun) -> StoryStop:
+        return StoryStop(
             f"The partition has healed. Each replica will merge {self.adder}'s add and {self.remover}'s remove of "
             f"{self.element} by the same rule, without a vote or a leader.",
             f"Healed. Each replica will merge both updates of {self.element}.",
         )
 
     @stage("Wait for the merge", "No replica received both updates of {element}")
-    def merge(self, sim: CrdtRun) -> Stop | None:
+    def merge(self, sim: CrdtRun) -> StoryStop | None:
         if not (holders := self._holders(sim)):
             return None
         name = sim.names[holders[0]]
         rule = f"{name} has both updates. A remove cancels only the adds that it has seen, so {self.adder}'s add wins"
         if not has_element(sim, holders[0], self.pair[0]):
             brief = f"The add won, but a later remove of {self.element} had seen it."
-            return Stop(f"{rule}. A later remove had seen that add, so {self.element} is gone.", brief)
-        return Stop(
+            return StoryStop(f"{rule}. A later remove had seen that add, so {self.element} is gone.", brief)
+        return StoryStop(
             f"{rule}, whichever came first, and {self.element} is in the set.",
             f"{name} has {self.element}: the add wins, as the remove had not seen it.",
         )
 
     @stage("Wait for convergence", "New updates kept the replicas apart")
-    def convergence(self, sim: CrdtRun) -> Stop | None:
+    def convergence(self, sim: CrdtRun) -> StoryStop | None:
         first, *others = replicas_of(sim)
         if not self.merge_time or any(other.clock != first.clock for other in others):
             return None
         delay, count = format_span(self.merge_time - self.conflict_time), 1 + len(others)
         cost = f"The conflict over {self.element} took {delay} to resolve everywhere."
         fact = f"All {count} replicas have the same updates, and so the same set"
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{fact}, {first.value}. {cost}", f"{fact}. {cost}"),
             f"All {count} sets are equal; resolving {self.element} took {delay}.",
             tone="good",

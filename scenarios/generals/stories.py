@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.plural import list_names, plural
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
 from scenarios.generals.general import COMMANDER, DEFAULT_ORDER, General
@@ -45,25 +45,25 @@ class SplitOrders(Story):
         self.ordered_at = 0
         self.messages = 0
 
-    def open(self, sim: GeneralsRun) -> Stop:
+    def open(self, sim: GeneralsRun) -> StoryStop:
         count, m = sim.params.generals, sim.params.m
         plan = (
             f"The commander g0 is now the only traitor. In order {self.order}, it will tell some lieutenants to "
             "attack and others to retreat."
         )
         bound = f"{count:,} generals tolerate {plural(m, 'traitor')}, because {count:,} > 3 × {m:,}."
-        return Stop(
+        return StoryStop(
             fitting_text(f"{plan} {bound}", plan),
             f"Only g0 is a traitor now. {count:,} generals tolerate {m:,}: {count:,} > 3 × {m:,}.",
         )
 
     @stage("Wait for the orders", "Order {order} did not reach every lieutenant")
-    def orders(self, sim: GeneralsRun) -> Stop | None:
+    def orders(self, sim: GeneralsRun) -> StoryStop | None:
         if not self._have_received(sim, 1):
             return None
         self.ordered_at = participating_generals(sim)[COMMANDER].campaign.start_time
         attack, retreat = _told(sim, "attack"), _told(sim, "retreat")
-        return Stop(
+        return StoryStop(
             f"In order {self.order}, g0 told {list_names(attack)} to attack, and {list_names(retreat)} to "
             "retreat. No lieutenant can trust g0, so each relays what it heard.",
             fitting_brief(
@@ -73,7 +73,7 @@ class SplitOrders(Story):
         )
 
     @stage("Wait for the relays", "The relays of order {order} did not all arrive")
-    def relays(self, sim: GeneralsRun) -> Stop | None:
+    def relays(self, sim: GeneralsRun) -> StoryStop | None:
         lieutenants = _lieutenants(sim)
         if not self._have_received(sim, sim.params.message_count // len(lieutenants)):
             return None
@@ -81,14 +81,14 @@ class SplitOrders(Story):
         votes = lieutenants[0].votes_for_path((COMMANDER,), sim.params.m + 1)
         attack, retreat = votes.count("attack"), votes.count("retreat")
         rule = f"A tie counts as {DEFAULT_ORDER}." if attack == retreat else "Each will follow the majority."
-        return Stop(
+        return StoryStop(
             f"The lieutenants have relayed order {self.order} to each other. "
             f"Each now has the same votes: {attack:,} for attack and {retreat:,} for retreat. {rule}",
             f"After the relays, each counts {attack:,} attack and {retreat:,} retreat.",
         )
 
     @stage("Wait for the decision", "The lieutenants did not decide on order {order}")
-    def decision(self, sim: GeneralsRun) -> Stop | None:
+    def decision(self, sim: GeneralsRun) -> StoryStop | None:
         verdict = self.first(Verdict, lambda note: note.time > self.ordered_at)
         if verdict is None:
             return None
@@ -96,7 +96,7 @@ class SplitOrders(Story):
         assert decided is not None
         order, count = decided.data.order, sim.params.generals - 1
         cost = f"Order {self.order} took {plural(self.messages, 'message')}, instead of {count:,} without relays."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"All {count:,} loyal lieutenants {order}, whatever g0 told them: they agree. {cost}",
             f"All {count:,} loyal lieutenants agree to {order}, after {plural(self.messages, 'message')}.",
             verdict,

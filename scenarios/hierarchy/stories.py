@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from scenarios.common.planned_story import fitting_brief, violation_stop
 from scenarios.common.sole_fault import sole_crash
 from scenarios.hierarchy import notes
@@ -74,21 +74,21 @@ class LeadReplaced(Story):
             if task in self.tasks and self.finishers.setdefault(task, note.agent) != note.agent:
                 self.repeated.add(task)
 
-    def open(self, sim: HierarchyRun) -> Stop:
+    def open(self, sim: HierarchyRun) -> StoryStop:
         done = f"{len(self.finishers):,} of {len(self.tasks):,} tasks"
-        return Stop(
+        return StoryStop(
             f"{self.lead} crashed when its team had finished {done} of job {self.job:,}. The members keep their "
             "tasks and results and continue, but their reports get no answer.",
             f"{self.lead} crashed. Its team keeps working: {done} done.",
         )
 
     @stage("Wait for the timeout", "The team did not give up on {lead}")
-    def timeout(self, sim: HierarchyRun) -> Stop | None:
+    def timeout(self, sim: HierarchyRun) -> StoryStop | None:
         change = self.first(notes.LeadChanged, lambda note: note.agent == self.successor)
         if change is None:
             return None
         name, missed = sim.names[self.successor], f"{self.lead} missed {sim.params.max_missed:,} heartbeats"
-        return Stop(
+        return StoryStop(
             f"{missed}, so {name} moves up and reports to {sim.names[change.data.lead]}. The team needs no election: "
             "its oldest member is always next in line.",
             f"{missed}, so {name}, the oldest, moves up.",
@@ -96,14 +96,14 @@ class LeadReplaced(Story):
         )
 
     @stage("Wait for the new lead", "No member replaced {lead}")
-    def takeover(self, sim: HierarchyRun) -> Stop | None:
+    def takeover(self, sim: HierarchyRun) -> StoryStop | None:
         successor = one_of(Member, sim, self.successor)
         took_over = self.first(notes.TookOver, lambda note: note.agent == self.successor)
         if took_over is None or not successor.team.keys() >= set(self.siblings):
             return None
         self.outage = took_over.time - self.start
         results = f"{len(self.tasks & successor.values.keys()):,} of {len(self.tasks):,} results"
-        return Stop(
+        return StoryStop(
             f"{successor.name} now leads the team in place of {self.lead}. Each report lists a member's tasks and "
             f"results, so {successor.name} has {results}.",
             f"{successor.name} replaces {self.lead}, and gets {results} from reports.",
@@ -111,14 +111,14 @@ class LeadReplaced(Story):
         )
 
     @stage("Wait for the job's end", "Job {job} did not finish")
-    def job_done(self, sim: HierarchyRun) -> Stop | None:
+    def job_done(self, sim: HierarchyRun) -> StoryStop | None:
         done = self.first(notes.JobDone)
         if done is None:
             return None
         cost = f"The team had no lead for {format_span(self.outage)}."
         repeats = f"{plural(len(self.repeated), 'finished task') if self.repeated else 'no finished task'} ran again"
         outcome = f"Job {self.job:,} is correct; {repeats}."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"Job {self.job:,} is done, and its result is correct. In the team of {self.lead}, {repeats}. {cost}",
             fitting_brief(f"{outcome} No lead for {format_span(self.outage)}.", outcome),
             done,

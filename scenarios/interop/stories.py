@@ -7,7 +7,7 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import violation_stop
@@ -41,9 +41,9 @@ class LostResult(Story):
         self.agent = self.order = self.step = self.attempts = self.lost_at = self.answered_at = 0
         self.task_id = self.name = self.tool = self.call = ""
 
-    def open(self, sim: InteropRun) -> Stop:
+    def open(self, sim: InteropRun) -> StoryStop:
         loss = format_percent(self.loss)
-        return Stop(
+        return StoryStop(
             f"The links from the tool server now lose {loss} of its results. An agent retries a call that gets no "
             "result, but a tool has side effects and must not run twice.",
             f"{loss} of tool results are now lost, so agents must retry.",
@@ -61,7 +61,7 @@ class LostResult(Story):
             self.answered_at = self.answered_at or sim.now + 1
 
     @stage("Wait for a lost result", "No tool result was lost")
-    def lost_result(self, sim: InteropRun) -> Stop | None:
+    def lost_result(self, sim: InteropRun) -> StoryStop | None:
         since = max(self.start, sim.now - 2 * sim.fault_log.stories.interval)
         for _, event in sim.trace.ring.newest():
             if event[TIME] < since:
@@ -74,10 +74,10 @@ class LostResult(Story):
                         return self._report_loss(sim, task)
         return None
 
-    def _report_loss(self, sim: InteropRun, task: ActiveTask) -> Stop:
+    def _report_loss(self, sim: InteropRun, task: ActiveTask) -> StoryStop:
         self.name, self.order, self.tool = sim.names[self.agent], task.order.number, TOOLS[task.order.skill]
         self.call = f"call {self.step} of order {self.order:,}"
-        return Stop(
+        return StoryStop(
             f"tools ran {self.tool} for {self.call}, and stored the result under the call's idempotency key. The "
             f"reply was lost, so {self.name} cannot tell if it ran.",
             f"tools ran {self.call}, but its result was lost.",
@@ -85,22 +85,22 @@ class LostResult(Story):
         )
 
     @stage("Wait for the retry", "{name} did not retry {call}")
-    def retry(self, sim: InteropRun) -> Stop | None:
+    def retry(self, sim: InteropRun) -> StoryStop | None:
         if self.attempts < 2:
             return None
         timeout = format_span(round(sim.params.timeout * SECOND))
-        return Stop(
+        return StoryStop(
             f"{self.name} had no result within its timeout of {timeout}, so it sent {self.call} again, with the same "
             "idempotency key.",
             f"{self.name} retried {self.call} with the same key.",
         )
 
     @stage("Wait for the tool server", "tools did not recognize the retry of {call}")
-    def recognition(self, sim: InteropRun) -> Stop | None:
+    def recognition(self, sim: InteropRun) -> StoryStop | None:
         noted = self.first(notes.CallDeduplicated, lambda one: one.data.order == self.order and one.time > self.lost_at)
         if noted is None:
             return None
-        return Stop(
+        return StoryStop(
             f"tools found the key of {self.call} among its stored results. It sent that result again, and did not "
             f"run {self.tool} a second time.",
             f"tools knew the key, and resent the result of order {self.order:,}.",
@@ -108,12 +108,12 @@ class LostResult(Story):
         )
 
     @stage("Wait for the result", "{name} got no result for {call}")
-    def result(self, sim: InteropRun) -> Stop | None:
+    def result(self, sim: InteropRun) -> StoryStop | None:
         if not self.answered_at:
             return None
         attempts, delay = plural(self.attempts, "attempt"), format_span(self.answered_at - self.lost_at)
         cost = f"The loss delayed it by {delay}."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"{self.name} has the result of {self.call}. It took {attempts}, but {self.tool} ran once, because all "
             f"had the same key. {cost}",
             f"Order {self.order:,}, call {self.step}: {attempts}, 1 execution, {delay} late.",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.knowledge.cluster import disagreement, groups, matches
@@ -55,36 +55,36 @@ class LostProvider(PlannedStory):
         if not sim.params.rate:
             self.omit("missed_statements")
 
-    def open(self, sim: KnowledgeRun) -> Stop:
+    def open(self, sim: KnowledgeRun) -> StoryStop:
         need = f"The task {self.task} needs “{self.skill[2]}”, and no other agent has that skill."
         proof = groups(sim)[0].peer.graph.proofs[self.skill]
         premises = " and ".join([f"“{fact_text(premise)}”" for premise in proof.premises]) if proof else ""
         reason = f" The graph infers “{fact_text(self.skill)}” from {premises}." if proof else ""
         brief = f"{self.name} crashed. Only it can {self.skill[2]}, so {self.task} has no provider."
-        return Stop(
+        return StoryStop(
             fitting_text(f"{self.name} crashed. {need}{reason}", f"{self.name} crashed. {need}", brief),
             fitting_brief(brief, f"{self.name} crashed, and a task has no provider."),
         )
 
     @stage("Show what else fails", "No agent was running")
-    def dependents(self, sim: KnowledgeRun) -> Stop:
+    def dependents(self, sim: KnowledgeRun) -> StoryStop:
         failing = impact(groups(sim)[0].peer.graph, [self.name])
         if self.task not in failing:
-            return Stop("The graph has found another provider.", is_ending=True)
+            return StoryStop("The graph has found another provider.", is_ending=True)
         others = abbreviate_list([name for name in failing if name != self.task]) or "nothing else"
         brief = f"What depends on {self.task} fails too: {others}."
-        return Stop(
+        return StoryStop(
             fitting_text(f"{brief} That follows from the depends-on facts in the graph.", brief),
             fitting_brief(brief, "What depends on that task fails too."),
         )
 
     @stage("Wait for new statements", "The others did not share several new statements")
-    def missed_statements(self, sim: KnowledgeRun) -> Stop | None:
+    def missed_statements(self, sim: KnowledgeRun) -> StoryStop | None:
         if disagreement(sim) or (missed := _count_missed(sim, self.agent)) < MISSED_STATEMENTS:
             return None
         statements = plural(missed, "new statement")
         kept = f", including “{fact_text(self.skill)}”" if self.skill in groups(sim)[0].peer.graph.proofs else ""
-        return Stop(
+        return StoryStop(
             f"Each running agent has its own copy of the graph{kept}, and gossip continues. "
             f"{self.name} has missed {statements}.",
             f"The others keep the graph; {self.name} has missed {statements}.",
@@ -99,24 +99,24 @@ class Recovery(Story):
         self.agent, self.name, self.task, self.skill = lost.agent, lost.name, lost.task, lost.skill
         self.outage = sim.now - lost.start
 
-    def open(self, sim: KnowledgeRun) -> Stop:
+    def open(self, sim: KnowledgeRun) -> StoryStop:
         proofs = one_of(Peer, sim, self.agent).graph.proofs
         inferred = plural(sum([proof is not None for proof in proofs.values()]), "fact")
         brief = f"{self.name} restarted, and inferred {inferred} again"
         is_provider = self.name in matches(sim).get(self.task, ())
-        return Stop(
+        return StoryStop(
             f"{brief} from the statements on its disk." + (f" It provides {self.task} again." if is_provider else ""),
             fitting_brief(f"{brief}; {self.task} has a provider." if is_provider else f"{brief}.", f"{brief}."),
         )
 
     @stage("Wait for the gossip", "The agents did not have the same statements")
-    def agreement(self, sim: KnowledgeRun) -> Stop | None:
+    def agreement(self, sim: KnowledgeRun) -> StoryStop | None:
         if disagreement(sim):
             return None
         peers, outage = sim.alive(Peer), format_span(self.outage)
         facts = plural(len(peers[0].graph.proofs), "fact")
         cost = f"The task {self.task} was without {self.name} for {outage}."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"{self.name} is up to date: all {len(peers):,} agents have the same statements, and so the same {facts}. "
             f"{cost}",
             fitting_brief(

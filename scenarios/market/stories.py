@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_moment, format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Stop, Story, Trigger, screen_time, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, screen_time, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_fault
@@ -57,21 +57,21 @@ class MakerCrash(Story):
         self.accounts = dict(maker_of(sim).period.accounts)
         self.sent = _orders_sent(sim)
 
-    def open(self, sim: MarketRun) -> Stop:
+    def open(self, sim: MarketRun) -> StoryStop:
         orders = plural(len(self.orders), "order")
-        return Stop(
+        return StoryStop(
             f"The market maker crashed with {orders} (*) in its book. The book and the traders' accounts are in its "
             "durable state, which survives a crash.",
             f"maker crashed with {orders} (*) in its durable book.",
         )
 
     @stage("Wait for new orders", "No trader sent an order")
-    def halt(self, sim: MarketRun) -> Stop | None:
+    def halt(self, sim: MarketRun) -> StoryStop | None:
         sent, waited = _orders_sent(sim) - self.sent, sim.now + 1 - self.start
         if not sent or waited < screen_time(sim, OUTAGE_SHOWN_S):
             return None
         new = f"{plural(sent, 'new order')} in {format_span(waited)}"
-        return Stop(
+        return StoryStop(
             f"Traders sent {new}, and none was accepted. Only the market maker matches orders, so its "
             f"{plural(len(self.orders), 'stored order')} (*) cannot trade until it restarts.",
             f"{new}, but nothing trades without maker.",
@@ -88,33 +88,33 @@ class MakerRestart(Story):
         super().__init__(sim)
         self.orders, self.accounts, self.outage = crash.orders, crash.accounts, sim.now - crash.start
 
-    def open(self, sim: MarketRun) -> Stop:
+    def open(self, sim: MarketRun) -> StoryStop:
         if _orders(sim) != self.orders or maker_of(sim).period.accounts != self.accounts:
-            return Stop("maker restarted, but its book or accounts have changed.", tone="bad", is_ending=True)
+            return StoryStop("maker restarted, but its book or accounts have changed.", tone="bad", is_ending=True)
         orders = plural(len(self.orders), "order")
-        return Stop(
+        return StoryStop(
             f"The market maker restarted from its durable state. The book has the same {orders} (*) as before the "
             "crash, and each account has the same cash and goods.",
             f"maker restarted with the same {orders} (*) and accounts.",
         )
 
     @stage("Wait for a trade", "Nothing was traded")
-    def trade(self, sim: MarketRun) -> Stop | None:
+    def trade(self, sim: MarketRun) -> StoryStop | None:
         noted = self.first(notes.Traded)
         if noted is None:
             closed = self.first(notes.Closed)
             text = "maker accepted orders again, but none matched before the period closed."
-            return Stop(text, note=closed) if closed else None
+            return StoryStop(text, note=closed) if closed else None
         trade, numbers = noted.data, [order.number for order in self.orders]
         deal = f"{sim.names[trade.buyer]} bought from {sim.names[trade.seller]} at {trade.price}"
         if stored := next((order for order in (trade.bid, trade.ask) if order.number in numbers), None):
-            return Stop(
+            return StoryStop(
                 f"Trading resumed: {deal}. The {stored.side} of {sim.names[stored.trader]} at {stored.price} was "
                 "one of the orders (*) from before the crash.",
                 f"{deal}, with {sim.names[stored.trader]}'s pre-crash {stored.side}.",
                 noted,
             )
-        return Stop(
+        return StoryStop(
             f"Trading resumed: {deal}. Both orders were new. An order from before the crash (*) stays in the book "
             "until it trades or its trader replaces it.",
             f"Trading resumed with new orders: {deal}.",
@@ -122,12 +122,12 @@ class MakerRestart(Story):
         )
 
     @stage("Check the accounts", "The accounts were not checked")
-    def verdict(self, sim: MarketRun) -> Stop:
+    def verdict(self, sim: MarketRun) -> StoryStop:
         accounts, outage = maker_of(sim).period.accounts.values(), format_span(self.outage)
         paid, received = (sum([max(0, sign * account.cash) for account in accounts]) for sign in (-1, 1))
         bought, sold = (sum([max(0, sign * account.goods) for account in accounts]) for sign in (1, -1))
         cost = f"The crash stopped trading for {outage}."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"No money or goods were lost: at {format_moment(sim.now + 1)}, buyers had paid {paid:,} for "
             f"{plural(bought, 'unit')}, and sellers had received {received:,} for {sold:,}. {cost}",
             f"No money or goods were lost; trading stopped for {outage}.",

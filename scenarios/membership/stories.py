@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import PlannedStory, fitting_text, violation_stop
 from scenarios.membership import notes
@@ -88,30 +88,30 @@ class Detection(PlannedStory):
         for heard in self.heard.values():
             heard[:] = [note for note in heard if note.data.member == self.member]
 
-    def open(self, sim: MembershipRun) -> Stop:
+    def open(self, sim: MembershipRun) -> StoryStop:
         fact = f"{self.name} crashed, but every view still says that it is alive."
-        return Stop(f"{fact} Each member pings one other member every {format_span(sim.params.period_us)}.", fact)
+        return StoryStop(f"{fact} Each member pings one other member every {format_span(sim.params.period_us)}.", fact)
 
     @stage("Wait for a probe", "No member probed {name}")
-    def probe(self, sim: MembershipRun) -> Stop | None:
+    def probe(self, sim: MembershipRun) -> StoryStop | None:
         if self.notes(notes.Suspected):
             return self.pass_on(sim)
         prober = next(iter(probers_of(sim, self.member)), None)
         if prober is None or prober.probe is None:
             return None
         helpers = plural(prober.probe.helpers, "other member")
-        return Stop(
+        return StoryStop(
             f"{prober.name} pinged {self.name} and got no ack. The network may have lost a message, "
             f"so {prober.name} asks {helpers} to ping {self.name} too.",
             f"{prober.name} got no ack from {self.name}, and asks {helpers} to ping it.",
         )
 
     @stage("Wait for the suspicion", "No member suspected {name}")
-    def suspicion(self, sim: MembershipRun) -> Stop | None:
+    def suspicion(self, sim: MembershipRun) -> StoryStop | None:
         if (note := self.first(notes.Suspected)) is None:
             return None
         accuser, timeout = sim.names[note.agent], format_span(self.timeout)
-        return Stop(
+        return StoryStop(
             f"No ack came by the end of the period, so {accuser} suspects {self.name} and gossips that. "
             f"A suspect may only be slow, so {self.name} gets {timeout} to refute it.",
             f"No ack: {accuser} suspects {self.name}, which gets {timeout} to refute it.",
@@ -119,7 +119,7 @@ class Detection(PlannedStory):
         )
 
     @stage("Wait for the timeout", "{name} was not dead in every view")
-    def removal(self, sim: MembershipRun) -> Stop | None:
+    def removal(self, sim: MembershipRun) -> StoryStop | None:
         if (note := self.first(notes.DeclaredDead)) is None or not _all_views_say(sim, self.member, DEAD):
             return None
         self.is_removed = True
@@ -129,7 +129,7 @@ class Detection(PlannedStory):
             f"{self.name} did not refute the suspicion within {timeout}, so {judge} declared it dead and gossiped "
             f"that. It is dead in all {views:,} views, {delay} after its crash."
         )
-        return violation_stop(sim, f"The detection took {delay}.") or Stop(
+        return violation_stop(sim, f"The detection took {delay}.") or StoryStop(
             _with_other_suspects(sim, text),
             f"No refutation: {self.name} is dead in all {views:,} views after {delay}.",
             tone="good",
@@ -143,21 +143,21 @@ class Rejoin(Story):
         super().__init__(sim)
         self.member, self.name = detection.member, detection.name
 
-    def open(self, sim: MembershipRun) -> Stop:
+    def open(self, sim: MembershipRun) -> StoryStop:
         number = one_of(Member, sim, self.member).incarnation
-        return Stop(
+        return StoryStop(
             f"{self.name} restarted, and announces incarnation {number}. "
             "A higher incarnation number overrides the record of its death.",
             f"{self.name} restarted; its incarnation {number} overrides its death.",
         )
 
     @stage("Wait for all views", "{name} was not alive in every view")
-    def revival(self, sim: MembershipRun) -> Stop | None:
+    def revival(self, sim: MembershipRun) -> StoryStop | None:
         if not _all_views_say(sim, self.member, ALIVE):
             return None
         fact = f"{self.name} is alive in all {len(census(sim).running):,} views"
         delay = format_span(sim.now + 1 - self.start)
         cost = f"Gossip took {delay} to spread its new incarnation."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             _with_other_suspects(sim, f"{fact}. {cost}"), f"{fact}, {delay} after its restart.", tone="good"
         )

@@ -6,7 +6,7 @@ from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_moment, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.events import KIND, SENT, SOURCE, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import PlannedStory, violation_stop
@@ -42,16 +42,16 @@ class LostAck(PlannedStory):
         self.hop: Hop | None = None
         self.label = self.sender = self.receiver = ""
 
-    def open(self, sim: MessagingRun) -> Stop:
+    def open(self, sim: MessagingRun) -> StoryStop:
         loss = format_percent(self.loss)
-        return Stop(
+        return StoryStop(
             f"The links now lose {loss} of all messages and acks. With at-least-once delivery, a sender retries until "
             f"it gets an ack, up to {plural(sim.params.retries, 'time')}.",
             f"Links lose {loss}; a sender retries until it gets an ack.",
         )
 
     @stage("Wait for a lost ack", "No first retry got through after a lost ack")
-    def lost_ack(self, sim: MessagingRun) -> Stop | None:
+    def lost_ack(self, sim: MessagingRun) -> StoryStop | None:
         """Wait for the retry before choosing a message, because the network decides its fate when it is sent."""
         since = max(self.start, sim.now - sim.fault_log.stories.interval)
         traffic = Traffic(sim, since)
@@ -64,7 +64,7 @@ class LostAck(PlannedStory):
                 self.hop, self.sender, self.receiver = hop, sim.names[source], sim.names[target]
                 self.label = f"{self.sender}#{number}"
                 timeout = format_span(round(sim.params.timeout * SECOND))
-                return Stop(
+                return StoryStop(
                     f"{self.receiver} processed the message {self.label}, but its ack was lost. {self.sender} cannot "
                     f"tell a lost ack from a lost message, so it retried after its timeout of {timeout}.",
                     f"The ack of {self.label} was lost, so {self.sender} retried after {timeout}.",
@@ -73,12 +73,12 @@ class LostAck(PlannedStory):
         return None
 
     @stage("Wait for the duplicate", "No retry of {label} arrived")
-    def duplicate(self, sim: MessagingRun) -> Stop | None:
+    def duplicate(self, sim: MessagingRun) -> StoryStop | None:
         assert self.hop is not None
         noted = next((one for one in self.take(notes.Duplicate) if one.data.id == self.hop[2]), None)
         if noted is None:
             return None
-        return Stop(
+        return StoryStop(
             f"The retry of {self.label} arrived, and {self.receiver} processed the message a second time. "
             "At-least-once delivery does not discard duplicates.",
             f"The retry arrived: {self.receiver} processed {self.label} a second time.",
@@ -87,15 +87,15 @@ class LostAck(PlannedStory):
         )
 
     @stage("Count the duplicates", "The duplicates were not counted")
-    def verdict(self, sim: MessagingRun) -> Stop:
+    def verdict(self, sim: MessagingRun) -> StoryStop:
         count = sim.meters.value
         duplicates = plural(count("duplicate") - self.earlier_duplicates, "duplicate")
         cost = f"Cost since the fault: {duplicates}."
         delivered, pending, dead = count("delivered"), count_outstanding(sim), count("given-up")
         if (forgotten := count("sent") - delivered - pending - dead) > 0:
-            return Stop(f"{plural(forgotten, 'message')} neither arrived nor can be retried.", tone="bad")
+            return StoryStop(f"{plural(forgotten, 'message')} neither arrived nor can be retried.", tone="bad")
         dead_letters = f", {dead:,} dead-lettered" if dead else ""
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"{self.label} arrived at least once, and no message was silently lost: at {format_moment(sim.now + 1)}, "
             f"{delivered:,} were delivered, {pending:,} pending{dead_letters}. {cost}",
             f"{self.label} arrived at least once; {duplicates} since the fault.",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
 from scenarios.common.sole_fault import sole_crash
 from scenarios.negotiation import notes
@@ -64,30 +64,30 @@ class ExpiringLease(Story):
         for kind in (notes.Acquired, notes.Finished):
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.agent == self.waiter]
 
-    def open(self, sim: NegotiationRun) -> Stop:
+    def open(self, sim: NegotiationRun) -> StoryStop:
         held = format_amounts(one_of(FirstComeOwner, sim, self.owner).capacity)
         crash = f"{self.holder_name} crashed while it held {held}"
-        return Stop(
+        return StoryStop(
             f"{crash}, the whole capacity, and will send no release. {self.waiter_name} is first in the queue, and "
             f"needs {self.resource} for {self.job}.",
             fitting_brief(f"{crash}. {self.waiter_name} waits for {self.resource}.", f"{crash}."),
         )
 
     @stage("Wait for half of the lease", "The lease of {holder_name} was not half over")
-    def silence(self, sim: NegotiationRun) -> Stop | None:
+    def silence(self, sim: NegotiationRun) -> StoryStop | None:
         owner = one_of(FirstComeOwner, sim, self.owner)
         lease = owner.table.leases.held.get(self.holder)
         if lease is not None and 2 * (lease.expires - owner.ctx.steady) > self.lease:
             return None
         length = format_span(self.lease)
-        return self._withdrawal(sim) or Stop(
+        return self._withdrawal(sim) or StoryStop(
             f"{self.holder_name} no longer renews its lease. The owner cannot tell a crashed holder from a slow one, "
             f"so {self.waiter_name} must wait until the lease of {length} on {self.resource} ends.",
             f"{self.holder_name} no longer renews its {length} lease. {self.waiter_name} must wait for its end.",
         )
 
     @stage("Wait for the expiry", "{waiter_name} did not get {resource}")
-    def expiry(self, sim: NegotiationRun) -> Stop | None:
+    def expiry(self, sim: NegotiationRun) -> StoryStop | None:
         expired = self.first(
             notes.LeaseExpired, lambda note: (note.agent, note.data.process) == (self.owner, self.holder)
         )
@@ -96,7 +96,7 @@ class ExpiringLease(Story):
             return self._withdrawal(sim)
         self.delay = acquired.time - self.start
         amounts = format_amounts(acquired.data.amounts)
-        return Stop(
+        return StoryStop(
             f"The lease of {self.holder_name} expired {format_span(self.lease)} after its last renewal. The owner took "
             f"{self.resource} back, and {self.waiter_name} has acquired {amounts} for {self.job}.",
             f"The lease of {self.holder_name} expired, so {self.waiter_name} gets {self.resource}.",
@@ -104,7 +104,7 @@ class ExpiringLease(Story):
         )
 
     @stage("Wait for the job's end", "{waiter_name} did not finish {job}")
-    def job_done(self, sim: NegotiationRun) -> Stop | None:
+    def job_done(self, sim: NegotiationRun) -> StoryStop | None:
         finished, waiter = self.first(notes.Finished), one_of(Process, sim, self.waiter)
         owners = {owner.id for owner in sim.alive(FirstComeOwner) if self.waiter in owner.table.sessions}
         if finished is None or not owners <= waiter.holdings.keys():  # The bars change when the releases arrive.
@@ -112,7 +112,7 @@ class ExpiringLease(Story):
         done, delay = f"{self.waiter_name} finished {self.job}", format_span(self.delay)
         cost = f"After the crash, {self.waiter_name} waited {delay} for {self.resource}."
         guarantee = "The running processes never held more of a resource than there is."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{done} without {self.holder_name}. {guarantee} {cost}", f"{done}. {guarantee} {cost}"),
             fitting_brief(f"{done}; {self.resource} was stuck {delay}, never over-allocated.", f"{done}."),
             finished,
@@ -122,9 +122,9 @@ class ExpiringLease(Story):
     def patience(self, sim: NegotiationRun) -> int:
         return super().patience(sim) + self.lease
 
-    def _withdrawal(self, sim: NegotiationRun) -> Stop | None:
+    def _withdrawal(self, sim: NegotiationRun) -> StoryStop | None:
         """Return the last stop if the waiter has given up its request without getting the resource."""
         waiter = one_of(Process, sim, self.waiter)
         if self.notes(notes.Acquired) or (waiter.attempt == self.attempt and waiter.pending is not None):
             return None
-        return Stop(f"{self.waiter_name} withdrew its request before it got {self.resource}.", is_ending=True)
+        return StoryStop(f"{self.waiter_name} withdrew its request before it got {self.resource}.", is_ending=True)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
@@ -63,8 +63,8 @@ class MissedChoice(Story):
         self.own = next(iter(proposer.waiting.values())).text
         self.chosen = ""
 
-    def open(self, sim: PaxosRun) -> Stop:
-        return Stop(
+    def open(self, sim: PaxosRun) -> StoryStop:
+        return StoryStop(
             f"{self.name} crashed before it could propose its value “{self.own}” for slot {self.slot}. "
             "The slot is still open to other proposers.",
             fitting_brief(
@@ -73,13 +73,13 @@ class MissedChoice(Story):
         )
 
     @stage("Wait for the choice", "No value was chosen in slot {slot}")
-    def choice(self, sim: PaxosRun) -> Stop | None:
+    def choice(self, sim: PaxosRun) -> StoryStop | None:
         decided = self.first(notes.Decided, lambda note: note.data.slot == self.slot)
         if decided is None or _is_vote_in_flight(sim, self.slot):
             return None
         self.chosen = decided.data.value
         unaware = f"{self.name} does not know."
-        return Stop(
+        return StoryStop(
             f"A quorum ({sim.params.phase2_quorum:,} of {plural(sim.params.acceptors, 'acceptor')}) accepted "
             f"“{self.chosen}”, so it is chosen in slot {self.slot}. {self.name} is down, and does not know.",
             fitting_brief(f"“{self.chosen}” is chosen in slot {self.slot}; {unaware}", f"A value is chosen; {unaware}"),
@@ -99,9 +99,9 @@ class Adoption(Story):
         self.round = 0
         """The round of the ballot that adopts the chosen value, or 0."""
 
-    def open(self, sim: PaxosRun) -> Stop:
+    def open(self, sim: PaxosRun) -> StoryStop:
         wish = f"{self.name} restarted, and still wants slot {self.slot}"
-        return Stop(
+        return StoryStop(
             fitting_text(
                 f"{wish} for “{self.own}”, although “{self.chosen}” is chosen there. "
                 f"It first needs promises from {plural(sim.params.phase1_quorum, 'acceptor')}.",
@@ -111,17 +111,17 @@ class Adoption(Story):
         )
 
     @stage("Wait for the promises", "{name} got no quorum of promises for slot {slot}")
-    def adoption(self, sim: PaxosRun) -> Stop | None:
+    def adoption(self, sim: PaxosRun) -> StoryStop | None:
         proposed = self.first(notes.Proposes, lambda note: (note.agent, note.data.slot) == (self.proposer, self.slot))
         if proposed is None:
             text = f"{self.name} caught up on slot {self.slot} before it could propose a value."
-            return Stop(text, is_ending=True) if self._has_learned(sim) else None
+            return StoryStop(text, is_ending=True) if self._has_learned(sim) else None
         if proposed.data.value != self.chosen:
             text = f"The promises missed the chosen value of slot {self.slot}."
-            return Stop(text, note=proposed, tone="bad", is_ending=True)
+            return StoryStop(text, note=proposed, tone="bad", is_ending=True)
         self.round = proposed.data.ballot
         rule = f"so {self.name} must propose it"
-        return Stop(
+        return StoryStop(
             f"The promises for the higher ballot {self.round}:{self.name} report that “{self.chosen}” was accepted "
             f"in slot {self.slot}, {rule} instead of its own value.",
             fitting_brief(f"Promises report “{self.chosen}”, {rule}.", f"Promises report a value, {rule}."),
@@ -129,13 +129,13 @@ class Adoption(Story):
         )
 
     @stage("Wait for the outcome", "{name} did not learn the value of slot {slot}")
-    def guarantee(self, sim: PaxosRun) -> Stop | None:
+    def guarantee(self, sim: PaxosRun) -> StoryStop | None:
         learned = self.first(notes.Learnt, lambda note: (note.agent, note.data.slot) == (self.proposer, self.slot))
         if learned is None:
             return None
         delay, held = format_span(learned.time - self.start), f"Slot {self.slot} still has one value"
         cost = f"{self.name} took {delay} to learn that, and its own value needs a later slot."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{held}, “{self.chosen}”, so agreement holds. {cost}", f"{held}. {cost}"),
             fitting_brief(f"{held}; {self.name} learned it in {delay}.", f"{held}."),
             tone="good",

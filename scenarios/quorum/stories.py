@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
@@ -79,16 +79,16 @@ class MissedWrite(Story):
             node_of(sim, self.node).data.get(self.key, ()), latest_versions(sim, self.key)
         )
 
-    def open(self, sim: QuorumRun) -> Stop:
+    def open(self, sim: QuorumRun) -> StoryStop:
         n, r, w = sim.params.n, sim.params.r, sim.params.w
-        return Stop(
+        return StoryStop(
             f"{self.name} crashed. Each of its keys still has {n - 1} of {n} replicas, "
             f"which is enough: a read needs {r}, and a write {w}.",
             f"{self.name} crashed; its keys still have {n - 1} of {n} replicas.",
         )
 
     @stage("Wait for a write", "No put missed {name}")
-    def write(self, sim: QuorumRun) -> Stop | None:
+    def write(self, sim: QuorumRun) -> StoryStop | None:
         for note in self.heard.pop(notes.Wrote, []):
             wrote, held = note.data, node_of(sim, self.node).data.get(note.data.key, ())
             is_replica = self.node in current_ring(sim).replicas(wrote.key)
@@ -97,7 +97,7 @@ class MissedWrite(Story):
                 self.key = wrote.key
                 label = abbreviate(self.key, MAX_TERM_LENGTH)
                 put = f"{sim.names[note.agent]} put {label} = {_describe((wrote.version,))}"
-                return Stop(
+                return StoryStop(
                     f"{put}. The write succeeded once {sim.params.w} of {sim.params.n} replicas had acknowledged it. "
                     f"{self.name} missed it, and still has {_describe(held)}.",
                     f"{put} without {self.name}, which is now stale.",
@@ -124,27 +124,27 @@ class StaleReplica(Story):
         for heard in self.heard.values():
             heard[:] = [note for note in heard if note.data.key == self.key]
 
-    def open(self, sim: QuorumRun) -> Stop:
+    def open(self, sim: QuorumRun) -> StoryStop:
         calls = [(client.name, client.operation.call) for client in sim.alive(Client) if client.operation]
         reader = next((name for name, call in calls if (call.name, call.key) == ("get", self.key)), "")
         fact = f"{self.name} restarted with a stale {self.label}"
         new = _describe(latest_versions(sim, self.key))
         text = f"{fact}: it has {self.old}, and the latest version is {new}."
         if not reader:
-            return Stop(text, f"{fact}.")
-        return Stop(f"{text} {reader} is reading {self.label} right now.", f"{fact}, which {reader} is reading.")
+            return StoryStop(text, f"{fact}.")
+        return StoryStop(f"{text} {reader} is reading {self.label} right now.", f"{fact}, which {reader} is reading.")
 
     @stage("Wait for the read", "Nothing updated {label} on {name}")
-    def repair(self, sim: QuorumRun) -> Stop | None:
+    def repair(self, sim: QuorumRun) -> StoryStop | None:
         if node_of(sim, self.node).data.get(self.key, ()) == self.held:
             return None
         repaired = self.first(notes.Repaired, lambda note: note.agent == self.node)
         if repaired is None or self._has_write_before(sim, repaired.index):
             self.repair_time = sim.now + 1
-            return Stop(f"A new write updated {self.label} on {self.name} before any read repair.")
+            return StoryStop(f"A new write updated {self.label} on {self.name} before any read repair.")
         self.repair_time, event = repaired.time, sim.trace.ring.at(repaired.index)
         if repaired.data.source != "read repair" or event is None:
-            return Stop(f"{self.name} got a newer {self.label} by {repaired.data.source}.", note=repaired)
+            return StoryStop(f"{self.name} got a newer {self.label} by {repaired.data.source}.", note=repaired)
         client = sim.agents[event[SOURCE]]
         assert isinstance(client, Client)
         if client.operation and client.operation.number == event[MESSAGE].request[0]:
@@ -152,9 +152,9 @@ class StaleReplica(Story):
         gets = [note for note in self.notes(notes.Got) if note.agent == client.id]
         got = next((note for note in reversed(gets) if note.time - note.data.latency < event[SENT]), None)
         if got is None:
-            return Stop(f"{client.name} updated {self.label} on {self.name} by read repair.", note=repaired)
+            return StoryStop(f"{client.name} updated {self.label} on {self.name} by read repair.", note=repaired)
         new = _describe(got.data.versions)
-        return Stop(
+        return StoryStop(
             fitting_text(
                 f"{self.name} answered {client.name}'s get of {self.label} with {self.old}, but another replica had "
                 f"the newer {new}. The get returned {new}, and a read repair updated {self.name}.",
@@ -168,10 +168,10 @@ class StaleReplica(Story):
         )
 
     @stage("Check the guarantee", "The reads were not checked")
-    def guarantee(self, sim: QuorumRun) -> Stop:
+    def guarantee(self, sim: QuorumRun) -> StoryStop:
         params, delay = sim.params, format_span(self.repair_time - self.missed_time)
         rule, cost = f"{params.r} + {params.w} > {params.n}", f"{self.label} was stale on {self.name} for {delay}."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"No get has missed an acknowledged write: r + w > n ({rule}), so every read quorum overlaps every write "
             f"quorum. {cost}",
             fitting_brief(f"No stale read, as {rule}. {cost}", f"No stale read, as {rule}."),

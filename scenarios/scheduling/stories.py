@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from scenarios.common import busy_time
 from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_crash
@@ -58,21 +58,21 @@ class LostTask(Story):
         for kind in (notes.Started, notes.Completed):
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.data.task == self.task_id]
 
-    def open(self, sim: SchedulingRun) -> Stop:
+    def open(self, sim: SchedulingRun) -> StoryStop:
         crash = f"{self.worker_name} crashed {format_span(self.lost_work)} into {self.task}"
-        return Stop(
+        return StoryStop(
             f"{crash}, and that work is lost. The scheduler gets no notice of a crash, so it leaves {self.task} with "
             f"{self.worker_name} until the heartbeat timeout.",
             f"{crash}. The scheduler is not told.",
         )
 
     @stage("Wait for the timeout", "The scheduler did not declare {worker_name} dead")
-    def timeout(self, sim: SchedulingRun) -> Stop | None:
+    def timeout(self, sim: SchedulingRun) -> StoryStop | None:
         dead = self.first(notes.WorkerDead, lambda note: note.data.worker == self.worker)
         if dead is None:
             return None
         silence = f"{self.worker_name} was silent for over {sim.params.max_missed:,} heartbeat"
-        return Stop(
+        return StoryStop(
             f"{silence} intervals. The scheduler declares it dead {format_span(dead.time - self.start)} after the "
             f"crash, and takes {self.task} back.",
             f"{silence}s: {self.task} is reclaimed.",
@@ -80,7 +80,7 @@ class LostTask(Story):
         )
 
     @stage("Wait for another worker", "No other worker started {task}")
-    def second_run(self, sim: SchedulingRun) -> Stop | None:
+    def second_run(self, sim: SchedulingRun) -> StoryStop | None:
         started = self.first(notes.Started)
         if started is None:
             return None
@@ -89,17 +89,17 @@ class LostTask(Story):
         assert dead is not None
         wait = started.time - dead.time
         queued = f" {self.task} waited {format_span(wait)} for its turn." if wait >= SECOND else ""
-        return Stop(f"{brief} The scheduler keeps each task until it has a result.{queued}", brief, started)
+        return StoryStop(f"{brief} The scheduler keeps each task until it has a result.{queued}", brief, started)
 
     @stage("Wait for the result", "No worker completed {task}")
-    def result(self, sim: SchedulingRun) -> Stop | None:
+    def result(self, sim: SchedulingRun) -> StoryStop | None:
         completed = self.first(notes.Completed)
         if completed is None:
             return None
         name, delay = sim.names[completed.data.worker], completed.time - self.planned_end
         timing = f"{format_span(abs(delay))} {'later' if delay >= 0 else 'earlier'} than first planned"
         cost = f"{self.task} ended {timing}."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"{name} completed {self.task}, so the crash lost no task, and the scheduler has accepted no result "
             f"twice. {cost}",
             f"{name} completed {self.task} once, {timing}.",

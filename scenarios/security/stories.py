@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import fitting_brief, violation_stop
 from scenarios.security import notes
@@ -48,29 +48,29 @@ class AttackStory(Story):
 class Forgery(AttackStory):
     """Follows the first task that the adversary forges in a client's name."""
 
-    def open(self, sim: SecurityRun) -> Stop:
+    def open(self, sim: SecurityRun) -> StoryStop:
         change = "switches from its usual replays to" if sim.params.attack == "replay" else "now sends"
-        return Stop(
+        return StoryStop(
             f"The adversary {change} forged tasks. It has no client's key, "
             "so it uses its own, with a certificate that it has issued itself.",
             "The adversary poses as clients, with its own certificate.",
         )
 
     @stage("Wait for a forgery", "No worker rejected a forgery")
-    def rejection(self, sim: SecurityRun) -> Stop | None:
+    def rejection(self, sim: SecurityRun) -> StoryStop | None:
         if self.find_denial(sim, "forged", "signatures") is None:
             return None
         step = "handshake" if sim.params.encryption else "task"
-        return Stop(
+        return StoryStop(
             f"The adversary posed as {self.client}. {self.worker} rejected its {step} at the signature check, "
             "because the authority has not signed that certificate.",
             f"{self.worker} rejects a fake {self.client}: the authority did not certify it.",
         )
 
     @stage("Check the guarantee", "The attack was not checked")
-    def guarantee(self, sim: SecurityRun) -> Stop:
+    def guarantee(self, sim: SecurityRun) -> StoryStop:
         cost = f"The fake {self.client} cost {self.worker} one certificate check and one audit log entry."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"Every task that a worker has accepted in this run came from its claimed sender. {cost}",
             f"No forgery was accepted; the fake {self.client} cost one log entry.",
             tone="good",
@@ -84,19 +84,19 @@ class Replay(AttackStory):
         super().__init__(sim)
         self.action = ""
 
-    def open(self, sim: SecurityRun) -> Stop:
-        return Stop(
+    def open(self, sim: SecurityRun) -> StoryStop:
+        return StoryStop(
             "The adversary returns to its usual attack, and replays real requests. A copy has the client's valid "
             "signature, so the signature check cannot stop it.",
             "The adversary returns to replaying validly signed requests.",
         )
 
     @stage("Wait for a replay", "No worker rejected a replay")
-    def rejection(self, sim: SecurityRun) -> Stop | None:
+    def rejection(self, sim: SecurityRun) -> StoryStop | None:
         if (case := self.find_denial(sim, "replayed", "replay_protection")) is None:
             return None
         self.action, reason = case.decision.action, case.decision.reason
-        return Stop(
+        return StoryStop(
             f"The copy of “{self.action}” from {self.client} passed the signature check, but {self.worker} rejected "
             f"it: {reason}. Each task has a nonce, a number for a single use.",
             fitting_brief(
@@ -106,10 +106,10 @@ class Replay(AttackStory):
         )
 
     @stage("Check the guarantee", "The attack was not checked")
-    def guarantee(self, sim: SecurityRun) -> Stop:
+    def guarantee(self, sim: SecurityRun) -> StoryStop:
         nonces = plural(one_of(Worker, sim, sim.ids[self.worker]).remembered_nonces, "nonce")
         cost = f"To detect copies like that of “{self.action}”, {self.worker} stores {nonces} until their tasks expire."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"No worker has accepted a task twice in this run. {cost}",
             f"No task ran twice; {self.worker} stores {nonces} to detect copies.",
             tone="good",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.agent_names import names_of
 from scenarios.common.planned_story import violation_stop
@@ -47,20 +47,20 @@ class ConsumerCrash(Story):
     def _committed(self, sim: StreamsRun) -> int:
         return cluster.first_uncommitted(sim, self.partition, cluster.leader_log(sim, self.partition))
 
-    def open(self, sim: StreamsRun) -> Stop:
-        return Stop(
+    def open(self, sim: StreamsRun) -> StoryStop:
+        return StoryStop(
             f"{self.name} crashed while it owned {plural(len(self.partitions), 'partition')}. A partition has one "
             f"reader, so the records of {self.partition} wait until the coordinator notices the crash.",
             f"{self.name} crashed; records of {self.partition} wait for their one reader.",
         )
 
     @stage("Wait for the timeout", "The coordinator did not evict {name}")
-    def eviction(self, sim: StreamsRun) -> Stop | None:
+    def eviction(self, sim: StreamsRun) -> StoryStop | None:
         noted = self.first(notes.Evicted, lambda one: one.data.consumer == self.consumer)
         if noted is None:
             return None
         self.offset, timeout = self._committed(sim), format_span(round(sim.params.session_timeout * SECOND))
-        return Stop(
+        return StoryStop(
             f"The coordinator had no heartbeat from {self.name} for the session timeout of {timeout}, so it evicted "
             f"{self.name}. A rebalance finds a new reader for {self.partition}.",
             f"No heartbeat for {timeout}: {self.name} is evicted and loses {self.partition}.",
@@ -69,7 +69,7 @@ class ConsumerCrash(Story):
         )
 
     @stage("Wait for the takeover", "No consumer took over {partition}")
-    def takeover(self, sim: StreamsRun) -> Stop | None:
+    def takeover(self, sim: StreamsRun) -> StoryStop | None:
         noted = self.first(
             notes.Assigned, lambda one: self.partition in one.data.partitions and one.agent != self.consumer
         )
@@ -77,7 +77,7 @@ class ConsumerCrash(Story):
             return None
         self.backlog = cluster.leader_log(sim, self.partition).end.offset - self.offset
         self.pause, owner = noted.time - self.start, sim.names[noted.agent]
-        return Stop(
+        return StoryStop(
             f"{owner} took over {self.partition} with a lag of {plural(self.backlog, 'record')}. It resumed at the "
             f"committed offset {self.offset:,}, the group's record of its progress.",
             f"{owner} took over {self.partition} at the committed offset {self.offset:,}; lag {self.backlog:,}.",
@@ -85,15 +85,15 @@ class ConsumerCrash(Story):
         )
 
     @stage("Wait for the commit", "The group did not commit the waiting records of {partition}")
-    def catch_up(self, sim: StreamsRun) -> Stop | None:
+    def catch_up(self, sim: StreamsRun) -> StoryStop | None:
         skipped = [noted.data.partition for noted in self.notes(notes.Skipped)]
         if self.partition in skipped or self.first(notes.OffsetReset, lambda one: one.data.partition == self.partition):
-            return Stop(f"Retention or a seek has moved the offset of {self.partition}.", tone="warn")
+            return StoryStop(f"Retention or a seek has moved the offset of {self.partition}.", tone="warn")
         if self._committed(sim) < self.offset + self.backlog:
             return None
         records, pause = plural(self.backlog, "record"), format_span(self.pause)
         cost = f"The crash left {self.partition} unread for {pause}."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"The group has processed and committed the {records} that waited in {self.partition}, and skipped none. "
             f"Any lag there is from newer records. {cost}",
             f"{self.partition}: {records} committed, none skipped; unread for {pause}.",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import violation_stop
 from scenarios.voting import notes
@@ -58,36 +58,36 @@ class NoQuorum(Story):
         polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
         return max(super().patience(sim), polls)
 
-    def open(self, sim: VotingRun) -> Stop:
+    def open(self, sim: VotingRun) -> StoryStop:
         voters = len(chair_of(sim).poll.roll)
         down = f"{voters - len(sim.alive(Voter)):,} of {plural(voters, 'voter')}"
-        return Stop(
+        return StoryStop(
             f"{down} crashed. Poll {self.poll} needs a quorum of {plural(self.quorum, 'vote')}, "
             f"but the running voters have only {self.votes:,}.",
             f"{down} crashed. Poll {self.poll} needs {plural(self.quorum, 'vote')}.",
         )
 
     @stage("Wait for the ballots", "Not every running voter voted in poll {poll}")
-    def ballots(self, sim: VotingRun) -> Stop | None:
+    def ballots(self, sim: VotingRun) -> StoryStop | None:
         poll = chair_of(sim).poll
         if poll.proposal.poll != self.poll or any(voter.id not in poll.box for voter in sim.alive(Voter)):
             return None
         self.votes = poll.tally(poll.box).weight_present  # a vote that is delegated to a crashed voter is lost
         votes = f"{self.votes:,} of {self.quorum:,} required votes"
-        return Stop(
+        return StoryStop(
             f"Every running voter has voted, and poll {self.poll} has {votes}. "
             "The chair cannot tell a crashed voter from a slow one, so it waits until the deadline.",
             f"Poll {self.poll} has {votes}, so the chair waits.",
         )
 
     @stage("Wait for the deadline", "Poll {poll} did not lapse")
-    def deadline(self, sim: VotingRun) -> Stop | None:
+    def deadline(self, sim: VotingRun) -> StoryStop | None:
         lapsed = self.first(notes.Lapsed, lambda note: note.data.poll == self.poll)
         if lapsed is None:
             return None
         waited = format_span(round(sim.params.deadline * SECOND))
         cost = f"The chair waited for the whole {waited}."
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             f"Poll {self.poll} closed without a winner: with {self.votes:,} of {self.quorum:,} required votes, "
             f"the chair may not declare one. {cost}",
             f"No quorum after {waited}, so poll {self.poll} decides nothing.",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Stop, Story, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
 from scenarios.common.sole_fault import sole_crash
 from scenarios.workflow import notes
@@ -73,19 +73,19 @@ class LostStep(Story):
         for kind in self.hears:
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.data.execution == self.execution]
 
-    def open(self, sim: WorkflowRun) -> Stop:
+    def open(self, sim: WorkflowRun) -> StoryStop:
         crash = f"{self.worker_name} crashed during {self.step}."
         text = f"{crash} The service has applied that step's effect, but its result is lost."
         kept = f" The history records {self.finished} as done." if self.finished else ""
-        return Stop(fitting_text(text + kept, text), fitting_brief(f"{crash} Its result is lost.", crash))
+        return StoryStop(fitting_text(text + kept, text), fitting_brief(f"{crash} Its result is lost.", crash))
 
     @stage("Wait for the timeout", "The orchestrator did not declare {worker_name} dead")
-    def timeout(self, sim: WorkflowRun) -> Stop | None:
+    def timeout(self, sim: WorkflowRun) -> StoryStop | None:
         lost = self.first(notes.WorkerLost, lambda note: note.data.worker == self.worker)
         if lost is None:
             return self._cancellation(sim)
         missed = f"{self.worker_name} missed {MISSED_HEARTBEATS} heartbeats"
-        return Stop(
+        return StoryStop(
             f"{missed}, so the orchestrator declares it dead. It takes {self.step} back, and keeps every result "
             "that is in the history.",
             f"{missed}: {self.step} is reclaimed.",
@@ -93,7 +93,7 @@ class LostStep(Story):
         )
 
     @stage("Wait for the second run", "No other worker ran {step}")
-    def second_run(self, sim: WorkflowRun) -> Stop | None:
+    def second_run(self, sim: WorkflowRun) -> StoryStop | None:
         holder = orchestrator_of(sim).holders.get(self.token)
         repeat = self.first(
             notes.Deduplicated, lambda note: note.data.state == self.state and holder in (None, note.data.worker)
@@ -102,7 +102,7 @@ class LostStep(Story):
         if repeat is None or is_queued or repeat.data.worker == self.worker:
             return self._cancellation(sim)
         rerun = f"{sim.names[repeat.data.worker]} runs {self.step} again"
-        return Stop(
+        return StoryStop(
             f"{rerun}. Its call has the same idempotency key, so the service returns the stored result, and does not "
             "repeat the effect.",
             fitting_brief(f"{rerun}; the service skips the effect.", f"{rerun}."),
@@ -110,17 +110,17 @@ class LostStep(Story):
         )
 
     @stage("Wait for the result", "No worker completed {step}")
-    def result(self, sim: WorkflowRun) -> Stop | None:
+    def result(self, sim: WorkflowRun) -> StoryStop | None:
         completed = self.first(notes.TaskCompleted, lambda note: note.data.visit == self.visit)
         if completed is None:
             return self._cancellation(sim)
         delay = format_span(completed.time - self.start)
         cost = f"The result came {delay} after the crash."
         if self.first(notes.TaskCompleted, lambda note: note.data.visit in self.past_visits):
-            return Stop(f"{self.step} is done, but a finished step ran again.", tone="bad")
+            return StoryStop(f"{self.step} is done, but a finished step ran again.", tone="bad")
         done = f"{self.step} is done: it ran twice, and had its effect once."
         kept = f"No worker repeated {self.finished}. " if self.finished else ""
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{done} {kept}{cost}", f"{done} {cost}"),
             fitting_brief(
                 f"{self.step} is done: one effect, no finished step repeated.", f"{self.step} had its effect once."
@@ -129,11 +129,11 @@ class LostStep(Story):
             "good",
         )
 
-    def _cancellation(self, sim: WorkflowRun) -> Stop | None:
+    def _cancellation(self, sim: WorkflowRun) -> StoryStop | None:
         """Return the last stop if the step's attempt has ended without a result."""
         is_completed = self.first(notes.TaskCompleted, lambda note: note.data.visit == self.visit)
         if is_completed or orchestrator_of(sim).find_task(self.token) is not None:
             return None
         brief = f"This attempt at {self.step} ended without a result."
         rule = "A timeout, the failure of another branch or a cancellation ends an attempt."
-        return Stop(f"{brief} {rule}", brief, tone="warn", is_ending=True)
+        return StoryStop(f"{brief} {rule}", brief, tone="warn", is_ending=True)

@@ -14,7 +14,7 @@ from app.ui.guides.walkthrough import Walkthrough
 from app.ui.screens.live.screen import LiveScreen
 from app.ui.screens.live.why.violation import ViolationScreen
 from engine.base.duration import SECOND
-from engine.declarations.stories import Stop, Story, stage
+from engine.declarations.stories import Story, StoryStop, stage
 from engine.views.framing import Framer
 from scenarios.catalog import FEATURED
 from scenarios.launch import read_script
@@ -230,7 +230,7 @@ async def test_a_stop_follows_its_violation_on_the_screen_and_why_explains_the_v
 
 class Waiting(Story):
     def open(self, sim):
-        return Stop("It has begun.")
+        return StoryStop("It has begun.")
 
     @stage("Wait for the end", "Nothing happened")
     def end(self, sim):

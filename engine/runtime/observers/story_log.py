@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import NEVER, format_span
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.stories import ChooseStory, Stage, Stop, Story, Trigger, screen_time
+from engine.declarations.stories import ChooseStory, Stage, Story, StoryStop, Trigger, screen_time
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -25,7 +25,7 @@ MAX_NOTES = 400  # of each class, in one story
 class ToldStop(NamedTuple):
     """The stop `number` of `total` in its story, which the run reached at `time` (µs), after the event `event`."""
 
-    stop: Stop
+    stop: StoryStop
     time: int
     event: int
     number: int
@@ -138,7 +138,7 @@ class StoryLog:
             self._tell(story, stop, sim.now + 1)
         elif waited >= story.patience(sim):
             missed = f"{stage.missed.format_map(vars(story))} within {format_span(waited)}."
-            self._tell(story, Stop(missed, tone="warn", is_ending=True), sim.now + 1, is_missed=True)
+            self._tell(story, StoryStop(missed, tone="warn", is_ending=True), sim.now + 1, is_missed=True)
 
     def _schedule(self, intervals: int) -> None:
         """Set the next test to 1 µs before the time of its stop.
@@ -155,7 +155,7 @@ class StoryLog:
                 heard.append(note)
         self._serial = notes.total
 
-    def _tell(self, story: Story, stop: Stop, time: int, *, is_missed: bool = False) -> None:
+    def _tell(self, story: Story, stop: StoryStop, time: int, *, is_missed: bool = False) -> None:
         story.stops += 1
         total = story.stops if stop.is_ending else max(story.stops, 1 + len(story.stages()))
         self.stops = [*self.stops, ToldStop(stop, time, self._sim.events, story.stops, total, is_missed)][-MAX_STOPS:]

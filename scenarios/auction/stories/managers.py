@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from engine.base.duration import format_span
 from engine.base.plural import join_with_and
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stage, Stop, Story, stage
+from engine.declarations.stories import Stage, Story, StoryStop, stage
 from engine.runtime.events import SOURCE
 from engine.runtime.trace.trace import Noted
 from scenarios.auction import cluster, notes, waiting
@@ -21,11 +21,11 @@ from scenarios.auction.witness import Witness
 MAX_NAMED_TASKS = 3
 
 
-def _with_guarantee(sim: AuctionRun, event: str, cost: str, brief_cost: str) -> Stop:
+def _with_guarantee(sim: AuctionRun, event: str, cost: str, brief_cost: str) -> StoryStop:
     """Return the last stop of a story about leadership, with the result of the invariant `one-manager`."""
     is_broken = sentences.is_broken(sim, "one-manager")
     guarantee = "Two managers have led at once." if is_broken else "Two managers never led at once."
-    return Stop(f"{event} {guarantee} {cost}", f"{guarantee} {brief_cost}", tone="bad" if is_broken else "good")
+    return StoryStop(f"{event} {guarantee} {cost}", f"{guarantee} {brief_cost}", tone="bad" if is_broken else "good")
 
 
 def _describe_role(sim: AuctionRun, voter: int) -> str:
@@ -59,25 +59,25 @@ class Failover(TaskStory):
         trust = [self.trust] if self._uncopied_trust else []
         return [self.vote, *trust, self.old_leases, self.first_award, self.outcome]
 
-    def open(self, sim: AuctionRun) -> Stop:
+    def open(self, sim: AuctionRun) -> StoryStop:
         name = sim.names[self.voter]
         if sim.lifecycle.is_up(self.voter):
-            return Stop(
+            return StoryStop(
                 f"{name} restarts, and no manager leads. A manager always restarts as a standby, so only an election "
                 "can give the market a leader.",
                 f"{name} restarts. Nobody awards tasks until a standby wins an election.",
             )
         if not getattr(sim.agents[self.voter], "acting", False):
             brief = f"{name} crashes before any manager leads. The others can still vote."
-            return Stop(f"{brief} Nobody awards tasks until a standby wins an election.", brief)
-        return Stop(
+            return StoryStop(f"{brief} Nobody awards tasks until a standby wins an election.", brief)
+        return StoryStop(
             f"The manager {name} crashes, and its heartbeats stop. Nobody awards tasks or renews leases until "
             "its standby wins an election.",
             f"The manager {name} crashes. Its heartbeats stop, and nobody awards tasks.",
         )
 
     @stage("Wait for the election", "No standby won an election")
-    def vote(self, sim: AuctionRun) -> Stop | None:
+    def vote(self, sim: AuctionRun) -> StoryStop | None:
         takeover = self._takeover()
         grant = sim.trace.raw_event(takeover.index) if takeover else None
         if takeover is None or grant is None:
@@ -85,7 +85,7 @@ class Failover(TaskStory):
         self.leader, voter = sim.names[takeover.agent], one_of(Witness, sim, grant[SOURCE])
         self._uncopied_trust = _uncopied_trust(sim, self.voter)  # a copy may have been in flight at the crash
         lease = format_span(voter.leadership_lease)
-        return Stop(
+        return StoryStop(
             f"{self.leader} hears no heartbeat, and asks for votes. {_describe_role(sim, voter.id)} has heard none for "
             f"{lease}, so it votes yes. With that vote and its own, 2 of 3, {self.leader} takes over.",
             f"No heartbeat for {lease}: {self.leader} takes over, with its own vote and {voter.name}'s.",
@@ -93,36 +93,36 @@ class Failover(TaskStory):
         )
 
     @stage("See what it inherits", "{leader} did not start to lead")
-    def trust(self, sim: AuctionRun) -> Stop:
+    def trust(self, sim: AuctionRun) -> StoryStop:
         assert self._uncopied_trust is not None
         contractor, before = self._uncopied_trust
         present = format_trust(cluster.next_trust(cluster.acting_manager(sim, self.market), contractor))
         change = f"{sim.names[self.voter]}'s trust in {sim.names[contractor]} was {format_trust(before)}"
-        return Stop(
+        return StoryStop(
             f"{change}, but {self.leader} starts at {present}. A leader copies its trust in a contractor to the "
             "standby only with a task that the contractor has won.",
             f"{change}. {self.leader} has no copy, and starts at {present}.",
         )
 
     @stage("See why it waits", "{leader} did not start to lead")
-    def old_leases(self, sim: AuctionRun) -> Stop:
+    def old_leases(self, sim: AuctionRun) -> StoryStop:
         manager = cluster.acting_manager(sim, self.market)
         held, wait = [one.task.id for one in waiting.held_back_tasks(manager)], format_span(manager.takeover_delay)
         if not held:
-            return Stop(
+            return StoryStop(
                 f"An award that {manager.name} has not heard of could last another {wait}, so it would hold back "
                 "older tasks. But none is waiting.",
                 f"Old leases can last {wait}, but {manager.name} has no older task to hold back.",
             )
         tasks = join_with_and(held) if len(held) <= MAX_NAMED_TASKS else f"the {len(held)} waiting tasks"
-        return Stop(
+        return StoryStop(
             f"{manager.name} cannot know whether an earlier leader awarded {tasks}. So it holds "
             f"{'them' if len(held) > 1 else 'it'} back for {wait}, until any old lease has expired.",
             f"{manager.name} holds back older tasks for {wait}, until any old lease expires.",
         )
 
     @stage("Wait for its first award", "{leader} awarded no task")
-    def first_award(self, sim: AuctionRun) -> Stop | None:
+    def first_award(self, sim: AuctionRun) -> StoryStop | None:
         award, takeover = self._first_award(), self._takeover()
         if award is None or takeover is None:
             return None
@@ -134,8 +134,8 @@ class Failover(TaskStory):
             return None
         winner = sim.names[award.data.to]
         if record.task.released < takeover.time:
-            return Stop(f"{task} is the first task that {self.leader} awards. It goes to {winner}.", note=award)
-        return Stop(
+            return StoryStop(f"{task} is the first task that {self.leader} awards. It goes to {winner}.", note=award)
+        return StoryStop(
             f"{task} is new, so no earlier leader can have awarded it. {self.leader} need not hold it back, and "
             f"awards it to {winner}.",
             f"{task} is new, so {self.leader} need not hold it back. {winner} wins it.",
@@ -143,7 +143,7 @@ class Failover(TaskStory):
         )
 
     @stage("Let old leases expire", "The old leases did not expire")
-    def outcome(self, sim: AuctionRun) -> Stop | None:
+    def outcome(self, sim: AuctionRun) -> StoryStop | None:
         manager, award = cluster.acting_manager(sim, self.market), self._first_award()
         if award is None or manager.ctx.steady < manager.old_leases_expiry:
             return None
@@ -179,18 +179,18 @@ class VoterCrash(Story):
     def stages(self) -> Sequence[Stage]:
         return [self.payment] if self._is_standby else []
 
-    def open(self, sim: AuctionRun) -> Stop:
+    def open(self, sim: AuctionRun) -> StoryStop:
         leader = one_of(Manager, sim, self.leader)
         other = next(sim.names[voter] for voter in leader.voters if voter != self.voter)
         crash = f"{_describe_role(sim, self.voter)} crashes."
-        return Stop(
+        return StoryStop(
             f"{crash} {leader.name} and {other} are still 2 of the 3 voters, so the acks of {other} renew the "
             f"leadership lease. If {leader.name} fails too, no manager can take over.",
             f"{crash} {leader.name} still has 2 of 3 votes, with {other}.",
         )
 
     @stage("Wait for a payment", "The manager paid for no task")
-    def payment(self, sim: AuctionRun) -> Stop | None:
+    def payment(self, sim: AuctionRun) -> StoryStop | None:
         paid = self.first(notes.Paid, lambda note: note.agent == self.leader and note.data.alone)
         if paid is None:
             return None
@@ -198,7 +198,7 @@ class VoterCrash(Story):
         result = self.first(notes.Delivered, lambda note: note.data.task == task)
         silence = format_span(partner_timeout(leader))
         since, cause = (result.time, "the work ended") if result else (self.start, "the crash")
-        return Stop(
+        return StoryStop(
             f"{leader.name} pays only once its standby has a copy of the result, or has been silent for {silence}. "
             f"So it now pays for {task} without {standby}, {format_span(paid.time - since)} after {cause}.",
             f"{standby} has been silent for {silence}, so {leader.name} pays for {task} without its copy.",
@@ -219,17 +219,17 @@ class VoterRestart(Story):
     def stages(self) -> Sequence[Stage]:
         return [self.caught_up] if self._is_manager else []
 
-    def open(self, sim: AuctionRun) -> Stop:
+    def open(self, sim: AuctionRun) -> StoryStop:
         if not self._is_manager:
             brief = f"The witness {self.name} restarts, and acks heartbeats again."
-            return Stop(f"{brief} Its promised term was on disk, so it cannot vote twice in one term.", brief)
-        return Stop(
+            return StoryStop(f"{brief} Its promised term was on disk, so it cannot vote twice in one term.", brief)
+        return StoryStop(
             f"{self.name} restarts. A manager always restarts as a standby, because its partner may have taken over.",
             f"{self.name} restarts as a standby, because its partner may lead.",
         )
 
     @stage("Let it catch up", "{name} got no copy of the records")
-    def caught_up(self, sim: AuctionRun) -> Stop | None:
+    def caught_up(self, sim: AuctionRun) -> StoryStop | None:
         standby, leader = one_of(Manager, sim, self.voter), cluster.acting_manager(sim, self.market)
         if standby.stale or standby.acting:
             return None
@@ -251,9 +251,9 @@ class NoMajority(Story):
         super().__init__(sim)
         self._count = f"Only {running} of {voters} voters runs" if running else f"None of the {voters} voters runs"
 
-    def open(self, sim: AuctionRun) -> Stop:
+    def open(self, sim: AuctionRun) -> StoryStop:
         rule = f"{self._count}. A leader needs {self.MAJORITY} votes"
-        return Stop(
+        return StoryStop(
             f"{rule} to win or renew its lease, and no task is awarded without that lease.",
             f"{rule} to award tasks.",
             tone="warn",

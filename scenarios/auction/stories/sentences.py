@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.plural import join_with_and
-from engine.declarations.stories import Stop
+from engine.declarations.stories import StoryStop
 from scenarios.auction import cluster
 from scenarios.auction.manager import MIN_TRUST, Manager
 from scenarios.auction.reasons import RoundReasons, format_trust
@@ -70,21 +70,23 @@ def is_settled(sim: AuctionRun, followed: FollowedTask) -> bool:
     return record is not None and record.has_ended and (record.paid or record.state != "done")
 
 
-def failed_task(sim: AuctionRun, followed: FollowedTask) -> Stop | None:
+def failed_task(sim: AuctionRun, followed: FollowedTask) -> StoryStop | None:
     """Return the ending for a task that has expired or was refused, or for one that was paid for without a result."""
     record, task = followed.record(sim), followed.name
     if record is None or not is_settled(sim, followed):
         return None
     if record.state == "refused":
         text = f"{task} is not done: {record.why}."
-        return Stop(text, f"{task} is not done: all contractors refuse it.", tone="warn", is_ending=True)
+        return StoryStop(text, f"{task} is not done: all contractors refuse it.", tone="warn", is_ending=True)
     if record.state == "expired":
         deadline = format_span(record.task.deadline - record.task.released)
         text = f"{task} is not done. A manager announces a task only until its deadline, {deadline} after its arrival."
-        return Stop(text, f"{task} is not done: its deadline of {deadline} has passed.", tone="warn", is_ending=True)
+        return StoryStop(
+            text, f"{task} is not done: its deadline of {deadline} has passed.", tone="warn", is_ending=True
+        )
     if fakers := [name for name in payees(sim, task) if name not in doers(sim, task)]:
         brief = f"{join_with_and(fakers)} was paid for {task} without doing it."
-        return Stop(f"{brief} A manager does not verify results.", brief, tone="bad", is_ending=True)
+        return StoryStop(f"{brief} A manager does not verify results.", brief, tone="bad", is_ending=True)
     return None
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.declarations.stories import Stage, Stop, stage
+from engine.declarations.stories import Stage, StoryStop, stage
 from scenarios.gossip import cluster
 from scenarios.gossip.run import GossipRun
 from scenarios.gossip.stories.spreading import Spreading
@@ -17,10 +17,10 @@ class Partition(Spreading):
 
     cause = "the partition"
 
-    def open(self, sim: GossipRun) -> Stop:
+    def open(self, sim: GossipRun) -> StoryStop:
         sizes = [len(group) for group in sim.reachability().groups]
         sides = f"sides of {sizes[0]} and {sizes[1]}" if len(sizes) == 2 else f"{len(sizes)} sides"
-        return Stop(
+        return StoryStop(
             self.opening(sim, f"A partition splits the agents into {sides}.", "A peer on another side gets nothing."),
             f"Despite the partition, agents try {brief_rule(sim)}.",
         )
@@ -36,9 +36,9 @@ class Crash(Spreading):
         super().__init__(sim, update, awaits_update=awaits_update)
         self.crashed = [agent for agent in sim.present() if not sim.lifecycle.is_alive(agent)]
 
-    def open(self, sim: GossipRun) -> Stop:
+    def open(self, sim: GossipRun) -> StoryStop:
         down = f"{who(sim, self.crashed)} {'is' if len(self.crashed) == 1 else 'are'} down"
-        return Stop(
+        return StoryStop(
             self.opening(sim, f"{down}.", "An agent that picks a crashed peer loses only that exchange."),
             f"{down}. The others try {brief_rule(sim)}.",
         )
@@ -54,8 +54,8 @@ class Loss(Spreading):
         super().__init__(sim, update, awaits_update=awaits_update)
         self.starts_below_half = update is None or 2 * len(self.holders(sim)) < cluster.live_count(sim)
 
-    def open(self, sim: GossipRun) -> Stop:
-        return Stop(
+    def open(self, sim: GossipRun) -> StoryStop:
+        return StoryStop(
             self.opening(sim, f"The network loses {loss_rate(sim)} of the messages.", "No agent detects a loss."),
             f"{loss_rate(sim)} of messages are lost. Agents try {brief_rule(sim)}.",
         )
@@ -64,14 +64,14 @@ class Loss(Spreading):
         return [Loss.half] * self.starts_below_half
 
     @stage("Wait for half to have it", "The update did not reach half of the agents")
-    def half(self, sim: GossipRun) -> Stop | None:
+    def half(self, sim: GossipRun) -> StoryStop | None:
         if ending := self.ending(sim):
             return ending
         holders, live = self.holders(sim), cluster.live_count(sim)
         if 2 * len(holders) < live:
             return None
         progress = f"{len(holders)} of {live} agents had update {self.name}"
-        return Stop(
+        return StoryStop(
             f"{progress} {self.describe_duration(holders)}. A lost message only delays an update, because every "
             "later exchange offers it again.",
             f"{progress}. Exchanges repeat it.",

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from engine.base.duration import format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Stop, stage
+from engine.declarations.stories import StoryStop, stage
 from engine.runtime.trace.trace import Noted
 from scenarios.gossip import notes
 from scenarios.gossip.faults import LIE_SEPARATOR, holders_of_false_text
@@ -29,16 +29,16 @@ class Lie(SubjectStory):
         super().__init__(sim)
         self.attackers = tuple(attackers)
 
-    def open(self, sim: GossipRun) -> Stop:
+    def open(self, sim: GossipRun) -> StoryStop:
         attackers, verb = who(sim, self.attackers), "alters" if len(self.attackers) == 1 else "alter"
-        return Stop(
+        return StoryStop(
             f"{attackers} now {verb} the text of each update, but not its version. Updates are not signed, so a peer "
             "cannot tell which text is true.",
             f"{attackers} {verb} the text of updates, which are not signed.",
         )
 
     @stage("Wait for the first lie", "The attack failed: no honest agent accepted a false text")
-    def first_lie(self, sim: GossipRun) -> Stop | None:
+    def first_lie(self, sim: GossipRun) -> StoryStop | None:
         tracked = {one.version: one for one in tally_of(sim).tracked}
         note = next((one for one in self._lies(sim) if _version_of(one) in tracked), None)
         if note is None or note.agent is None:
@@ -48,7 +48,7 @@ class Lie(SubjectStory):
         if len(true) > MAX_QUOTE_LENGTH:
             true = true[: MAX_QUOTE_LENGTH - 1] + "…"
         accepted, name = f"{sim.names[note.agent]} accepted", self.update.version.name
-        return Stop(
+        return StoryStop(
             f"{accepted} “{true}{separator}{attacker}” for update {name}. The true text is “{true}”, "
             "but the text that sorts last wins.",
             f"{accepted} update {name} with “{separator}{attacker}” added to its text.",
@@ -57,7 +57,7 @@ class Lie(SubjectStory):
         )
 
     @stage("Let the lie spread", "The false text did not reach every honest agent")
-    def outcome(self, sim: GossipRun) -> Stop | None:
+    def outcome(self, sim: GossipRun) -> StoryStop | None:
         assert self.update is not None
         version = self.update.version
         lies = [one for one in self._lies(sim) if _version_of(one) == version]
@@ -68,7 +68,7 @@ class Lie(SubjectStory):
             return None
         count = f"{len(misled & honest)} of {plural(len(honest), 'honest agent')}"
         when = "before a higher version came" if is_replaced else f"within {format_span(lies[-1].time - self.start)}"
-        return Stop(
+        return StoryStop(
             f"{count} accepted a false text for {version.name} {when}. That violates one-text-per-version: gossip "
             "does not tolerate a Byzantine agent.",
             f"Violated: {count} accepted a false text for {version.name}.",
@@ -97,11 +97,11 @@ class LieEnded(Spreading):
         super().__init__(sim, update, awaits_update=awaits_update)
         self.attackers = tuple(attackers)
 
-    def open(self, sim: GossipRun) -> Stop:
+    def open(self, sim: GossipRun) -> StoryStop:
         misled = holders_of_false_text(sim, PERIODIC_KEY)
         honest = f"{who(sim, self.attackers)} {'is' if len(self.attackers) == 1 else 'are'} honest again"
         state = f"{honest}, but {who(sim, misled)} still {'holds' if len(misled) == 1 else 'hold'} a false text"
-        return Stop(
+        return StoryStop(
             f"{state} for update {PERIODIC_KEY}. Only a higher version replaces it.",
             f"{state}.",
             tone="warn",

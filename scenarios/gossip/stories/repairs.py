@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from engine.base.duration import format_span
-from engine.declarations.stories import Stage, Stop, stage
+from engine.declarations.stories import Stage, StoryStop, stage
 from engine.runtime.topology.connectivity import Cut
 from scenarios.gossip import cluster
 from scenarios.gossip.run import GossipRun
@@ -17,9 +17,9 @@ from scenarios.gossip.tally import NO_SENDER, Tracked
 class Repair(Spreading):
     """Follows an update that some agents have missed. It has none only if all live agents agree."""
 
-    def open_in_agreement(self, sim: GossipRun, repair: str) -> Stop:
+    def open_in_agreement(self, sim: GossipRun, repair: str) -> StoryStop:
         """Return the only stop of a `repair` that leaves nothing to catch up on."""
-        return Stop(f"{repair}. {everyone(sim).capitalize()} hold the same updates.", tone="good")
+        return StoryStop(f"{repair}. {everyone(sim).capitalize()} hold the same updates.", tone="good")
 
     def mark_receipt(self, sim: GossipRun, accepts: Callable[[int, int], bool]) -> tuple[str, str, str, str] | None:
         """Mark the first receipt since the repair whose sender and receiver `accepts` takes.
@@ -48,11 +48,11 @@ class Heal(Repair):
         super().__init__(sim, update)
         self.cuts = tuple(cuts)
 
-    def open(self, sim: GossipRun) -> Stop:
+    def open(self, sim: GossipRun) -> StoryStop:
         healed = "One partition is healed" if sim.network.cuts else "The partition is healed"
         if self.update is None:
             return self.open_in_agreement(sim, healed)
-        return Stop(
+        return StoryStop(
             f"{healed}, and {self.describe_progress(sim)}. No agent is told of the heal.",
             f"{healed}; {self.describe_progress_briefly(sim)}.",
         )
@@ -61,12 +61,12 @@ class Heal(Repair):
         return [Heal.crossing]
 
     @stage("Wait for it to cross", "No exchange carried the update across")
-    def crossing(self, sim: GossipRun) -> Stop | None:
+    def crossing(self, sim: GossipRun) -> StoryStop | None:
         found = self.mark_receipt(sim, lambda sender, agent: any(cut.blocks(sender, agent) for cut in self.cuts))
         if found is None:
             return self.ending(sim)
         sender, receiver, name, delay = found
-        return Stop(
+        return StoryStop(
             f"An ordinary exchange carried {name} across, from {sender} to {receiver}, {delay} after the heal. "
             f"{receiver} now passes it on as well.",
             f"An exchange carried {name} across, from {sender} to {receiver}.",
@@ -84,21 +84,21 @@ class Restart(Repair):
         super().__init__(sim, update)
         self.restarted = tuple(restarted)
 
-    def open(self, sim: GossipRun) -> Stop:
+    def open(self, sim: GossipRun) -> StoryStop:
         if self.update is None:
             return self.open_in_agreement(sim, f"{who(sim, self.restarted)} restarted")
         version = self.update.version
         behind = [agent for agent in self.restarted if agent not in self.update.receipts]
         if not behind:
             restarted = f"{who(sim, self.restarted)} restarted with update {self.name}"
-            return Stop(
+            return StoryStop(
                 f"{restarted}, because stored updates survive a crash. {self.describe_progress(sim)}.",
                 f"{restarted} in storage.",
             )
         held, *others = cluster.entries_of(sim, behind, version.key)
         is_older = held and not others and held.version < version.version
         kept = f"with v{held.version} in storage, and " if held and is_older else ""
-        return Stop(
+        return StoryStop(
             f"{who(sim, behind)} restarted {kept}without update {version.name}. Its random exchanges resume.",
             f"{who(sim, behind)} restarted without update {version.name}. Exchanges resume.",
         )
@@ -109,13 +109,13 @@ class Restart(Repair):
         return [Restart.catch_up] * is_behind
 
     @stage("Wait for it to catch up", "No restarted agent received the update")
-    def catch_up(self, sim: GossipRun) -> Stop | None:
+    def catch_up(self, sim: GossipRun) -> StoryStop | None:
         found = self.mark_receipt(sim, lambda _, agent: agent in self.restarted)
         if found is None:
             return self.ending(sim)
         sender, receiver, name, delay = found
         received = f"{receiver} received {name} from {sender}"
-        return Stop(
+        return StoryStop(
             f"{received} in an ordinary exchange, {delay} after its restart. Any peer that has it can supply it.",
             f"{received} in an exchange.",
         )
@@ -127,10 +127,10 @@ class LossEnded(Repair):
     cause = "the repair"
     conclusion = "Later exchanges made up for the lost messages."
 
-    def open(self, sim: GossipRun) -> Stop:
+    def open(self, sim: GossipRun) -> StoryStop:
         repaired = f"The loss is back to {loss_rate(sim)}"
         if self.update is None:
             return self.open_in_agreement(sim, repaired)
-        return Stop(
+        return StoryStop(
             f"{repaired}, and {self.describe_progress(sim)}.", f"{repaired}; {self.describe_progress_briefly(sim)}."
         )

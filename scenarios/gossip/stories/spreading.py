@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import ClassVar
 
 from engine.base.duration import format_span
-from engine.declarations.stories import Stage, Stop, stage
+from engine.declarations.stories import Stage, StoryStop, stage
 from scenarios.gossip import cluster, propagation
 from scenarios.gossip.faults import holders_of_false_text
 from scenarios.gossip.run import GossipRun
@@ -63,26 +63,26 @@ class Spreading(SubjectStory):
         return live_ids(sim) & self.subject.receipts.keys()
 
     @stage("Wait for the next update", "No agent published an update")
-    def publication(self, sim: GossipRun) -> Stop | None:
+    def publication(self, sim: GossipRun) -> StoryStop | None:
         if self.update is None:
             return None
         version = self.update.version
         published = f"{sim.names[version.origin]} publishes update {version.name}"
         if version.version == 1:
-            return Stop(f"{published}. Each agent that receives it passes it on.")
-        return Stop(
+            return StoryStop(f"{published}. Each agent that receives it passes it on.")
+        return StoryStop(
             f"{published}. An agent keeps the highest version that it sees, and passes that one on.",
             f"{published}. Agents pass on the highest version.",
         )
 
     @stage("Let the update spread", "The update did not reach every agent")
-    def outcome(self, sim: GossipRun) -> Stop | None:
+    def outcome(self, sim: GossipRun) -> StoryStop | None:
         return self.ending(sim)
 
-    def ending(self, sim: GossipRun) -> Stop | None:
+    def ending(self, sim: GossipRun) -> StoryStop | None:
         """Return the last stop, once the update can get no further."""
         if sim.meters.value("deletions"):
-            return Stop(
+            return StoryStop(
                 f"An agent deleted an update while update {self.subject.version.name} was spreading.", is_ending=True
             )
         if self.rival:
@@ -93,30 +93,30 @@ class Spreading(SubjectStory):
         is_complete = len(holders) == cluster.live_count(sim)
         return self._completion(sim, holders) if is_complete else self._confinement(sim, holders)
 
-    def restate(self, sim: GossipRun) -> Stop | None:
+    def restate(self, sim: GossipRun) -> StoryStop | None:
         return self._rivalry(sim) if self.rival else None
 
-    def _completion(self, sim: GossipRun, holders: set[int]) -> Stop:
+    def _completion(self, sim: GossipRun, holders: set[int]) -> StoryStop:
         update = self.subject
         outcome = f"{self.name} {self.describe_duration(holders)}"
         result = f"{everyone(sim).capitalize()} had update {outcome}"
         if misled := holders_of_false_text(sim, update.version.key):
             text = f"{result}, but {who(sim, misled)} held a false text. That violates one-text-per-version."
             brief = f"{self.name} reached all, but {who(sim, misled)} held a false text."
-            return Stop(text, brief, tone="bad", is_ending=True)
+            return StoryStop(text, brief, tone="bad", is_ending=True)
         conclusion = self.conclusion
         if skipped := [agent for agent in holders if update.receipts[agent].later_version]:
             conclusion = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
         brief = f"All {len(holders)} had {outcome}."
-        return Stop(f"{result}. {conclusion}".rstrip(), brief, tone="good", is_ending=True)
+        return StoryStop(f"{result}. {conclusion}".rstrip(), brief, tone="good", is_ending=True)
 
-    def _confinement(self, sim: GossipRun, holders: set[int]) -> Stop:
+    def _confinement(self, sim: GossipRun, holders: set[int]) -> StoryStop:
         version, others = self.subject.version, live_ids(sim) - holders
         held = {entry and entry.version for entry in cluster.entries_of(sim, others, version.key)}
         older = held.pop() if len(held) == 1 else None
         state = f"kept v{older}" if older and older < version.version else "did not get it"
         reached = f"{len(holders)} of {cluster.live_count(sim)} agents"
-        return Stop(
+        return StoryStop(
             f"Update {self.name} reached {reached} and stopped, because the partition drops every message between "
             f"the sides. {who(sim, others)} {state}.",
             f"The partition stopped {version.name} at {reached}; {len(others)} {state}.",
@@ -124,7 +124,7 @@ class Spreading(SubjectStory):
             is_ending=True,
         )
 
-    def _rivalry(self, sim: GossipRun) -> Stop:
+    def _rivalry(self, sim: GossipRun) -> StoryStop:
         assert self.rival is not None
         own, rival = self.subject.version, self.rival
         publisher = sim.names[rival.origin]
@@ -137,7 +137,7 @@ class Spreading(SubjectStory):
         else:
             text = f"{start} v{rival.version}. When two versions meet, the higher one wins."
             brief = f"The partition held back {own.name}. The higher v{rival.version} wins when they meet."
-        return Stop(text, brief, tone="warn", is_ending=True)
+        return StoryStop(text, brief, tone="warn", is_ending=True)
 
     def describe_duration(self, holders: set[int]) -> str:
         """Return how long the update took to reach the last of its `holders`, as in `within 2 s of the heal`."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.declarations.stories import Stop, Story, Trigger
+from engine.declarations.stories import Story, StoryStop, Trigger
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from scenarios.pbft import cluster, waiting
@@ -113,10 +113,10 @@ def _choose_for_repair(
     return CatchUp(sim, side, replica, cause)
 
 
-def _describe_return(sim: PbftRun, side: tuple[int, ...], cause: str, request: RequestId | None) -> Stop:
+def _describe_return(sim: PbftRun, side: tuple[int, ...], cause: str, request: RequestId | None) -> StoryStop:
     count = f"{len(side)} of {sim.params.replicas} replicas"
     waits = f"{request.describe(sim).capitalize()} still waits" if request else "No request waits for them"
-    return Stop(
+    return StoryStop(
         f"{cause}, so {count} can exchange votes, and a quorum needs {sim.params.quorum}. {waits}.",
         f"{cause}, so {count} can vote.",
     )

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection
 from typing import Any, NamedTuple
 
 from engine.base.plural import join_with_and, plural
-from engine.declarations.stories import Stop
+from engine.declarations.stories import StoryStop
 from engine.protocols.replicated import Request
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from scenarios.common.silence import can_exchange
@@ -123,14 +123,14 @@ def has_settled(sim: PbftRun, since: int, is_moving: bool) -> bool:
     return not is_moving or bool(sim.now - since > SETTLING_TIMEOUT_SHARE * sim.params.timeout_us)
 
 
-def with_guarantee(sim: PbftRun, text: str, brief: str) -> Stop:
+def with_guarantee(sim: PbftRun, text: str, brief: str) -> StoryStop:
     """Return a last stop, which adds the result of the safety checks in this run to `text` and `brief`."""
     broken = sim.invariant_checker.broken
     if "agreement" in broken:
         result = "Agreement is broken: honest replicas executed different requests."
-        return Stop(f"{text} {result}", f"{brief} Agreement is broken.", tone="bad", is_ending=True)
+        return StoryStop(f"{text} {result}", f"{brief} Agreement is broken.", tone="bad", is_ending=True)
     if broken:
         result = f"The invariant {next(iter(broken))} is violated."
-        return Stop(f"{text} {result}", f"{brief} An invariant is violated.", tone="bad", is_ending=True)
+        return StoryStop(f"{text} {result}", f"{brief} An invariant is violated.", tone="bad", is_ending=True)
     result = "The honest replicas executed requests in the same order."
-    return Stop(f"{text} {result}", f"{brief} The honest replicas agree.", tone="good", is_ending=True)
+    return StoryStop(f"{text} {result}", f"{brief} The honest replicas agree.", tone="good", is_ending=True)

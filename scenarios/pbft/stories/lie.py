@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.declarations.stories import Stop, stage
+from engine.declarations.stories import StoryStop, stage
 from engine.protocols.replicated import Batch
 from engine.runtime.events import MESSAGE, SENT, TARGET
 from engine.runtime.trace.trace import Noted
@@ -40,14 +40,14 @@ class Lie(RequestStory):
     def figure(self, stop: int) -> Figure:
         return Figure.VIEW_CHANGE if stop == NEW_VIEW_STOP else Figure.PHASES
 
-    def open(self, sim: PbftRun) -> Stop:
-        return Stop(
+    def open(self, sim: PbftRun) -> StoryStop:
+        return StoryStop(
             f"The primary {self.primary_name} is now Byzantine. It will propose two different requests with the same "
             "sequence number, to make the backups disagree.",
             f"The primary {self.primary_name} will propose two requests with one sequence number.",
         )
 
-    def restate(self, sim: PbftRun) -> Stop | None:
+    def restate(self, sim: PbftRun) -> StoryStop | None:
         return self.describe_new_view(sim) if self.stops == NEW_VIEW_STOP and not self.is_over else None
 
     def follow(self, sim: PbftRun) -> None:
@@ -73,7 +73,7 @@ class Lie(RequestStory):
         return group.is_in_flight(sim, lambda message: isinstance(message, kinds) and message.seq == self.seq)
 
     @stage("Wait for the lie", "{primary_name} sent no conflicting proposals")
-    def equivocate(self, sim: PbftRun) -> Stop | None:
+    def equivocate(self, sim: PbftRun) -> StoryStop | None:
         if self.lie is None:
             replaced = f"{self.primary_name} was replaced before it could lie."
             return group.with_guarantee(sim, replaced, replaced) if self.new_view else None
@@ -81,7 +81,7 @@ class Lie(RequestStory):
             return None
         first, second = [group.list_replicas(sim, self.told[letter]) for letter in "AB"]
         a, b = [RequestId.of(self.batches[letter][0]).describe(sim) for letter in "AB"]
-        return Stop(
+        return StoryStop(
             f"{self.primary_name} told {first} that seq {self.seq} is A ({a}), but told {second} that it is B "
             f"({'the old ' if self.is_replay else ''}{b}). Clients signed both.",
             f"{self.primary_name} told {first} that seq {self.seq} is A, but {second} that it is B.",
@@ -89,7 +89,7 @@ class Lie(RequestStory):
         )
 
     @stage("Count the votes", "The votes did not arrive")
-    def count_votes(self, sim: PbftRun) -> Stop | None:
+    def count_votes(self, sim: PbftRun) -> StoryStop | None:
         assert self.lie is not None
         if not group.has_settled(sim, self.lie.time, self._is_in_flight(sim, m.PrePrepare, m.Prepare, m.Commit)):
             return None
@@ -98,20 +98,20 @@ class Lie(RequestStory):
         prepared = [replica for replica, slot in slots.items() if slot.prepared]
         outcome = f"No honest replica has {quorum} commits, so none executes seq {self.seq}."
         if not prepared:
-            return Stop(f"The votes are split, and neither A nor B has {quorum} prepare votes. {outcome}", outcome)
+            return StoryStop(f"The votes are split, and neither A nor B has {quorum} prepare votes. {outcome}", outcome)
         letter = self.letters[slots[prepared[0]].digest]
-        return Stop(
+        return StoryStop(
             f"Only {group.list_replicas(sim, prepared)} got {quorum} prepare votes for {letter} and sent a commit, and "
             f"{self.primary_name} withholds its own. {outcome}",
             outcome,
         )
 
     @stage("Wait for the vote", "No new view started")
-    def change_view(self, sim: PbftRun) -> Stop | None:
+    def change_view(self, sim: PbftRun) -> StoryStop | None:
         return self.find_new_view(sim)
 
     @stage("See what it proposes", "The new view executed nothing")
-    def propose_again(self, sim: PbftRun) -> Stop | None:
+    def propose_again(self, sim: PbftRun) -> StoryStop | None:
         assert self.new_view is not None
         message = cluster.replicas(sim)[self.new_view.agent].new_view
         assert message is not None
@@ -120,7 +120,7 @@ class Lie(RequestStory):
         if self.execution is None:
             return None
         if not self.kept:
-            return Stop(
+            return StoryStop(
                 f"No view-change reported A or B as prepared, so no replica can have executed either at seq "
                 f"{self.seq}. {heir} was free to order the waiting requests again.",
                 f"No vote reported A or B as prepared, so {heir} was free to choose.",
@@ -132,12 +132,12 @@ class Lie(RequestStory):
             and any((entry.seq, entry.digest) == (self.seq, digests[self.seq]) for entry in change.prepared)
         ]
         names = group.list_replicas(sim, witnesses or [self.primary])
-        return Stop(
+        return StoryStop(
             f"{heir} had to propose {self.kept} again at seq {self.seq}, because {names} reported it as prepared. A "
             "prepared request may already have been executed somewhere.",
             f"{heir} had to propose {self.kept} again, because {names} had prepared it.",
         )
 
     @stage("Wait for the result", "The request was not answered")
-    def commit(self, sim: PbftRun) -> Stop | None:
+    def commit(self, sim: PbftRun) -> StoryStop | None:
         return self.find_answer(sim)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop, stage
+from engine.declarations.stories import StoryStop, stage
 from scenarios.pbft import cluster, waiting
 from scenarios.pbft import messages as m
 from scenarios.pbft.client import Client
@@ -30,7 +30,7 @@ class NoQuorum(RequestStory):
         raise NotImplementedError
 
     @stage("Follow a request", "No request was held up")
-    def count_votes(self, sim: PbftRun) -> Stop | None:
+    def count_votes(self, sim: PbftRun) -> StoryStop | None:
         if self.open_request(sim) is None:
             is_up = sim.lifecycle.is_up(self.primary)
             clients = (is_up and group.clients_of(sim, [self.primary])) or group.clients_of(sim, ())
@@ -39,7 +39,7 @@ class NoQuorum(RequestStory):
             return None
         stuck = f"{self.request.describe(sim).capitalize()} {self._describe_progress(sim, self.request)}."
         rule = f"A replica executes a request only after {sim.params.quorum} prepare votes and as many commits."
-        return Stop(f"{stuck} {self.describe_shortage(sim)}. {rule}", stuck)
+        return StoryStop(f"{stuck} {self.describe_shortage(sim)}. {rule}", stuck)
 
     def _describe_progress(self, sim: PbftRun, request: RequestId) -> str:
         running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
@@ -55,7 +55,7 @@ class NoQuorum(RequestStory):
         return f"has only {votes} of the {sim.params.quorum} {'commits' if is_prepared else 'prepare votes'} it needs"
 
     @stage("Wait for the timers", "No replica asked for a new view")
-    def fail_view_change(self, sim: PbftRun) -> Stop | None:
+    def fail_view_change(self, sim: PbftRun) -> StoryStop | None:
         if self.answer:
             return self.find_answer(sim)
         running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
@@ -65,11 +65,11 @@ class NoQuorum(RequestStory):
             return None
         return self._describe_stall(sim)
 
-    def restate(self, sim: PbftRun) -> Stop | None:
+    def restate(self, sim: PbftRun) -> StoryStop | None:
         is_stalled = self.stops == VOTE_STOP and self.open_request(sim) and waiting.changing_replicas(sim)
         return self._describe_stall(sim) if is_stalled else None
 
-    def _describe_stall(self, sim: PbftRun) -> Stop:
+    def _describe_stall(self, sim: PbftRun) -> StoryStop:
         assert self.request is not None
         client, quorum = one_of(Client, sim, self.request.client), sim.params.quorum
         shortage = self.describe_shortage(sim)
@@ -86,11 +86,11 @@ class TooFewReplicas(NoQuorum):
 
     title = "Too few replicas"
 
-    def open(self, sim: PbftRun) -> Stop:
+    def open(self, sim: PbftRun) -> StoryStop:
         params = sim.params
         brief = f"{self.describe_shortage(sim)}. A quorum needs {params.quorum}."
         rule = "Without a quorum, PBFT commits no new request."
-        return Stop(f"{brief} {rule}", brief, tone="warn", is_ending=not self.side)
+        return StoryStop(f"{brief} {rule}", brief, tone="warn", is_ending=not self.side)
 
     def describe_shortage(self, sim: PbftRun) -> str:
         silent = waiting.silent_replicas(sim)
@@ -106,11 +106,11 @@ class Split(NoQuorum):
 
     title = "A partition"
 
-    def open(self, sim: PbftRun) -> Stop:
+    def open(self, sim: PbftRun) -> StoryStop:
         params = sim.params
         brief = f"The network is split. No side has a quorum: {params.quorum} of the {params.replicas} replicas."
         rule = "Any two quorums share a replica, so two sides can never commit different requests."
-        return Stop(f"{brief} {rule}", brief, tone="warn")
+        return StoryStop(f"{brief} {rule}", brief, tone="warn")
 
     def describe_shortage(self, sim: PbftRun) -> str:
         return f"No side has {sim.params.quorum} replicas"

@@ -7,7 +7,7 @@ from typing import ClassVar
 
 from engine.base.duration import format_span
 from engine.declarations.notes import Note
-from engine.declarations.stories import Stop, Story
+from engine.declarations.stories import Story, StoryStop
 from engine.runtime.trace.trace import Noted
 from scenarios.pbft import cluster, notes
 from scenarios.pbft import messages as m
@@ -83,7 +83,7 @@ class RequestStory(Story):
         """Follow another request. A story does so only until a stop has named one."""
         self.request, self.resend, self.execution, self.answer = request, None, None, None
 
-    def find_new_view(self, sim: PbftRun) -> Stop | None:
+    def find_new_view(self, sim: PbftRun) -> StoryStop | None:
         """Return the stop at a new view, once its new-view messages have arrived."""
         note = self.new_view
         if note is None:
@@ -91,12 +91,12 @@ class RequestStory(Story):
         is_moving = group.is_in_flight(sim, lambda message: isinstance(message, m.NewView))
         return self.describe_new_view(sim) if group.has_settled(sim, note.time, is_moving) else None
 
-    def describe_new_view(self, sim: PbftRun) -> Stop:
+    def describe_new_view(self, sim: PbftRun) -> StoryStop:
         """Say how the latest view started."""
         assert self.new_view is not None
         view, heir, params = self.new_view.data.view, sim.names[self.new_view.agent], sim.params
         failed = f"View {view - 1} failed too" if view > self.view + 1 else f"View {self.view} timed out"
-        return Stop(
+        return StoryStop(
             f"{failed}, and {group.list_replicas(sim, self.voters)} voted for view {view}. A quorum of "
             f"{params.quorum} votes made {heir} the primary, because {view} mod {params.replicas} = "
             f"{self.new_view.agent}.",
@@ -104,7 +104,7 @@ class RequestStory(Story):
             self.new_view,
         )
 
-    def find_answer(self, sim: PbftRun, without: str = "") -> Stop | None:
+    def find_answer(self, sim: PbftRun, without: str = "") -> StoryStop | None:
         """Return the last stop, once the client has its result. `without` names the replicas that took no part."""
         answer, request = self.answer, self.request
         if answer is None or request is None or not group.has_settled(sim, answer.time, group.is_moving(sim, request)):

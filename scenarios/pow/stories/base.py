@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view.followed_fork import FollowedFork
-from engine.declarations.stories import Stop, Story
+from engine.declarations.stories import Story, StoryStop
 from scenarios.pow.run import PowRun
 
 MAX_STAGE_INTERVALS = 120  # block intervals that a stage may take
@@ -22,7 +22,7 @@ class MiningStory(Story):
         return None
 
 
-def unless_violated(sim: PowRun, stop: Stop) -> Stop:
+def unless_violated(sim: PowRun, stop: StoryStop) -> StoryStop:
     """Return the last `stop` of a story, or one that names the violated safety invariant if there is one."""
     broken = [one["name"] for one in sim.invariants() if one["kind"] == "safety" and one["holds"] is False]
-    return Stop(f"The invariant {broken[0]} is violated.", tone="bad", is_ending=True) if broken else stop
+    return StoryStop(f"The invariant {broken[0]} is violated.", tone="bad", is_ending=True) if broken else stop

@@ -7,7 +7,7 @@ from typing import Any
 
 from engine.base.plural import plural
 from engine.base.viewdata.main_view.followed_fork import BranchState, FollowedBranch, FollowedFork, MarkedPayment
-from engine.declarations.stories import Stage, Stop, stage
+from engine.declarations.stories import Stage, StoryStop, stage
 from engine.runtime.trace.trace import Noted
 from scenarios.pow import cluster, notes
 from scenarios.pow.chain import BlockRecord
@@ -54,13 +54,13 @@ class DoubleSpend(MiningStory):
         """Return whether the attacker and its victim both run."""
         return self.attacker != self.merchant and all(map(sim.lifecycle.is_up, (self.attacker, self.merchant)))
 
-    def open(self, sim: PowRun) -> Stop:
+    def open(self, sim: PowRun) -> StoryStop:
         self.follow(sim)
         attacker, merchant = self.attacker_name, self.merchant_name
         start = (
             "It mines a private block before it pays." if sim.params.premined else "It mines in private from now on."
         )
-        return Stop(
+        return StoryStop(
             f"{attacker}, with {self.share:.0%} of the hash power, will pay {AMOUNT} to the merchant {merchant} and "
             f"try to revert the payment. {start}",
             f"{attacker} will pay {merchant}, and mine in private to revert that.",
@@ -116,37 +116,37 @@ class DoubleSpend(MiningStory):
         return self.refund is not None and cluster.miner(sim, self.merchant).tree.is_active(self.refund)
 
     @stage("Wait for the payment", "No public block had the payment")
-    def pays(self, sim: PowRun) -> Stop | None:
+    def pays(self, sim: PowRun) -> StoryStop | None:
         branches = self._branches(sim) if self.payment else None
         block = branches and branches[0].block_with(self.payment)
         if not block:
             if self.is_racing:
                 return None
-            return Stop("The attack ended before a public block had the payment.", is_ending=True)
+            return StoryStop("The attack ended before a public block had the payment.", is_ending=True)
         if self.refund is None:
             private, brief = "mines a private branch without it", "mines a branch without it"
         else:
             private = f"pays the same coins to itself in its private block #{self.refund.height}"
             brief = "pays itself in private"
-        return Stop(
+        return StoryStop(
             f"Public block #{block.height} has the {AMOUNT} for {self.merchant_name}, but {self.attacker_name} "
             f"{private}. {self.merchant_name} waits for {plural(self.confirmations, 'confirmation')}.",
             f"Block #{block.height} pays the merchant, but {self.attacker_name} {brief}.",
         )
 
     @stage("Follow the race", "The merchant did not ship, and the race did not end")
-    def ships_or_ends_race(self, sim: PowRun) -> Stop | None:
+    def ships_or_ends_race(self, sim: PowRun) -> StoryStop | None:
         if self._about_payment(notes.Shipped):
             return DoubleSpend.ships.find(self, sim)
         self.is_shipped_first = self.is_racing
         return DoubleSpend.ends_race.find(self, sim)
 
     @stage("Wait for the merchant", "The merchant did not ship")
-    def ships(self, sim: PowRun) -> Stop | None:
+    def ships(self, sim: PowRun) -> StoryStop | None:
         merchant = self.merchant_name
         if shipped := self._about_payment(notes.Shipped):
             count = plural(shipped.data.confirmations, "confirmation")
-            return Stop(
+            return StoryStop(
                 f"{merchant} ships the goods after {count} of the payment. A confirmation is the payment's block "
                 "or a later one, on the merchant's own chain.",
                 f"{merchant} ships the goods after {count} of the payment.",
@@ -154,7 +154,7 @@ class DoubleSpend(MiningStory):
             )
         if not self._has_merchant_switched(sim):
             return None
-        return Stop(
+        return StoryStop(
             f"The attack fails: {merchant} switched to the attacker's branch before it saw "
             f"{plural(self.confirmations, 'confirmation')}. The payment is reverted, but the goods never shipped.",
             "The attack fails: the payment is reverted before the goods ship.",
@@ -162,7 +162,7 @@ class DoubleSpend(MiningStory):
         )
 
     @stage("Wait for the attacker", "{attacker_name} neither published nor gave up")
-    def ends_race(self, sim: PowRun) -> Stop | None:
+    def ends_race(self, sim: PowRun) -> StoryStop | None:
         if self.is_racing:
             return None
         attacker, branches = self.attacker_name, self._branches(sim)
@@ -173,21 +173,21 @@ class DoubleSpend(MiningStory):
         if self._is_published():
             has_waited = self.first(notes.DoubleSpendWins, lambda note: note.agent == self.attacker)
             reason = f"saw {plural(self.confirmations, 'confirmation')}" if has_waited else "was made honest"
-            return Stop(
+            return StoryStop(
                 f"{attacker} {reason} while its private branch had more work, so it published that{score}{since}.",
                 f"{attacker} published its private branch{score}.",
                 tone="warn",
             )
         gave_up = self._about_payment(notes.DoubleSpendEnds)
         reason = "Its chance to catch up was below one in a million." if gave_up else "It was made honest."
-        return Stop(
+        return StoryStop(
             f"{attacker} abandoned its private branch{score}{since}. {reason}",
             f"{attacker} {'fell behind and gave up' if gave_up else 'abandoned its branch'}{score}.",
             gave_up,
         )
 
     @stage("Wait for the outcome", "The miners did not agree on a branch")
-    def settles(self, sim: PowRun) -> Stop | None:
+    def settles(self, sim: PowRun) -> StoryStop | None:
         running, branches = cluster.running_miners(sim), self._branches(sim)
         switched = [node for node in running if self.refund and node.tree.is_active(self.refund)]
         fraud = self._about_payment(notes.Defrauded)
@@ -196,13 +196,13 @@ class DoubleSpend(MiningStory):
         self.is_reverted = bool(fraud)
         self.lost_blocks = len(branches[0 if fraud else 1].blocks) if branches else 0
         if not fraud:
-            return Stop(
+            return StoryStop(
                 f"The attack fails. The miners follow the public branch, so the payment stands, and "
                 f"{self.merchant_name} keeps the {AMOUNT}.",
                 "The attack fails: the public branch wins, so the payment stands.",
                 tone="good",
             )
-        return Stop(
+        return StoryStop(
             f"The miners follow the most work, so they switched to the branch of {self.attacker_name}. The payment is "
             f"reverted, and {self.attacker_name} has both the coins and the goods.",
             "The miners switch to the branch with more work. The payment is reverted.",
@@ -211,7 +211,7 @@ class DoubleSpend(MiningStory):
         )
 
     @stage("Check the guarantee", "The attack had no outcome")
-    def concludes(self, sim: PowRun) -> Stop:
+    def concludes(self, sim: PowRun) -> StoryStop:
         share = f"{self.share:.0%}"
         if self.is_reverted:
             outcome = "succeeded"
@@ -229,7 +229,7 @@ class DoubleSpend(MiningStory):
                 f"{plural(self.confirmations, 'confirmation')}; more would lower it."
             )
             brief = f"{share} of the hash power had a chance of {chance}"
-        stop = Stop(f"The double spend {outcome}. {rule} {cost}", f"The attack {outcome}: {brief}.")
+        stop = StoryStop(f"The double spend {outcome}. {rule} {cost}", f"The attack {outcome}: {brief}.")
         return unless_violated(sim, stop._replace(tone="bad" if self.is_reverted else "good"))
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:

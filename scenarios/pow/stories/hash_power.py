@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.declarations.stories import Stop, stage
+from engine.declarations.stories import StoryStop, stage
 from scenarios.pow import cluster, notes
 from scenarios.pow.run import PowRun
 from scenarios.pow.stories.base import MiningStory, unless_violated
@@ -16,18 +16,20 @@ class HashPower(MiningStory):
 
     hears = (notes.Hashpower, notes.Mined)
 
-    def open(self, sim: PowRun) -> Stop:
+    def open(self, sim: PowRun) -> StoryStop:
         change = self.notes(notes.Hashpower)[-1]
         self.miner = change.agent
         self.share = cluster.hash_power_shares(sim).get(self.miner, 0.0)
         name = sim.names[self.miner]
         if not sim.lifecycle.is_up(self.miner):
-            return Stop(f"{name} is not running, so its new hash power has no effect yet.", is_ending=True)
+            return StoryStop(f"{name} is not running, so its new hash power has no effect yet.", is_ending=True)
         has = f"{name} has {100 * self.share:.3g}% of the hash power"
-        return Stop(f"{has}, which is its chance of finding each block.", f"{has}: its chance at each block.", change)
+        return StoryStop(
+            f"{has}, which is its chance of finding each block.", f"{has}: its chance at each block.", change
+        )
 
     @stage("Count the next blocks", f"The miners did not find {COUNTED_BLOCKS} blocks")
-    def counts(self, sim: PowRun) -> Stop | None:
+    def counts(self, sim: PowRun) -> StoryStop | None:
         mined = self.notes(notes.Mined)[:COUNTED_BLOCKS]
         if len(mined) < COUNTED_BLOCKS:
             return None
@@ -40,4 +42,4 @@ class HashPower(MiningStory):
             rule = "With less than half of the hash power, it would need luck to revert a block."
             brief = "It needs luck to outrun the others."
         span = format_span(mined[-1].time - self.start)
-        return unless_violated(sim, Stop(f"{found} in {span}. {rule}", f"{found}. {brief}"))
+        return unless_violated(sim, StoryStop(f"{found} in {span}. {rule}", f"{found}. {brief}"))

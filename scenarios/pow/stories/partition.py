@@ -9,7 +9,7 @@ from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view.followed_fork import FollowedBranch, FollowedFork, MarkedPayment
-from engine.declarations.stories import Stage, Stop, Story, stage
+from engine.declarations.stories import Stage, Story, StoryStop, stage
 from engine.protocols.ledger import Transfer, account_of
 from engine.runtime.topology.connectivity import Cut, reachability
 from engine.views.memoize import memoize
@@ -79,11 +79,11 @@ class Partition(_TwoSides):
         self.branches: Branches | None = None
         """The branches that end in the `tips` of the running miners, as of the latest test of a stage."""
 
-    def open(self, sim: PowRun) -> Stop:
+    def open(self, sim: PowRun) -> StoryStop:
         first, second = self.names
         shares = cluster.hash_power_shares(sim)
         share = math.fsum([shares.get(agent, 0.0) for agent in self.sides[0]])
-        return Stop(
+        return StoryStop(
             f"No block can cross between {first} ({share:.0%} of the hash power) and {second} ({1 - share:.0%}). "
             "Mining needs no quorum, so neither side waits.",
             "No block can cross. Mining needs no quorum, so neither side waits.",
@@ -100,31 +100,31 @@ class Partition(_TwoSides):
                 self._choose_payments(sim, self.branches)
 
     @stage("Wait for the fork", "The two sides did not both mine a block")
-    def forks(self, sim: PowRun) -> Stop | None:
+    def forks(self, sim: PowRun) -> StoryStop | None:
         branches = self.branches
         if not branches or not all(one.blocks and found_at(sim, one.tip) >= self.start for one in branches):
             return None
         height = branches[0].base.height
-        return Stop(
+        return StoryStop(
             f"The chain forks after block #{height}. Each miner extends the branch with the most work that it knows, "
             "and knows only that of its own side.",
             f"The chain forks after #{height}: each side extends the only branch it knows.",
         )
 
     @stage("Wait for two payments", "The two sides did not both confirm a payment")
-    def confirms(self, sim: PowRun) -> Stop | None:
+    def confirms(self, sim: PowRun) -> StoryStop | None:
         stop = self._describe_payments(self.branches, self.needed)
         self.has_confirmed = stop is not None
         return stop
 
-    def restate(self, sim: PowRun) -> Stop | None:
+    def restate(self, sim: PowRun) -> StoryStop | None:
         if self.stops == 1:  # a crash changes the shares
             return self.open(sim)
         if not self.is_over:
             return self._describe_wait(self._branches_of_sides(sim))
         return self._describe_payments(self._branches_of_sides(sim), 1) if self.has_confirmed else None
 
-    def _describe_wait(self, branches: Branches | None) -> Stop | None:
+    def _describe_wait(self, branches: Branches | None) -> StoryStop | None:
         """Return the stop at the fork with the present lengths, and name the side whose payment is awaited."""
         if branches is None:
             return None
@@ -135,14 +135,14 @@ class Partition(_TwoSides):
         ]
         first, second = branches
         lengths = f"{first.length} against {len(second.blocks)}"
-        return Stop(
+        return StoryStop(
             f"The chain forks after #{first.base.height}: each side extends the only branch it knows, now {lengths}. "
             f"Waiting for {late[0] if len(late) == 1 else 'each side'} to give a payment "
             f"{plural(self.needed, 'confirmation')}.",
             f"The chain forks: {lengths}. Waiting for a payment in each.",
         )
 
-    def _describe_payments(self, branches: Branches | None, needed: int) -> Stop | None:
+    def _describe_payments(self, branches: Branches | None, needed: int) -> StoryStop | None:
         """Return the last stop, if each side's payment has the `needed` confirmations."""
         first, second = self.payments
         if not (branches and first and second):
@@ -150,7 +150,7 @@ class Partition(_TwoSides):
         counts = branches[0].confirmations(first.id), branches[1].confirmations(second.id)
         if min(counts) < needed:
             return None
-        return Stop(
+        return StoryStop(
             f"Each side confirms a payment that the other lacks: ${first.amount} has "
             f"{plural(counts[0], 'confirmation')}, and ${second.amount} has {counts[1]}. "
             "The ledgers disagree, and only one branch can survive a heal.",
@@ -189,18 +189,18 @@ class Heal(_TwoSides):
             self._choose_payments(sim, self.at_heal)
         self.has_payment = any(self.payments)
 
-    def open(self, sim: PowRun) -> Stop:
+    def open(self, sim: PowRun) -> StoryStop:
         if self.at_heal is None:
-            return Stop("The network is healed before the chain has forked.")
+            return StoryStop("The network is healed before the chain has forked.")
         first, second = self._branches(sim) or self.at_heal
         lengths = f"{first.length} against {len(second.blocks)}"
-        return Stop(
+        return StoryStop(
             f"The network is healed, and the fork now has {lengths}. A miner keeps extending its own branch until a "
             "peer announces and sends it one with more work.",
             f"Healed: {lengths}. Miners must first fetch the other branch.",
         )
 
-    def restate(self, sim: PowRun) -> Stop | None:
+    def restate(self, sim: PowRun) -> StoryStop | None:
         return self.open(sim) if self.stops == 1 else None
 
     def stages(self) -> Sequence[Stage]:
@@ -220,14 +220,14 @@ class Heal(_TwoSides):
         return branches_to(sim, *tips)
 
     @stage("Wait for the miners", "The miners did not reach the same tip")
-    def catches_up(self, sim: PowRun) -> Stop | None:
+    def catches_up(self, sim: PowRun) -> StoryStop | None:
         if len({node.tree.tip.id for node in cluster.running_miners(sim)}) > 1:
             return None
         text = f"{name_running(sim)} have the same tip, {format_span(sim.now - self.start)} after the heal."
-        return unless_violated(sim, Stop(text, tone="good"))
+        return unless_violated(sim, StoryStop(text, tone="good"))
 
     @stage("Wait for the reorg", "Neither side left its branch")
-    def reverts(self, sim: PowRun) -> Stop | None:
+    def reverts(self, sim: PowRun) -> StoryStop | None:
         assert self.at_heal
         is_followed = [bool(branch.followers(sim)) for branch in self.at_heal]
         if all(is_followed):
@@ -240,7 +240,7 @@ class Heal(_TwoSides):
         effect = f"{lost.length} and the ${payment.amount} payment" if payment else lost.length
         growth = lost.tip.height - self.at_heal[self.loser].tip.height
         grew = f"grew by {plural(growth, 'block')} after the heal, but " if growth > 0 else ""
-        return Stop(
+        return StoryStop(
             f"The branch of {self.names[self.loser]} {grew}has less work, so its miners left it. "
             f"The switch, a reorg, reverts {effect}.",
             f"The branch with less work loses {effect}.",
@@ -248,18 +248,18 @@ class Heal(_TwoSides):
         )
 
     @stage("Follow the payment", "The reverted payment was not mined again")
-    def follows_payment(self, sim: PowRun) -> Stop | None:
+    def follows_payment(self, sim: PowRun) -> StoryStop | None:
         payment = self.payments[self.loser]
         return self._find_mined_again(sim, payment) if payment else self._describe_kept_payment(sim)
 
-    def _describe_kept_payment(self, sim: PowRun) -> Stop:
+    def _describe_kept_payment(self, sim: PowRun) -> StoryStop:
         """Return the stop for a reorg that has reverted neither of the followed payments."""
         payment, branches = self.payments[1 - self.loser], self._branches(sim)
         if not (payment and branches and branches[1 - self.loser].block_with(payment.id)):
-            return Stop("A payment that a reorg reverts returns to the mempools.")
-        return Stop(f"The ${payment.amount} payment is in the branch that won, so it stands.")
+            return StoryStop("A payment that a reorg reverts returns to the mempools.")
+        return StoryStop(f"The ${payment.amount} payment is in the branch that won, so it stands.")
 
-    def _find_mined_again(self, sim: PowRun, payment: Transfer) -> Stop | None:
+    def _find_mined_again(self, sim: PowRun, payment: Transfer) -> StoryStop | None:
         assert self.reverted
         chain = cluster.canonical_chain(sim)
         blocks = chain.miner.tree.ancestors(chain.tip, chain.tip.height - self.reverted.base.height)
@@ -267,18 +267,18 @@ class Heal(_TwoSides):
         if block is None:
             return None
         mined = f"{sim.names[block.body.miner]} has mined"
-        return Stop(
+        return StoryStop(
             f"A reverted payment is still valid, and returns to the mempools. {mined} the ${payment.amount} again, in "
             f"block #{block.height}, where its confirmations start from 1.",
             f"The ${payment.amount} is still valid, so {mined} it again, in #{block.height}.",
         )
 
     @stage("Check the guarantee", "The miners did not agree on one chain")
-    def concludes(self, sim: PowRun) -> Stop | None:
+    def concludes(self, sim: PowRun) -> StoryStop | None:
         assert self.reverted
         if self.agreed_at is None:
             return None
-        stop = Stop(
+        stop = StoryStop(
             f"{name_running(sim)} followed one chain again {format_span(self.agreed_at - self.start)} after the heal. "
             f"But no block is final: the reorg reverted {self.reverted.length}.",
             f"One chain again, but no block is final: {self.reverted.length} reverted.",

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import ClassVar
 
 from engine.base.duration import format_span
-from engine.declarations.stories import Stop, stage
+from engine.declarations.stories import StoryStop, stage
 from engine.runtime.trace.trace import Noted
 from scenarios.common.planned_story import fitting_brief
 from scenarios.raft import cluster, notes
@@ -53,17 +53,17 @@ class Election(RaftStory):
             remaining = server.election_timer_start + server.election_timeout - server.ctx.steady
             self.timers[server.id] = server.election_timeout, sim.now + remaining
 
-    def open(self, sim: RaftRun) -> Stop:
+    def open(self, sim: RaftRun) -> StoryStop:
         server = next(server for server in cluster.servers(sim) if could_win(sim, server))
         reach = describe_reach(sim, server)
-        return Stop(
+        return StoryStop(
             f"{self.cause}. No leader can commit, but {reach} can reach each other, and an election needs "
             f"{quorum_size(server):,} votes.",
             fitting_brief(f"{self.cause}. {reach} can elect a leader.", f"{reach} can elect a leader."),
         )
 
     @stage("Wait for a timeout", "No server started an election")
-    def timeout(self, sim: RaftRun) -> Stop | None:
+    def timeout(self, sim: RaftRun) -> StoryStop | None:
         stands = self.first(notes.Stands, lambda note: could_win(sim, server_of(sim, note.agent)))
         if stands is None:
             self._read_timers(sim)
@@ -73,8 +73,8 @@ class Election(RaftStory):
         action = f"{'starts a pre-vote' if stands.data.tentative else 'asks for votes'} for term {self.term:,}"
         duration, end = self.timers.get(candidate.id, (0, 0))
         if not duration or end > sim.now:  # the `campaign` command, or a fast clock
-            return Stop(f"{candidate.name} {action}.", note=stands)
-        return Stop(
+            return StoryStop(f"{candidate.name} {action}.", note=stands)
+        return StoryStop(
             f"{candidate.name} heard from no leader for {format_span(duration)}, so it {action}. Each timeout is "
             f"random, from {describe_timeouts(candidate)}, so that one server usually starts first.",
             f"{candidate.name}'s timer ran out after {format_span(duration)}, so it {action}.",
@@ -82,7 +82,7 @@ class Election(RaftStory):
         )
 
     @stage("Wait for the vote", "No candidate won a majority")
-    def vote(self, sim: RaftRun) -> Stop | None:
+    def vote(self, sim: RaftRun) -> StoryStop | None:
         elected = self.first(notes.Elected)
         if elected is None:
             return None
@@ -94,7 +94,7 @@ class Election(RaftStory):
             rivalry = f"{sim.names[elected.agent]} became a candidate too. "
         self.server, self.term = elected.agent, won.term
         brief = f"{sim.names[elected.agent]} wins term {won.term:,} with {won.votes:,} of {won.voters:,} votes"
-        return Stop(
+        return StoryStop(
             f"{rivalry}{brief}. A server votes once per term, and "
             "only for a candidate whose log is at least as up to date as its own.",
             f"{brief}, a majority.",
@@ -102,7 +102,7 @@ class Election(RaftStory):
         )
 
     @stage("Wait for a commit", "The new leader committed nothing")
-    def commit(self, sim: RaftRun) -> Stop | None:
+    def commit(self, sim: RaftRun) -> StoryStop | None:
         commit = self.first_commit
         if commit is None:
             return None
@@ -111,7 +111,7 @@ class Election(RaftStory):
         self.server, self.term = leader.id, term
         self.mark_entry(index, f"first commit of term {term:,}")
         acks = f"{count_copies(sim, leader, index):,} of {len(leader.members.voters):,} servers acknowledged it"
-        return Stop(
+        return StoryStop(
             f"{who} commits entry {index:,}: {acks}. An entry of the leader's own term also commits all entries "
             "before it.",
             f"{leader.name} commits entry {index:,}: {acks}.",
@@ -119,7 +119,7 @@ class Election(RaftStory):
         )
 
     @stage("Check the outcome", "The election did not end")
-    def outcome(self, sim: RaftRun) -> Stop | None:
+    def outcome(self, sim: RaftRun) -> StoryStop | None:
         assert self.first_commit is not None
         delay = format_span(self.first_commit.time - self.start)
         return self.conclude(
@@ -137,8 +137,8 @@ class LeaderCrash(Election):
         super().__init__(sim, f"{leader.name}, the leader of term {leader.term:,}, crashed")
         self.server = leader.id
 
-    def open(self, sim: RaftRun) -> Stop:
-        return Stop(
+    def open(self, sim: RaftRun) -> StoryStop:
+        return StoryStop(
             f"{self.cause}. Its heartbeats no longer reset the followers' election timers, and nothing can be "
             "committed without a leader.",
             f"The leader {sim.names[self.server]} crashed. No heartbeat resets the election timers now.",
@@ -154,21 +154,21 @@ class LeaderCutOff(Election):
         super().__init__(sim, f"The leader {leader.name} is cut off")
         self.server = self.old = leader.id
 
-    def open(self, sim: RaftRun) -> Stop:
+    def open(self, sim: RaftRun) -> StoryStop:
         leader = server_of(sim, self.old)
         reach, needed = describe_reach(sim, leader), quorum_size(leader)
-        return Stop(
+        return StoryStop(
             f"{self.cause}: its side has {reach}, and a commit needs {needed:,}. On the other side, no heartbeat "
             "resets the election timers.",
             f"{self.cause} with {reach}. A commit needs {needed:,}.",
         )
 
     @stage("Look at the old leader", "The old leader did not respond")
-    def old_leader(self, sim: RaftRun) -> Stop | None:
+    def old_leader(self, sim: RaftRun) -> StoryStop | None:
         old = server_of(sim, self.old)
         if old.raft_state != "leader":
             self.server = old.id
-            return Stop(f"The old leader {old.name} has already stepped down.")
+            return StoryStop(f"The old leader {old.name} has already stepped down.")
         has_uncommitted = old.log.last > old.commit_index
         has_clients = any(not sim.network.blocks(client.id, old.id) for client in sim.alive(Client))
         is_early = sim.now < self.start + STALE_REQUEST_TIMEOUTS * old.max_election_timeout
@@ -179,11 +179,11 @@ class LeaderCutOff(Election):
         self.server = old.id
         unaware = f"{old.name} has not heard of term {self.term:,}, and still acts as the leader of term {old.term:,}."
         if not has_uncommitted:
-            return Stop(
+            return StoryStop(
                 f"{unaware} That is harmless: without a majority, it cannot commit.",
                 f"{old.name} still acts as a leader, but cannot commit without a majority.",
             )
         index = old.commit_index + 1
         self.mark_entry(index, f"{old.name} cannot commit it")
         failure = f"cannot commit entry {index:,}: {describe_ack_limit(sim, old, index)}."
-        return Stop(f"{unaware} It {failure}", f"{old.name} {failure}")
+        return StoryStop(f"{unaware} It {failure}", f"{old.name} {failure}")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.declarations.stories import Stop, stage
+from engine.declarations.stories import StoryStop, stage
 from scenarios.raft import cluster, notes
 from scenarios.raft.metrics import outage_start
 from scenarios.raft.run import RaftRun
@@ -43,7 +43,7 @@ class Outage(RaftStory):
     def is_stalled(self, sim: RaftRun) -> bool:
         return sim.meters.value("committed") == self.committed
 
-    def conclude_outage(self, sim: RaftRun, reason: str) -> Stop:
+    def conclude_outage(self, sim: RaftRun, reason: str) -> StoryStop:
         duration = format_span(sim.now - self.stalled_since)
         return self.conclude(
             sim, reason, f"Nothing has been committed for {duration}.", f"Nothing new committed for {duration}."
@@ -76,12 +76,12 @@ class NoMajority(Outage):
         else:
             self.shortage = f"At most {reach} can reach each other. {needed}"
 
-    def open(self, sim: RaftRun) -> Stop:
+    def open(self, sim: RaftRun) -> StoryStop:
         rule = "Without one, no leader can be elected, and no new entry can be committed."
-        return Stop(f"{self.shortage} {rule}", self.shortage, tone="warn")
+        return StoryStop(f"{self.shortage} {rule}", self.shortage, tone="warn")
 
     @stage("Watch the servers try", "No server tried to commit or to be elected")
-    def attempt(self, sim: RaftRun) -> Stop | None:
+    def attempt(self, sim: RaftRun) -> StoryStop | None:
         leader = cluster.current_leader(sim)
         has_waited = sim.now >= self.stalled_since + self.observed_time // OBSERVED_TIMEOUTS
         if leader and sim.lifecycle.is_up(leader.id) and leader.log.last > leader.commit_index and has_waited:
@@ -90,23 +90,23 @@ class NoMajority(Outage):
             index, self.server = leader.commit_index + 1, leader.id
             self.mark_entry(index, "cannot be committed")
             failure = f"{leader.name} cannot commit entry {index:,}: {describe_ack_limit(sim, leader, index)}."
-            return Stop(f"The leader {failure}", failure)
+            return StoryStop(f"The leader {failure}", failure)
         if stands := self.first(notes.Stands):
             candidate = server_of(sim, stands.agent)
             self.server = candidate.id
             votes = f"{count_reachable(sim, candidate):,} of the {quorum_size(candidate):,} votes that it needs"
             text = f"{candidate.name} asks for votes for term {stands.data.term:,}, but can get at most {votes}."
-            return Stop(text, f"The candidate {candidate.name} can get at most {votes}.", stands)
+            return StoryStop(text, f"The candidate {candidate.name} can get at most {votes}.", stands)
         return self.pass_on(sim) if sim.now >= self.start + 2 * self.observed_time else None
 
     @stage("Check the outcome", "The outage did not last")
-    def outcome(self, sim: RaftRun) -> Stop | None:
+    def outcome(self, sim: RaftRun) -> StoryStop | None:
         return self._ending(sim) if sim.now >= self.stalled_since + self.observed_time else None
 
-    def _ending(self, sim: RaftRun) -> Stop:
+    def _ending(self, sim: RaftRun) -> StoryStop:
         return self.conclude_outage(sim, "without a majority, Raft stops rather than let the logs diverge")
 
-    def restate(self, sim: RaftRun) -> Stop | None:
+    def restate(self, sim: RaftRun) -> StoryStop | None:
         return self._ending(sim) if self.is_over and self.lasts(sim) else None
 
     def lasts(self, sim: RaftRun) -> bool:
@@ -132,27 +132,27 @@ class SlowNetwork(Outage):
         self.delay = cluster.typical_delay(sim, first.id, second.id)
         self.timeouts = describe_timeouts(first)
 
-    def open(self, sim: RaftRun) -> Stop:
+    def open(self, sim: RaftRun) -> StoryStop:
         brief = f"A message takes {format_span(self.delay)}, but an election timeout only {self.timeouts}."
-        return Stop(f"{brief} Raft needs a round trip to be much shorter than that timeout.", brief)
+        return StoryStop(f"{brief} Raft needs a round trip to be much shorter than that timeout.", brief)
 
     @stage("Wait for a timeout", "No server started an election")
-    def timeout(self, sim: RaftRun) -> Stop | None:
+    def timeout(self, sim: RaftRun) -> StoryStop | None:
         stands = self.first(notes.Stands)
         if stands is None:
             return None
         self.server, name = stands.agent, sim.names[stands.agent]
         brief = f"{name} hears from no leader in time, and asks for votes for term {stands.data.term:,}."
-        return Stop(f"{brief} It cannot tell a slow network from a crashed leader.", brief, stands)
+        return StoryStop(f"{brief} It cannot tell a slow network from a crashed leader.", brief, stands)
 
     @stage("Wait for the votes", "No candidate timed out")
-    def second_timeout(self, sim: RaftRun) -> Stop | None:
+    def second_timeout(self, sim: RaftRun) -> StoryStop | None:
         own = [note for note in self.notes(notes.Stands) if note.agent == self.server]
         if len(own) < 2:
             return None
         name, waited = sim.names[self.server], format_span(own[1].time - own[0].time)
         round_trip = format_span(2 * self.delay)
-        return Stop(
+        return StoryStop(
             f"A vote takes a round trip of {round_trip}, but {name} times out after {waited} and starts term "
             f"{own[1].data.term:,}. Votes for the earlier term no longer count.",
             f"A vote takes {round_trip}, but {name} gives up after {waited}, and starts term {own[1].data.term:,}.",
@@ -160,11 +160,11 @@ class SlowNetwork(Outage):
         )
 
     @stage("Check the outcome", "The elections did not keep failing")
-    def outcome(self, sim: RaftRun) -> Stop | None:
+    def outcome(self, sim: RaftRun) -> StoryStop | None:
         return self._ending(sim) if sim.now >= self.stalled_since + 2 * self.delay + self.observed_time else None
 
-    def _ending(self, sim: RaftRun) -> Stop:
+    def _ending(self, sim: RaftRun) -> StoryStop:
         return self.conclude_outage(sim, "Raft depends on timing only to make progress, and never for safety")
 
-    def restate(self, sim: RaftRun) -> Stop | None:
+    def restate(self, sim: RaftRun) -> StoryStop | None:
         return self._ending(sim) if self.is_over and self.stops > len(self.plan) and self.is_stalled(sim) else None

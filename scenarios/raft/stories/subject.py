@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stop
+from engine.declarations.stories import StoryStop
 from engine.runtime.trace.trace import Noted
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.raft import cluster, notes
@@ -36,10 +36,10 @@ class RaftStory(PlannedStory):
         leaders = leaders_by_term(sim)
         return [note for note in self.take(notes.Committed) if leaders.get(note.data.term) == (note.agent,)]
 
-    def conclude(self, sim: RaftRun, reason: str, cost: str, brief_cost: str) -> Stop:
+    def conclude(self, sim: RaftRun, reason: str, cost: str, brief_cost: str) -> StoryStop:
         """Return the last stop: the guarantee as checked in this run, the clause `reason` for it, and the `cost`."""
         guarantee = "No committed entry was lost"
-        return violation_stop(sim, cost) or Stop(
+        return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{guarantee}: {reason}. {cost}", f"{guarantee}. {cost}"),
             fitting_brief(f"{guarantee}. {brief_cost}", f"{guarantee}."),
             tone="good",

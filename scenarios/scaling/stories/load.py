@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import join_with_and, plural
-from engine.declarations.stories import Stop, stage
+from engine.declarations.stories import StoryStop, stage
 from engine.runtime.trace.trace import Noted
 from scenarios.common.planned_story import fitting_brief, fitting_text
 from scenarios.scaling import arrivals, cluster, notes
@@ -75,7 +75,7 @@ class SpikeStory(PoolStory):
         times = [*[task.since for task in coordinator.open.values()], *[task.arrived for task in pending]]
         return not any(self.start <= time < self.end for time in times)
 
-    def conclude_spike(self, sim: ScalingRun, event: str = "") -> Stop:
+    def conclude_spike(self, sim: ScalingRun, event: str = "") -> StoryStop:
         if self.shed:
             shed = plural(self.shed, "task")
             return self.conclude(sim, f"The coordinator refused {shed} on arrival.", f"{shed} refused.", event)
@@ -84,9 +84,9 @@ class SpikeStory(PoolStory):
         wait = format_span(self.longest_wait)
         return self.conclude(sim, f"The spike's tasks waited up to {wait}.", f"Tasks waited up to {wait}.", event)
 
-    def tell_shedding(self, sim: ScalingRun, saturated: Noted[notes.Degraded]) -> Stop:
+    def tell_shedding(self, sim: ScalingRun, saturated: Noted[notes.Degraded]) -> StoryStop:
         waiting, workers = saturated.data.waiting, plural(saturated.data.workers, "worker")
-        return Stop(
+        return StoryStop(
             f"The pool cannot grow beyond {workers}, and the queue reached {waiting:,}: more than {sim.params.shed:g} "
             "per worker. So the coordinator sheds load: it refuses new tasks, lowest priority first.",
             f"The full pool's queue reached {waiting:,}, so low-priority tasks are shed.",
@@ -94,17 +94,17 @@ class SpikeStory(PoolStory):
             "warn",
         )
 
-    def tell_scale_up(self, sim: ScalingRun, grows: Noted[notes.Grows]) -> Stop:
+    def tell_scale_up(self, sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
         change = f"The autoscaler scales up from {grows.data.before:,} to {grows.data.wanted:,}"
         formula = cluster.coordinator(sim).sizer.calculation[0].partition("; ")[0]
-        return Stop(
+        return StoryStop(
             fitting_text(f"{change}: {grows.data.why}.", f"{change}: {formula}.", f"{change}."),
             fitting_brief(f"{formula[0].upper()}{formula[1:]}.", f"{change}."),
             grows,
         )
 
     @stage("Check the outcome", "The spike's tasks did not end")
-    def outcome(self, sim: ScalingRun) -> Stop | None:
+    def outcome(self, sim: ScalingRun) -> StoryStop | None:
         return self.conclude_spike(sim) if self.has_finished_tasks(sim) else None
 
 
@@ -121,16 +121,16 @@ class Burst(SpikeStory):
         if cluster.coordinator(sim).sizer.policy == "fixed":
             self.omit("scale_up", "start_up", "hold", "scale_down")
 
-    def open(self, sim: ScalingRun) -> Stop:
+    def open(self, sim: ScalingRun) -> StoryStop:
         ready, capacity = plural(len(cluster.ready_workers(sim)), "ready worker"), format_rate(arrivals.capacity(sim))
         rate = format_rate(cluster.clients(sim).load.rate(sim.now))
-        return Stop(
+        return StoryStop(
             f"{self.describe_load(sim)} The pool has {ready}, with a capacity of {capacity} tasks/s.",
             f"A burst brings about {rate} tasks/s. The pool's capacity is {capacity}/s.",
         )
 
     @stage("Wait for the queue", "No queue formed")
-    def backlog(self, sim: ScalingRun) -> Stop | None:
+    def backlog(self, sim: ScalingRun) -> StoryStop | None:
         rate, _ = arrivals.measured_rate(sim)
         is_overloaded = round(rate, 1) > round(arrivals.capacity(sim), 1)  # as the title of the chart shows them
         if sim.now < self.end and is_overloaded and cluster.count_queued(sim) >= self.queued_before + MIN_BACKLOG:
@@ -140,16 +140,16 @@ class Burst(SpikeStory):
             return None
         return self.conclude_spike(sim, "The burst is over.")
 
-    def _tell_backlog(self, sim: ScalingRun) -> Stop:
+    def _tell_backlog(self, sim: ScalingRun) -> StoryStop:
         """Return the stop whose counts add up to the length of the queue."""
         arrived, queued = _count_received(sim) - self.received_before, cluster.count_queued(sim)
         started = self.queued_before + arrived - self.shed - queued
         brief = f"The workers fall behind: the queue has grown to {queued:,} tasks."
         if started < 0:  # tasks have returned to the queue from a faulty worker
-            return Stop(brief)
+            return StoryStop(brief)
         earlier = f", on top of {self.queued_before:,} queued" if self.queued_before else ""
         refused = f", and {self.shed:,} were refused" if self.shed else ""
-        return Stop(
+        return StoryStop(
             f"In the burst's first {format_span(sim.now - self.start)}, {plural(arrived, 'task')} arrived{earlier}. "
             f"The workers could start only {started:,}{refused}, so {queued:,} wait in the queue.",
             brief
@@ -158,44 +158,44 @@ class Burst(SpikeStory):
         )
 
     @stage("Wait for the autoscaler", "The autoscaler added no worker")
-    def scale_up(self, sim: ScalingRun) -> Stop | None:
+    def scale_up(self, sim: ScalingRun) -> StoryStop | None:
         if grows := self.first(notes.Grows, lambda note: note.time > self.since):
             self.since = grows.time
             return self.tell_scale_up(sim, grows)
         sizer = cluster.coordinator(sim).sizer
         if sizer.desired >= sizer.max_size:
             limit = f"The autoscaler already asks for the limit of {plural(sizer.max_size, 'worker')}"
-            return Stop(f"{limit}, so it cannot add any.", f"{limit}.")
+            return StoryStop(f"{limit}, so it cannot add any.", f"{limit}.")
         if sim.now >= self.end and not cluster.count_queued(sim):
-            return Stop(
+            return StoryStop(
                 "The burst ended and the queue emptied before the autoscaler asked for another worker.",
                 "The queue emptied before the autoscaler asked for another worker.",
             )
         return None
 
     @stage("Watch the workers start", "No worker started")
-    def start_up(self, sim: ScalingRun) -> Stop | None:
+    def start_up(self, sim: ScalingRun) -> StoryStop | None:
         if not cluster.starting_workers(sim):
             return self.pass_on(sim)
         return self._tell_start_up(sim) if sim.now >= self.since + round(sim.params.startup * SECOND / 2) else None
 
-    def _tell_start_up(self, sim: ScalingRun) -> Stop:
+    def _tell_start_up(self, sim: ScalingRun) -> StoryStop:
         starting, startup = [record.name for record in cluster.starting_workers(sim)], f"{sim.params.startup:g} s"
         state = f"The pool has {describe_pool(sim)}, and {plural(cluster.count_queued(sim), 'task')} queued."
         brief = f"A new worker cannot help for {startup}: {describe_pool(sim)}."
         if not starting:
-            return Stop(f"A new worker cannot help until it has started, which takes {startup}. {state}", brief)
+            return StoryStop(f"A new worker cannot help until it has started, which takes {startup}. {state}", brief)
         names = join_with_and(starting) if len(starting) <= MAX_NAMES else plural(len(starting), "worker")
         verb = "is" if len(starting) == 1 else "are"
-        return Stop(f"{names} {verb} still starting, and cannot help yet: a start takes {startup}. {state}", brief)
+        return StoryStop(f"{names} {verb} still starting, and cannot help yet: a start takes {startup}. {state}", brief)
 
-    def restate(self, sim: ScalingRun) -> Stop | None:
+    def restate(self, sim: ScalingRun) -> StoryStop | None:
         """Keep the numbers of the stop about starting workers current, since the queue may need long to drain."""
         is_latest = not self.is_over and self.stops > 1 and self.plan[self.stops - 2] == "start_up"
         return self._tell_start_up(sim) if is_latest else None
 
     @stage("Follow the queue", "The queue did not drain")
-    def drain(self, sim: ScalingRun) -> Stop | None:
+    def drain(self, sim: ScalingRun) -> StoryStop | None:
         saturated = self.first(notes.Degraded)
         if saturated and not self.has_told_shedding:
             self.has_told_shedding = True
@@ -206,14 +206,14 @@ class Burst(SpikeStory):
         self.since = sim.now
         ready = plural(len(cluster.ready_workers(sim)), "worker")
         periodic = " A periodic spike has added to the load." if self.has_met_periodic_spike(sim) else ""
-        return Stop(
+        return StoryStop(
             f"The burst is over, and with {ready} the queue has drained, from a peak of "
             f"{plural(self.longest_queue, 'task')}.{periodic}",
             f"The burst is over. With {ready}, the queue has drained from {self.longest_queue:,}.",
         )
 
     @stage("Wait for a lower load", "The autoscaler did not recommend fewer workers")
-    def hold(self, sim: ScalingRun) -> Stop | None:
+    def hold(self, sim: ScalingRun) -> StoryStop | None:
         if self.first(notes.Shrinks, lambda note: note.time > self.since):
             return self.pass_on(sim)
         sizer, window = cluster.coordinator(sim).sizer, round(sim.params.stabilisation * SECOND)
@@ -221,22 +221,22 @@ class Burst(SpikeStory):
             return None
         _, recommended = sizer.scaler.stabiliser.recommendations[-1]
         cause = "After the burst and a periodic spike" if self.has_met_periodic_spike(sim) else "After the burst"
-        return Stop(
+        return StoryStop(
             f"{cause}, the formula gave {plural(recommended, 'worker')}. In case the load returns, the stabilization "
             f"window keeps the highest result of the last {format_span(window)}: {sizer.desired:,}.",
             f"The formula gave {recommended:,}, but the stabilization window keeps {sizer.desired:,} workers.",
         )
 
     @stage("Wait for the scale-down", "The pool did not shrink")
-    def scale_down(self, sim: ScalingRun) -> Stop | None:
+    def scale_down(self, sim: ScalingRun) -> StoryStop | None:
         shrinks = self.first(notes.Shrinks, lambda note: note.time > self.since)
         if shrinks is None:
             return None
         change, window = f"from {shrinks.data.before:,} to {shrinks.data.wanted:,}", sim.params.stabilisation
         if cluster.coordinator(sim).sizer.policy == "budget" or not window:
             brief = f"The autoscaler scales down {change}"
-            return Stop(fitting_text(f"{brief}: {shrinks.data.why}.", f"{brief}."), f"{brief}.", shrinks)
-        return Stop(
+            return StoryStop(fitting_text(f"{brief}: {shrinks.data.why}.", f"{brief}."), f"{brief}.", shrinks)
+        return StoryStop(
             f"The stabilization window has ended: for {window:g} s, the formula never gave more than "
             f"{shrinks.data.wanted:,}. The pool shrinks {change}, and the surplus workers finish their tasks first.",
             f"The {window:g} s stabilization window ends, and the pool shrinks {change}.",
@@ -257,39 +257,38 @@ class Overload(SpikeStory):
         if coordinator.degraded:
             self.omit("growth", "shedding")
 
-    def open(self, sim: ScalingRun) -> Stop:
+    def open(self, sim: ScalingRun) -> StoryStop:
         rate, capacity = format_rate(cluster.clients(sim).load.rate(sim.now)), format_rate(largest_capacity(sim))
         limit = f"Even the largest pool finishes at most {capacity}/s."
         rule = f"At that size, it sheds tasks if more than {shedding_threshold(sim):,} wait."
-        return Stop(
+        return StoryStop(
             fitting_text(f"{self.describe_load(sim)} {limit} {rule}", f"{self.describe_load(sim)} {limit}"),
             f"Load {rate}/s, largest pool {capacity}/s: it will shed tasks if this lasts.",
         )
 
     @stage("Wait for the autoscaler", "The autoscaler added no worker")
-    def growth(self, sim: ScalingRun) -> Stop | None:
+    def growth(self, sim: ScalingRun) -> StoryStop | None:
         grows = self.first(notes.Grows)
         return self.tell_scale_up(sim, grows) if grows else self._end_without_shedding(sim)
 
     @stage("Wait for the pool's limit", "The coordinator did not shed tasks")
-    def shedding(self, sim: ScalingRun) -> Stop | None:
+    def shedding(self, sim: ScalingRun) -> StoryStop | None:
         saturated = self.first(notes.Degraded)
         return self.tell_shedding(sim, saturated) if saturated else self._end_without_shedding(sim)
 
-    def _end_without_shedding(self, sim: ScalingRun) -> Stop | None:
+    def _end_without_shedding(self, sim: ScalingRun) -> StoryStop | None:
         if not self.has_finished_tasks(sim):
             return None
         return self.conclude_spike(sim, "The spike ended before the pool was saturated.")
 
     @stage("Wait for the spike's end", "The coordinator did not stop shedding")
-    def relief(self, sim: ScalingRun) -> Stop | None:
+    def relief(self, sim: ScalingRun) -> StoryStop | None:
         if sim.now < self.end or cluster.coordinator(sim).degraded:
             return None
         relieved = self.notes(notes.Relieved)[-1]
         waiting = plural(relieved.data.waiting, "task")
-        return Stop(
-            f"The spike is over. The queue fell to {waiting}, so the coordinator "
-            "accepts every priority again.",
+        return StoryStop(
+            f"The spike is over. The queue fell to {waiting}, so the coordinator accepts every priority again.",
             f"The spike is over, and shedding stopped at a queue of {waiting}.",
             relieved,
         )

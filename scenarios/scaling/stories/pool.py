@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.declarations.stories import Stop
+from engine.declarations.stories import StoryStop
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.scaling import arrivals, cluster
 from scenarios.scaling.run import ScalingRun
@@ -20,7 +20,7 @@ class PoolStory(PlannedStory):
         """Return whether the scenario's own load has had a spike since the start."""
         return arrivals.has_periodic_spike(sim, self.start, sim.now)
 
-    def conclude(self, sim: ScalingRun, cost: str, brief_cost: str, event: str = "") -> Stop:
+    def conclude(self, sim: ScalingRun, cost: str, brief_cost: str, event: str = "") -> StoryStop:
         """Return the last stop: the sentence `event`, the guarantee as checked in this run, and the `cost`."""
         if violation := violation_stop(sim, cost):
             return violation
@@ -31,7 +31,7 @@ class PoolStory(PlannedStory):
             guarantee = f"{brief} No task was counted twice."
         text = f"{event} {guarantee} {cost}".strip()
         load = " A periodic spike added to the load." if self.has_met_periodic_spike(sim) else ""
-        return Stop(
+        return StoryStop(
             fitting_text(text + load, text, f"{guarantee} {cost}"),
             fitting_brief(f"{brief} {brief_cost}", brief),
             tone="warn" if dead_letters else "good",

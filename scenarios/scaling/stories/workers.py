@@ -8,7 +8,7 @@ from typing import NamedTuple
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.formatting import format_decimal
-from engine.declarations.stories import Stop, Story, stage
+from engine.declarations.stories import Story, StoryStop, stage
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.runtime.trace.trace import Noted
 from scenarios.common.planned_story import fitting_brief, fitting_text
@@ -104,15 +104,15 @@ class WorkerStory(PoolStory):
         return note.data.worker == self.name
 
     @stage("Wait for the retry", "No worker finished task {task}")
-    def retry(self, sim: ScalingRun) -> Stop | None:
+    def retry(self, sim: ScalingRun) -> StoryStop | None:
         if dead_letter := self.first(notes.DeadLetter, lambda note: note.data.task == self.task):
             brief = f"Task {self.task} has no retries left, so the coordinator dead-letters it."
-            return Stop(brief, note=dead_letter, tone="bad")
+            return StoryStop(brief, note=dead_letter, tone="bad")
         if self.result is None:
             return None
         finisher = sim.names[self.result.data.worker]
         lost = "it lost in the crash" if self.result.data.worker == self.worker else f"{self.name} never finished"
-        return Stop(
+        return StoryStop(
             f"{finisher} ran task {self.task}, which {lost}, from the start. The coordinator accepts only the first "
             "result of a task, so a retry is safe.",
             f"{finisher} ran task {self.task} from the start, and its result is accepted.",
@@ -120,7 +120,7 @@ class WorkerStory(PoolStory):
         )
 
     @stage("Wait for the replacement", "No worker replaced {name}")
-    def replace(self, sim: ScalingRun) -> Stop | None:
+    def replace(self, sim: ScalingRun) -> StoryStop | None:
         coordinator = cluster.coordinator(sim)
         reconciled = self.reconciliation()
         is_scaled_down = self.first(notes.Draining, self.is_about_worker) and self.worker not in coordinator.ejected
@@ -134,25 +134,25 @@ class WorkerStory(PoolStory):
             self.replacement = None
             return self._tell_no_replacement(reconciled)
         delay = format_span(ready.time - self.start)
-        return Stop(
+        return StoryStop(
             f"{record.name} replaces {self.name}, {delay} after the fault. The autoscaler found the pool below its "
             f"desired size, and a start takes {sim.params.startup:g} s.",
             f"{record.name} has started, and replaces {self.name}, {delay} after the fault.",
             ready,
         )
 
-    def _tell_no_replacement(self, reconciled: Noted[notes.Reconciled] | None) -> Stop:
+    def _tell_no_replacement(self, reconciled: Noted[notes.Reconciled] | None) -> StoryStop:
         if reconciled is None or reconciled.data.workers < reconciled.data.desired:
-            return Stop(f"No new worker replaces {self.name}: the pool no longer needed one.")
+            return StoryStop(f"No new worker replaces {self.name}: the pool no longer needed one.")
         wanted, had = plural(reconciled.data.desired, "worker"), f"{reconciled.data.workers:,}"
-        return Stop(
+        return StoryStop(
             f"No new worker replaces {self.name}. At its next decision, the autoscaler wanted {wanted}, and the pool "
             f"had {had} without {self.name}.",
             f"{self.name} is not replaced: the autoscaler wanted {wanted}, and had {had}.",
         )
 
     @stage("Check the outcome", "Task {task} did not end")
-    def outcome(self, sim: ScalingRun) -> Stop | None:
+    def outcome(self, sim: ScalingRun) -> StoryStop | None:
         if self.task in cluster.coordinator(sim).open:
             return None
         if self.result is None:
@@ -178,23 +178,23 @@ class WorkerCrash(WorkerStory):
         self.task = self.task or unfinished_task(sim, self.worker)
         super().follow(sim)
 
-    def open(self, sim: ScalingRun) -> Stop:
+    def open(self, sim: ScalingRun) -> StoryStop:
         ready = plural(len(cluster.ready_workers(sim)), "worker")
         left = f" That leaves {ready} ready." if len(sim.fault_log.spans.active(*DOWN_KINDS)) > 1 else ""
         if not self.task:
-            return Stop(
+            return StoryStop(
                 f"{self.name} crashed while idle. The coordinator does not know yet, and may still assign it a "
                 f"task.{left}",
                 f"{self.name} crashed while idle. The coordinator may still assign it a task.",
             )
-        return Stop(
+        return StoryStop(
             f"{self.name} crashed, and lost its work on task {self.task}. The coordinator does not know yet, but it "
             f"keeps every task until it has the result.{left}",
             f"{self.name} crashed and lost task {self.task}. The coordinator still has a copy.",
         )
 
     @stage("Wait for the suspicion", "The coordinator did not suspect {name}")
-    def suspicion(self, sim: ScalingRun) -> Stop | None:
+    def suspicion(self, sim: ScalingRun) -> StoryStop | None:
         suspected = self.first(notes.Suspected, self.is_about_worker)
         if suspected is None:
             return self.pass_on(sim) if self.worker not in cluster.coordinator(sim).records else None
@@ -205,10 +205,10 @@ class WorkerCrash(WorkerStory):
             sent = f"{text} It has already sent {_name_tasks(tasks)}"
             text = fitting_text(f"{sent}, which must wait in case {self.name} is only slow.", f"{sent}.")
             brief = fitting_brief(f"{silence}: {self.name} is suspected. It was sent {_name_tasks(tasks)}.", brief)
-        return Stop(text, brief, suspected)
+        return StoryStop(text, brief, suspected)
 
     @stage("Wait for the lease's end", "The lease of {name} did not expire")
-    def expiry(self, sim: ScalingRun) -> Stop | None:
+    def expiry(self, sim: ScalingRun) -> StoryStop | None:
         if self.worker in cluster.coordinator(sim).records:
             return None
         if not self.task:
@@ -216,12 +216,12 @@ class WorkerCrash(WorkerStory):
         self.cost = f"Removing {self.name} took {format_span(sim.now - self.start)}."
         dead = self.first(notes.Dead, self.is_about_worker)
         if dead is None:
-            return Stop(f"A scale-down removed {self.name} before its crash was detected.")
+            return StoryStop(f"A scale-down removed {self.name} before its crash was detected.")
         lease = f"{sim.params.lease:g} s lease"
         reclaimed = dead.data.reclaimed
         tasks = f"takes back {_name_tasks(reclaimed)}" if reclaimed else "has no task to take back"
         expired = f"{self.name}'s {lease} expired."
-        return Stop(
+        return StoryStop(
             f"No heartbeat renewed the {lease} of {self.name}, so it has expired. The coordinator declares "
             f"{self.name} dead, and {tasks}.",
             fitting_brief(f"{expired} The coordinator {tasks}.", f"{expired} Its tasks return to the queue."),
@@ -243,22 +243,22 @@ class WorkerRestart(WorkerStory):
         if not self.task:
             self.omit("retry")
 
-    def open(self, sim: ScalingRun) -> Stop:
+    def open(self, sim: ScalingRun) -> StoryStop:
         brief = f"{self.name} restarts without its tasks, and needs {sim.params.startup:g} s to start."
-        return Stop(f"{brief} It must then register with the coordinator.", brief)
+        return StoryStop(f"{brief} It must then register with the coordinator.", brief)
 
     @stage("Wait for the start-up", "{name} did not register")
-    def registration(self, sim: ScalingRun) -> Stop | None:
+    def registration(self, sim: ScalingRun) -> StoryStop | None:
         self.cost = f"The restart took {format_span(sim.now - self.start)}."
         if ready := self.first(notes.Ready, self.is_about_worker):
             brief = f"{self.name} has registered, which makes {describe_pool(sim)}."
             is_surplus = len(cluster.ready_workers(sim)) > cluster.desired_size(sim)
             rule = " The autoscaler removes any surplus at its next decision." if is_surplus else ""
-            return Stop(brief + rule, brief, ready)
+            return StoryStop(brief + rule, brief, ready)
         if unwanted := self.first(notes.Unwanted, self.is_about_worker):
-            return Stop(f"The pool is full, so the coordinator tells {self.name} to leave.", note=unwanted)
+            return StoryStop(f"The pool is full, so the coordinator tells {self.name} to leave.", note=unwanted)
         if self.worker in sim.lifecycle.left:
-            return Stop(f"The coordinator had already removed {self.name}, and tells it to leave.")
+            return StoryStop(f"The coordinator had already removed {self.name}, and tells it to leave.")
         return None
 
 
@@ -267,15 +267,15 @@ class SlowWorker(WorkerStory):
 
     usual_plan = ("overdue", "removal", "replace", "outcome")
 
-    def open(self, sim: ScalingRun) -> Stop:
-        return Stop(
+    def open(self, sim: ScalingRun) -> StoryStop:
+        return StoryStop(
             f"{self.name} now takes {SLOWDOWN} times as long for each new task. It still sends heartbeats, so the "
             "failure detector cannot notice.",
             f"{self.name} runs new tasks {SLOWDOWN}× slower, but its heartbeats continue.",
         )
 
     @stage("Wait for a late result", "No result of {name} was late")
-    def overdue(self, sim: ScalingRun) -> Stop | None:
+    def overdue(self, sim: ScalingRun) -> StoryStop | None:
         coordinator, worker = cluster.coordinator(sim), sim.agents[self.worker]
         record = coordinator.records.get(self.worker)
         if record is None or record.state not in ("ready", "suspected"):
@@ -289,27 +289,27 @@ class SlowWorker(WorkerStory):
         self.task = worker.task.task
         self.attempts.append(Attempt(self.worker, worker.started_at))
         late = f"Task {self.task} should take {format_span(expected)}, but {self.name} is still running it."
-        return Stop(
+        return StoryStop(
             f"{late} The coordinator compares each result with the expected time, and ejects a worker that is "
             f"{sim.params.eject:g}× slower.",
             late,
         )
 
     @stage("Wait for the removal", "The coordinator did not remove {name}")
-    def removal(self, sim: ScalingRun) -> Stop | None:
+    def removal(self, sim: ScalingRun) -> StoryStop | None:
         self.cost = f"Removing {self.name} took {format_span(sim.now - self.start)}."
         ejected = self.first(notes.Ejected, self.is_about_worker)
         if ejected is None:
             if not self.first(notes.Draining, self.is_about_worker):
                 return None
-            return Stop(
+            return StoryStop(
                 f"A scale-down removes {self.name} before the coordinator has ejected it. That is luck: a scale-down "
                 "does not consider speed.",
                 f"By luck, a scale-down removes {self.name} before it is ejected.",
             )
         if ejected.data.why == "slow":
             pace = f"{format_decimal(ejected.data.pace / 1000)}×"
-            return Stop(
+            return StoryStop(
                 f"The coordinator ejects {self.name}: on a moving average, its tasks take {pace} the expected time, "
                 f"and the limit is {sim.params.eject:g}×. It can never register again.",
                 f"{self.name} is ejected: its tasks take {pace} the expected time (limit {sim.params.eject:g}×).",
@@ -317,4 +317,4 @@ class SlowWorker(WorkerStory):
             )
         overdue = f"{MAX_OVERDUE_STREAK} results in a row were over a lease late"
         reason = overdue if ejected.data.why == "hoards" else "its messages arrive too late"
-        return Stop(f"{self.name} is ejected: {reason}.", note=ejected)
+        return StoryStop(f"{self.name} is ejected: {reason}.", note=ejected)
