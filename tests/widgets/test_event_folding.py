@@ -41,10 +41,10 @@ def test_a_violation_and_the_latest_command_are_shown():
     assert shown(lines_of("fault", "failure", *STORY[2:]), 3) == ["fault", "failure", "recovery"]
 
 
-def test_the_latest_summary_gets_the_rows_that_the_detection_leaves():
+def test_the_latest_summary_is_shown_whole():
     assert shown(lines_of(*STORY, "command", "summary", "routine"), 3) == ["fault", "detection", "summary"]
     long = lines_of(*STORY, "summary of the cost")
-    assert shown(long, 3, 12) == ["fault", "detection", "summary of…"]
+    assert shown(long, 3, 12) == ["fault", "summary of", "the cost"]
     assert shown(long, 4, 12) == ["fault", "detection", "summary of", "the cost"]
     summaries = [f"summary {number}" for number in range(4)]
     assert shown(lines_of(*STORY, *summaries), 3) == ["fault", "detection", "summary 3"]
@@ -64,12 +64,28 @@ def test_a_fault_that_has_ended_is_shown_only_with_its_repair():
 
 def test_a_summary_from_before_the_latest_repair_is_not_kept():
     lines = lines_of("fault", "detection", "summary", "ended", "repair", "routine")
-    assert shown(lines, 3) == ["fault", "repair", "routine"]
+    assert shown(lines, 3) == ["fault", "ended", "repair"]
 
 
-def test_long_lines_are_cut_to_keep_the_story():
+def test_a_line_that_does_not_fit_whole_is_left_out():
     lines = lines_of("fault with many words", "detection with many words", "recovery", "routine")
-    assert shown(lines, 3, 16) == ["fault with…", "detection with…", "recovery"]
+    assert shown(lines, 3, 16) == ["fault with many", "words", "recovery"]
+
+
+def test_an_active_fault_is_cut_rather_than_left_out():
+    assert shown(lines_of("fault with many words", "routine", "notable"), 2, 16) == ["fault with…", "notable"]
+
+
+def test_a_fault_stays_with_its_repair():
+    lines = lines_of("ended", "detection", "repair", "recovery", "notable")
+    assert shown(lines, 3) == ["ended", "repair", "notable"]
+
+
+def test_the_newest_lines_return_long_after_the_recovery():
+    routine = [f"routine {number}" for number in range(9)]
+    assert shown(lines_of("ended", "repair", "summary", *routine[:4]), 3) == ["ended", "repair", "summary"]
+    assert not shown(lines_of("ended", "repair", "summary", *routine), 3)
+    assert shown(lines_of("fault", "detection", "summary", *routine), 3) == ["fault", *routine[-2:]]
 
 
 def test_the_fault_of_a_group_has_one_row():

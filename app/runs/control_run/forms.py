@@ -17,7 +17,7 @@ from app.runs.control_run.recovery import NOTICEABLE, WEAK_DEVIATIONS, HarmSign,
 from app.runs.control_run.verdicts import MIN_DELAY_RATIO, is_beyond_chance
 from engine.declarations.work import Work
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.runtime.observers.work_trail import HarmKind
+from engine.runtime.observers.work_trail import HarmKind, finished_latency
 
 HOLD_STEPS = 3  # at least two seconds at the default speed of a demo
 LONG_LOOK_STEPS = 3 * WINDOW  # over which an intermittent fault is judged
@@ -169,9 +169,9 @@ class _Evidence:
             case VerdictForm.CATCHING_UP:
                 return self._has_backlog and self._is_draining
             case VerdictForm.BACKLOG:
-                return self._has_backlog
+                return self._has_backlog or self._has_stuck_work
             case VerdictForm.SLOWER:
-                return self._is_slower(continues=continues)
+                return self._is_slower(continues=continues) and not self._is_only_waiting
             case VerdictForm.FAILING:
                 state, earlier = self._state, self._earlier(LONG_LOOK_STEPS if self._is_intermittent else WINDOW)
                 is_open = state.is_harmed or (self._is_intermittent and not state.is_final)
@@ -209,6 +209,27 @@ class _Evidence:
             return now.backlog >= (1 if self._state.is_harmed else NOTICEABLE)
         is_clear = self._state.is_harmed or is_beyond_chance(now.own.waiting, max(0, now.normal.waiting))
         return now.backlog >= MIN_BACKLOG and is_clear
+
+    @property
+    def _is_only_waiting(self) -> bool:
+        """Whether the work that completes is no slower than usual, under faults that block work and delay none."""
+        if self._is_intermittent or not self._kinds.isdisjoint(DELAYING_KINDS):
+            return False
+        base = self._state.base
+        _, normal = self._now.latencies_since(base)
+        finished = finished_latency(base.own, self._now.own)
+        return normal is not None and finished <= SLOWER_RATIO * normal.duration
+
+    @property
+    def _has_stuck_work(self) -> bool:
+        """Whether several units wait for so long that their ages alone raise the mean latency."""
+        now, state = self._now, self._state
+        if not self._kinds or self._is_split or state.is_final or now.done_since(state.base)[1] < NOTICEABLE:
+            return False
+        steps = WINDOW if self._work.is_broadcast else 0  # each new update raises the count for a while
+        recent = self._states[max(0, self._index - steps) : self._index + 1]
+        are_several = all(one.reading.own.waiting > 1 for one in recent)
+        return are_several and now.latency_ratio(state.base) > SLOWER_RATIO and self._is_only_waiting
 
     @property
     def _failures(self) -> list[HarmKind]:

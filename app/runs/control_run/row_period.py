@@ -10,7 +10,7 @@ from app.runs.control_run.snapshot import RecoverySnapshot
 from engine.base.duration import NEVER, SECOND, format_moment
 from engine.base.viewdata.formatting import NO_FAULT, WITHOUT
 from engine.declarations.work import Work
-from engine.runtime.observers.work_trail import HarmKind, Latency, WorkPoint, mean_latency, point_of
+from engine.runtime.observers.work_trail import HarmKind, Latency, WorkPoint, has_overdue_work, mean_latency, point_of
 from engine.simulation import Simulation
 
 LATEST_STEPS = 3  # that show the present latency
@@ -37,7 +37,7 @@ class WorkTally(NamedTuple):
     @property
     def worst_latency(self) -> Latency | None:
         if self.last.longest_open > self.longest_delay:
-            return Latency(self.last.longest_open, is_lower_bound=True)
+            return Latency(self.last.longest_open, is_lower_bound=has_overdue_work(self.last))
         return Latency(self.longest_delay) if self.last.delay_count > self.first.delay_count else None
 
     def harms(self, kind: HarmKind) -> int:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.sentences import describe_run
 from app.runs.control_run.snapshot import RecoverySnapshot
 from engine.base.duration import NEVER
 from engine.declarations.work import work_of
@@ -44,7 +45,8 @@ class Ending:
             return
         self._checked = sim.events, sim.now
         is_harmed = any(map(stall_of, self._sims)) or (snapshot is not None and snapshot.is_harmed)
-        if not is_harmed and self._is_settled(snapshot):
+        verdict = describe_run(snapshot) if snapshot and sim.now > self._start else None
+        if (verdict and verdict.is_recovery) or (not is_harmed and self._is_settled(snapshot)):
             self._time = sim.now
 
     def _is_settled(self, snapshot: RecoverySnapshot | None) -> bool:

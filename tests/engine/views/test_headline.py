@@ -53,7 +53,7 @@ def test_a_fork_shows_the_length_of_each_branch() -> None:
     text, answer = said("pow", 200.0, "at 50s partition 4 | *")
     assert text.startswith("Fork: branches of 9 and 3 blocks")
     assert answer == "heal"
-    assert said("pow", 200.0, "at 50s partition 2 | 3 | *")[0].startswith("Fork: longest branches of ")
+    assert said("pow", 200.0, "at 50s partition 2 | 3 | *")[0].startswith("Fork: the longest branch has ")
 
 
 @pytest.mark.integration(everywhere=True)

@@ -112,7 +112,7 @@ def test_the_control_is_a_line_at_its_own_level_also_above_the_run():
     assert texts(draw_level_chart(chart, 23, 6))[1:4] == [
         " 8┤            ╭───────",
         "  │            │",
-        " 0┤────────────╯▁▁▁▁▁▁▁",
+        " 0┤▁▁▁▁▁▁▁▁▁▁▁▁│▁▁▁▁▁▁▁",
     ]
 
 

@@ -30,7 +30,7 @@ def summary_at(name, seed, script, seconds):
         ("raft", 1, "at 1s crash leader", 1.5, "term", "3"),
         ("pow", 18133, POW_PARTITION, 60.1, "worst propagation time", ">35 s"),
         ("pow", 18133, POW_PARTITION, 65, "mean propagation time", ">8.9 s"),
-        ("pow", 18133, POW_PARTITION, 65, "stale blocks so far", "7"),
+        ("pow", 18133, POW_PARTITION, 65, "stale blocks, whole run", "7"),
         ("pow", 18165, "at 20s partition * > miner-5", 70, "worst propagation time", ">48 s"),
         ("pow", 18165, "at 20s partition * > miner-5", 70, "miners on best chain", "7 of 8"),
         ("pow", 4, "at 40s partition miner-5 | *", 100, "miners on best chain", "7 of 8"),
@@ -76,7 +76,7 @@ def test_a_request_counts_from_its_arrival_across_a_crash_of_its_client(name, co
 
 def test_an_operation_that_times_out_counts_towards_the_latency():
     history = history_of("quorum", 1, "at 3s loss 100%", 0)
-    worst, _ = row_values(summarize(history, 6)[0])["worst latency"]
+    worst, _ = row_values(summarize(history, 6)[0])["worst latency with timeouts"]
     assert worst == format_latency(Latency(round(history.sim.params.timeout * SECOND)))
 
 
@@ -133,12 +133,15 @@ def test_a_fork_lasts_in_the_chart_as_long_as_in_the_run():
 
 
 @pytest.mark.parametrize(
-    ("name", "seed", "script", "seconds"),
-    [("scaling", 14128, "at 33s spike 10x for 8s", 45), ("pow", 5907, "at 20s partition miner-[1-4] | *", 70)],
+    ("name", "seed", "script", "seconds", "text"),
+    [
+        ("scaling", 14128, "at 33s spike 10x for 8s", 45, ""),
+        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70, "varies"),
+    ],
 )
-def test_work_that_the_load_or_luck_decides_is_not_compared(name, seed, script, seconds):
+def test_work_that_the_load_or_luck_decides_is_not_compared(name, seed, script, seconds, text):
     summary = summary_at(name, seed, script, seconds)
-    assert summary.columns[1] == "no fault" and (summary.rows[0].other, summary.rows[0].is_worse) == ("", False)
+    assert summary.columns[1] == "no fault" and (summary.rows[0].other, summary.rows[0].is_worse) == (text, False)
 
 
 def test_a_run_without_faults_keeps_only_its_recent_readings():
@@ -152,7 +155,10 @@ def test_a_run_without_faults_keeps_only_its_recent_readings():
 )
 def test_no_two_rows_have_the_same_label(name, script, seconds, size):
     summary = summary_at(name, 5, script, seconds)
-    labels = [line.split("  ")[0].removesuffix(" so far") for line in texts(draw_scoreboard(summary, *size))]
+    labels = [
+        line.split("  ")[0].removesuffix(" so far").removesuffix(", whole run")
+        for line in texts(draw_scoreboard(summary, *size))
+    ]
     labels = [label for label in labels if label[:1].isalpha()]
     assert len(labels) == len(set(labels)) > 3
 

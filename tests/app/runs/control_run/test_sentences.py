@@ -402,3 +402,13 @@ def test_gossip_does_not_recover_between_two_updates():
 def test_gossip_catches_up_after_the_repair():
     run = Run("gossip", 14003, "at 9.3s latency 700ms; at 30s latency default", demo_with("gossip", agents=24))
     assert run.sentence(35).startswith("Recovered after")
+
+
+@pytest.mark.integration
+def test_work_that_waits_for_a_crashed_agent_is_a_backlog():
+    assert Run("interop", 84114, "at 8.5s crash tools").sentence(13) == "Backlog: 4 tasks unfinished"
+
+
+@pytest.mark.integration
+def test_an_outage_counts_from_the_first_arrival_after_the_fault():
+    assert Run("scaling", 84107, "at 24s freeze coordinator").sentence(31) == "No task completed for 6.9 s"

@@ -82,7 +82,8 @@ def cell(row, column):
 
 def check_work(name, text, first, last):
     """Compare the completed work. The control has none where luck or the load decides it."""
-    assert numbers_in(text) == [max(0, last.done - first.done)] or (not text and name in (*MINING_DEMOS, "scaling"))
+    uncompared = [(one, shown) for one in MINING_DEMOS for shown in ("", "varies")] + [("scaling", "")]
+    assert numbers_in(text) == [max(0, last.done - first.done)] or (name, text) in uncompared
 
 
 def check_time(text, least, most, *, is_lower_bound):
@@ -94,7 +95,7 @@ def check_time(text, least, most, *, is_lower_bound):
 
 
 def check_latency(texts, run, start, end, step):
-    """Compare the mean and the worst time from the arrival. Unfinished work counts with its age, as a lower bound."""
+    """Compare the mean and the worst time from the arrival. Unfinished work counts with its age, marked if it is old."""
     mean, *worst = texts
     last = run(end)
     delays = last.delays[len(run(start).delays) :]
@@ -106,7 +107,8 @@ def check_latency(texts, run, start, end, step):
         return
     finished, bound = fmean(delays or [0]), fmean([*delays, *ages])
     expected = bound if bound > 1.1 * finished else finished
-    check_time(mean, expected, expected, is_lower_bound=expected != finished)
+    is_old = max(ages, default=0) > 2 * fmean(last.delays or [0])
+    check_time(mean, expected, expected, is_lower_bound=is_old and expected != finished)
     for text in worst:
         # A longer delay just before the fault can hide those in the rest of its step.
         later = last.delays[len(run(min(end, (start + step) // step * step - 1)).delays) :]
@@ -114,7 +116,7 @@ def check_latency(texts, run, start, end, step):
         highest = max([*delays, *ages])
         least = max([0, *later, *ages]) if is_hidden else highest
         is_open = text.startswith(">") if least < highest else max(ages, default=0) > max(delays, default=0)
-        check_time(text, least, highest, is_lower_bound=is_open)
+        check_time(text, least, highest, is_lower_bound=is_old and is_open)
 
 
 def check_harms(rows, column, sim, first, last):
@@ -126,7 +128,7 @@ def check_harms(rows, column, sim, first, last):
 
 
 def check_present_values(summary, column, sim, present):
-    """Compare the margin and the gauges. The control has no margin."""
+    """Compare the margin and the gauges."""
     declared, rows = scoreboard_of(type(sim.scenario)), summary.rows
     if not column and (declared.margin or present.margin):
         margin = next(row for row in rows if row.labels[0].startswith(declared.margin(sim).labels[0]))
