@@ -35,6 +35,11 @@ async def test_the_first_row_is_never_the_end_of_a_sentence() -> None:
         pane.show((NarrationLine(0, "A finds a block at height 17."), NarrationLine(0, "B finds another one as well.")))
         await pilot.pause()
         body = pane.query_one(LineList)
+        body.screen.set_focus(None)
+        await pilot.pause()
+        assert not body.line_text(0).strip() and pane.corner == "+1 earlier"
+        body.focus()
+        await pilot.pause()
         assert body.line_text(0).strip() == "0.0s   A finds a block…"
         assert "height 17." in body.full_text
 

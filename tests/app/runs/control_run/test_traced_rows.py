@@ -95,7 +95,7 @@ def check_time(text, least, most, *, is_lower_bound):
 
 
 def check_latency(texts, run, start, end, step):
-    """Compare the mean and the worst time from the arrival. Unfinished work counts with its age, marked if it is old."""
+    """Compare the mean and the worst time from the arrival. Unfinished work counts with its age, marked if old."""
     mean, *worst = texts
     last = run(end)
     delays = last.delays[len(run(start).delays) :]
