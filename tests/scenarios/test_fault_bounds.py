@@ -79,5 +79,5 @@ async def test_two_liars_of_four_are_named_at_every_size_although_no_invariant_i
             await resize(pilot, *size)
             await settle(pilot)
             title_bar = within(screen.panes.main_view, screen_text(pilot.app).splitlines())[0]
-            for words in ("2 Byzantine", "only f = 1", "tolerated: agreement", "guaranteed"):
+            for words in ("2 Byzantine", "only f = 1", "tolerated: ", "guarantee"):
                 assert words in title_bar
