@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
-from scenarios.registry import SCENARIOS
+from scenarios.registry import SCENARIOS, find
 from tests.support.demos import recorded_demo
 from tests.support.status_line import frames, mistakes, stays
 
@@ -32,6 +32,12 @@ class Watcher:
 TWO_CRASHES = "at 4s crash a-01\nat 4.5s crash a-02"
 
 
+@pytest.fixture
+def gossip_without_stories(monkeypatch):
+    monkeypatch.delattr(find("gossip"), "_choose_story")
+
+
+@pytest.mark.usefixtures("gossip_without_stories")
 @pytest.mark.parametrize(("speed", "last_held", "replaced"), [(1, 5.9, 6.0), (0.5, 4.9, 5.0)])
 def test_an_event_stays_for_two_real_seconds_before_an_equally_serious_one(speed, last_held, replaced):
     watcher, inputs = Watcher("gossip", 1, TWO_CRASHES), replace(PLAYING, speed=speed)
@@ -39,12 +45,14 @@ def test_an_event_stays_for_two_real_seconds_before_an_equally_serious_one(speed
     assert agents == ["a-01", "a-01", "a-02"]
 
 
+@pytest.mark.usefixtures("gossip_without_stories")
 def test_a_paused_run_shows_its_present():
     watcher = Watcher("gossip", 1, TWO_CRASHES)
     assert watcher.at(4).time == watcher.at(4.6).time == 4 * SECOND
     assert watcher.at(4.6, FrameInputs()).texts[0].startswith("a-02 crashed")
 
 
+@pytest.mark.usefixtures("gossip_without_stories")
 def test_a_worse_event_appears_at_once():
     watcher = Watcher("gossip", 1, "at 6.5s crash a-02")
     assert "publishes version 2" in watcher.at(6.1).texts[0]

@@ -173,7 +173,8 @@ async def test_the_verdict_outlasts_the_recovery_and_returns_on_a_rewind():
             frame = await rewind(screen, pilot, seconds * SECOND, with_chart=True)
             assert ("─ no fault" in "".join(frame.metrics)) == has_verdict
             assert "replicas up" in "".join(frame.metrics) and "0┤" in "".join(frame.metrics)
-            assert seconds != 10 or " the crash: resumed" in screen_text(pilot.app)
+            status_line = screen_text(pilot.app).splitlines()[1]
+            assert ("Recovered after an outage of 2.3 s" in status_line) == has_verdict
 
 
 async def test_a_zoomed_summary_lists_the_harms_the_waiting_work_and_the_delay():
