@@ -22,12 +22,12 @@ class FaultOffer(KeyHints):
         self._remark = ""
         self._lead_in_cells = 0
 
-    def show(self, title: str, widest: int, remark: str = "") -> None:
+    def show(self, title: str, widest: int, remark: str = "", *, is_compact: bool = False) -> None:
         """Offer `title`, or say that no fault is left if it is empty. `widest` is the width of the longest title.
 
-        A `remark` about the latest press comes first, if there is room.
+        A `remark` about the latest press comes first, if there is room and the offer need not be compact.
         """
-        lead_in_cells = REMARK_CELLS if self.app.size.width >= MIN_COLUMNS_FOR_REMARK else 0
+        lead_in_cells = REMARK_CELLS if self.app.size.width >= MIN_COLUMNS_FOR_REMARK and not is_compact else 0
         if (title, remark, lead_in_cells) != (self._title, self._remark, self._lead_in_cells):
             self._title, self._remark, self._lead_in_cells = title, remark, lead_in_cells
             self.styles.width = lead_in_cells + cells(f" {self._key}  ") + max(widest, MIN_TITLE_CELLS)

@@ -13,7 +13,7 @@ from app.base.storage.saved_layouts import LAYOUTS
 from app.ui.screens.live.layout.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES, METRICS
 from app.ui.settings.settings import Settings
 from engine.base.duration import NEVER, SECOND
-from scenarios.registry import SCENARIOS
+from scenarios.registry import SCENARIOS, find
 from tests.support.app import (
     NARROW,
     WIDE,
@@ -81,6 +81,16 @@ def with_narrow_agents(places, size):
     return places
 
 
+def with_tall_status_line(places):
+    """Return the `places` of a wide terminal in which the status line has taken the first row of the main view."""
+    return {**places, MAIN_VIEW: places[MAIN_VIEW].shrink((1, 0, 0, 0))}
+
+
+def with_metrics_beside_events(places):
+    metrics, events = places[METRICS], places[EVENTS]
+    return {**places, METRICS: metrics.grow((0, 0, events.height, 0)), EVENTS: events.shrink((0, metrics.width, 0, 0))}
+
+
 def pane_lines(screen, number):
     """Return the lines that the terminal shows where a pane is, starting with its title."""
     region = regions(screen)[number]
@@ -107,6 +117,13 @@ async def advance(screen, pilot, seconds):
     await settle(pilot)
 
 
+@pytest.fixture
+def without_stories(monkeypatch):
+    """Leave a narrow status line to the badges. A story's sentence would take their place."""
+    for name in ("pbft", "pow", "raft"):
+        monkeypatch.delattr(find(name), "_choose_story")
+
+
 # Panes
 
 
@@ -116,7 +133,7 @@ async def advance(screen, pilot, seconds):
 async def test_every_scenario_shows_the_four_panes_and_the_footer(scenario, size):
     async with open_live_screen({}, scenario=scenario, size=size) as (screen, pilot):
         await advance(screen, pilot, 2 * screen.sim.scenario.default_speed)
-        spare_rows = PLACES[size][MAIN_VIEW].height - regions(screen)[MAIN_VIEW].height
+        spare_rows = PLACES[size][MAIN_VIEW].bottom - regions(screen)[MAIN_VIEW].bottom
         for_events = 0 if size == NARROW else regions(screen)[EVENTS].height - PLACES[size][EVENTS].height
         places = places_with_spare_rows(size, spare_rows, for_events)
         if any(column.is_secondary for column in screen.sim.scenario.columns):
@@ -124,7 +141,16 @@ async def test_every_scenario_shows_the_four_panes_and_the_footer(scenario, size
         extra = COLUMNS_FOR_LONG_NAMES.get((scenario, size), 0)
         places[AGENTS] = places[AGENTS].grow((0, extra, 0, 0))
         places[MESSAGES] = places[MESSAGES].shrink((0, 0, 0, extra))
-        assert spare_rows >= -(len(screen.panes.main_views) > 2) and 0 <= for_events <= 2 and regions(screen) == places
+        if size == WIDE and len(screen.panes.main_views) == 1:
+            rounding = places[AGENTS].width - regions(screen)[AGENTS].width  # they share what Metrics leaves
+            assert rounding in (0, 1)
+            places[AGENTS] = places[AGENTS].shrink((0, rounding, 0, 0))
+            places[MESSAGES] = places[MESSAGES].grow((0, 0, 0, rounding))
+            places = with_tall_status_line(places)
+        if size != NARROW and len(screen.panes.main_views) == 1:
+            assert regions(screen)[METRICS].height >= 16  # for a tall chart
+            places = with_metrics_beside_events(places) if regions(screen)[EVENTS].width < size[0] else places
+        assert spare_rows >= -(len(screen.panes.main_views) > 2) and 0 <= for_events <= 3 and regions(screen) == places
         assert not [line for line in pane_lines(screen, AGENTS) if "…" in line[:15]]
         for number in PLACES[size]:
             title, *body = pane_lines(screen, number)
@@ -240,6 +266,7 @@ A fault of the whole network marks no agent.
 
 
 @pytest.mark.parametrize(("fault", "size"), [*zip(FAULTS, cycle([NARROW, WIDE]))])
+@pytest.mark.usefixtures("without_stories")
 async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_paused(fault, size):
     keys, status, in_agents, undo = fault
 
@@ -261,6 +288,7 @@ async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_pause
 
 
 @pytest.mark.parametrize("scenario", [*SCENARIOS])
+@pytest.mark.usefixtures("without_stories")
 async def test_the_footers_fault_keys_work_in_every_scenario(scenario):
     async with open_live_screen({}, scenario=scenario, size=NARROW) as (screen, pilot):
         await advance(screen, pilot, screen.sim.scenario.default_speed)
@@ -272,6 +300,7 @@ async def test_the_footers_fault_keys_work_in_every_scenario(scenario):
         assert not pilot.app.errors
 
 
+@pytest.mark.usefixtures("without_stories")
 async def test_faults_stay_in_the_status_line_and_follow_a_rewind():
     async with open_live_screen({}, scenario="pow", size=NARROW) as (screen, pilot):
         await advance(screen, pilot, 8)
@@ -283,6 +312,7 @@ async def test_faults_stay_in_the_status_line_and_follow_a_rewind():
         assert "PARTITIONED" not in screen_text(pilot.app) and "crashed" not in screen_text(pilot.app)
 
 
+@pytest.mark.usefixtures("without_stories")
 async def test_the_status_line_and_messages_list_the_sides_in_the_same_order():
     async with open_live_screen({}, scenario="pow", size=NARROW) as (screen, pilot):
         await advance(screen, pilot, 8)

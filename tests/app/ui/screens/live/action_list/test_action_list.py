@@ -6,6 +6,7 @@ from app.base.config.settings_file import settings_file
 from app.runs.live.commands.command_forms import CommandForm
 from app.ui.bindings.actions import LIVE
 from app.ui.screens.live.action_list.dialog import ActionListDialog
+from app.ui.screens.live.controls.suggestion import STORIES
 from scenarios.registry import find, names
 from tests.support.app import (
     NARROW,
@@ -45,7 +46,7 @@ async def test_the_run_accepts_every_command_that_the_list_offers(name):
         screen.driver.runs.follow()
         screen.open_command_form = lambda form: screen.run_command(CommandForm.command(form))
         before = [sim.digest for sim in screen.run.sims]
-        offered = [entry for entry in await entries_of(pilot) if entry.group not in ("", "Controls")]
+        offered = [entry for entry in await entries_of(pilot) if entry.group not in ("", "Controls", STORIES)]
         assert [sim.digest for sim in screen.run.sims] == before
         for entry in [entry for entry in offered if entry.action is None]:
             entry.run()
@@ -83,7 +84,7 @@ WISHES = {
         "light": "Light theme: swarmscope-light",
         "a run that students can repeat": "Save",
         "restart": "Restart",
-        "overload": "Spike",
+        "overload": "Story: Overload the pool",
         "settings": "Settings file",
     },
     "gossip": {

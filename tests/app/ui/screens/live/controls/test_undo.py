@@ -15,7 +15,8 @@ def status_line(screen):
     return screen_text(screen.app).splitlines()[1]
 
 
-async def test_one_key_or_dialog_is_one_action():
+async def test_one_key_or_dialog_is_one_action(monkeypatch):
+    monkeypatch.delattr(find("gossip"), "_choose_story")  # so that `N` gives a command
     async with open_live_screen(find("gossip").presets["demo"]) as (screen, pilot):
         digests = []
         for keys in (["c"], ["l", *"9ms", "tab", "5", "enter"], ["h"], ["N"], None, ["u"]):

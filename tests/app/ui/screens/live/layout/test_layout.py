@@ -200,7 +200,7 @@ async def test_a_comparison_has_its_own_layout() -> None:
 async def test_a_stored_lecture_layout_opens_the_main_view_layout() -> None:
     SavedLayouts().save("pbft", "medium", SavedLayout("lecture", {"lecture": {"": (20, 13)}}))
     async with open_live_screen(scenario="pbft") as (screen, _):
-        assert {pane: region.height for pane, region in regions(screen).items()} == {MAIN_VIEW: 31, EVENTS: 5}
+        assert {pane: region.height for pane, region in regions(screen).items()} == {MAIN_VIEW: 30, EVENTS: 5}
 
 
 @pytest.mark.slow
