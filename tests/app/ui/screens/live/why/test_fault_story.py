@@ -12,12 +12,14 @@ from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import INTERNAL_ERROR, REPLAYING, StoryScreen, WhyScreen
 from engine.base.duration import NEVER, SECOND
 from engine.base.viewdata.story_lines import StoryHeadline
+from scenarios.registry import find
 from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, toasts, until
 from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence
 
 pytestmark = pytest.mark.integration
 
 HEALED_PARTITION = "at 28.002s partition miner-[1-4] | *; at 89.871s heal"
+AFTER_THE_STORY_S = 10  # the verdict on a crash of PBFT's primary at 3 s has replaced the last stop
 
 
 async def explain_sentence(screen, pilot, is_wanted, key="w"):
@@ -28,7 +30,7 @@ async def explain_sentence(screen, pilot, is_wanted, key="w"):
 
 
 async def test_the_story_has_the_fault_its_detection_and_the_recovery():
-    async with demo_at("pbft", 1, "at 3s crash r0", 8) as (screen, pilot):
+    async with demo_at("pbft", 1, "at 3s crash r0", AFTER_THE_STORY_S) as (screen, pilot):
         await press(pilot, "W", "down")
         text = await answer(pilot)
         assert "Active fault" not in text
@@ -115,7 +117,7 @@ async def test_a_routine_event_keeps_its_chain_and_gets_no_verdict():
 async def test_the_dialog_opens_before_the_answer_and_escape_ends_the_search(monkeypatch):
     steps = []
     monkeypatch.setattr(HarmSearch, "steps", lambda _: map(steps.append, count()))
-    async with demo_at("pbft", 1, "at 3s crash r0", 8) as (screen, pilot):
+    async with demo_at("pbft", 1, "at 3s crash r0", AFTER_THE_STORY_S) as (screen, pilot):
         await press(pilot, "W")
         await until(pilot, lambda: len(steps) > 1)
         assert REPLAYING in dialog_text(pilot)
@@ -218,7 +220,8 @@ async def test_the_dialog_shows_the_control_runs_result_and_the_progress_until_t
         assert "Catching up: 11 commands unfinished" in dialog_text(pilot)
 
 
-async def test_just_after_a_repair_the_answer_is_about_the_repaired_agent_and_needs_no_cause():
+async def test_just_after_a_repair_the_answer_is_about_the_repaired_agent_and_needs_no_cause(monkeypatch):
+    monkeypatch.delattr(find("pbft"), "_choose_story")
     async with demo_at("pbft", 1, "at 3s crash r0; at 5s restart r0", 5, NARROW) as (screen, pilot):
         assert screen.sim.trace.is_command(screen.renderer.headline.index)
         await press(pilot, "W")
@@ -233,7 +236,7 @@ def planted_bug(*_):
 
 async def test_a_bug_in_a_search_is_reported_as_an_internal_error(monkeypatch):
     monkeypatch.setattr(Gauge, "_longest_pause", planted_bug)
-    async with demo_at("pbft", 1, "at 3s crash r0", 6) as (screen, pilot):
+    async with demo_at("pbft", 1, "at 3s crash r0", AFTER_THE_STORY_S) as (screen, pilot):
         screen.app.fails_tests_on_error = False
         await press(pilot, "W")
         text = await answer(pilot)
@@ -243,7 +246,7 @@ async def test_a_bug_in_a_search_is_reported_as_an_internal_error(monkeypatch):
 
 async def test_a_failed_replay_is_named_below_the_reason(monkeypatch):
     monkeypatch.setattr("app.runs.cause_search.replays.run_safely", planted_bug)
-    async with demo_at("pbft", 1, "at 3s crash r0", 6) as (screen, pilot):
+    async with demo_at("pbft", 1, "at 3s crash r0", AFTER_THE_STORY_S) as (screen, pilot):
         await press(pilot, "W")
         text = await answer(pilot)
         assert text.index("A replica asks for a new view") < text.index("a replay failed: AttributeError: planted")
@@ -259,3 +262,28 @@ async def test_w_stays_with_the_stop_of_a_story(seconds):
         dialog = pilot.app.screen
         assert stop.texts[0][:30] in dialog_text(pilot) and "Latest event" not in dialog_text(pilot)
         assert dialog.events[-1].index == stop.index if stop.index else dialog.reason.points
+
+
+async def test_in_the_story_of_a_repair_w_explains_the_repaired_agent_instead_of_the_earlier_outage():
+    async with demo_at("pbft", 1, "at 3s crash r0; at 6s restart r0", 6) as (screen, pilot):
+        assert screen.renderer.headline.texts[0].startswith("1/3 r0 has restarted")
+        await press(pilot, "W")
+        text = dialog_text(pilot)
+        assert "The NEW-VIEW from r1 to r0 for view 1 was lost because r0 was down." in text
+        assert "c-1 sent request 5" not in text and REPLAYING not in text
+
+
+@pytest.mark.parametrize(
+    ("name", "script", "seconds", "fault"),
+    [
+        ("pbft", "at 3s crash r0", 4, "for request 5 was lost because r0 was down."),
+        ("auction", "at 6s crash m-1", 8, "m-1 has been down since t=6s."),
+        ("streams", "at 4.9s crash c-01", 7.4, "Active fault: c-01 crashed, since t=4.9s."),
+    ],
+)
+async def test_w_names_the_fault_behind_a_stop_that_reports_no_event(name, script, seconds, fault):
+    async with demo_at(name, 1, script, seconds) as (screen, pilot):
+        stop = screen.renderer.headline
+        assert isinstance(stop, StoryHeadline) and not stop.index
+        await press(pilot, "W")
+        assert fault in await answer(pilot)
