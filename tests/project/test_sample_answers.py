@@ -11,7 +11,7 @@ import pytest
 from engine.base.duration import SECOND
 from scenarios.launch import launch_sides
 from scenarios.registry import find
-from tests.support.app import press
+from tests.support.app import press, screen_text
 from tests.support.histories import history_of_line, texts
 from tests.support.paths import ROOT
 from tests.support.why_dialogs import answer, demo_at, select_sentence
@@ -81,9 +81,17 @@ async def test_the_samples_of_reasons_are_whole_answers(position):
         assert re.sub("[─╭╮╰╯]", " ", await answer(pilot)).split() == sample.split()
 
 
+@pytest.mark.parametrize(("seconds", "pattern"), [(4.6, r"```text\n(.*?)```"), (10, r"\n    (✕ .*?)\n")])
+async def test_the_interface_page_quotes_the_real_metrics_and_verdict(seconds, pattern):
+    [sample] = re.findall(pattern, section("interface.md", "What a fault did"), re.DOTALL)
+    async with demo_at("pbft", 1, "at 3s crash r0", seconds) as (_, pilot):
+        text = screen_text(pilot.app)
+        assert [line for line in sample.splitlines() if line not in text] == [] != sample.split()
+
+
 async def test_the_interface_page_quotes_the_real_answer():
     [sample] = re.findall(r"```text\n(.*?)```", section("interface.md", "Causal traces"), re.DOTALL)
-    async with demo_at("pbft", 1, "at 3.004s crash r0", 8) as (_, pilot):
+    async with demo_at("pbft", 1, "at 3s crash r0", 10) as (_, pilot):
         await press(pilot, "W")
         text = await answer(pilot)
         assert [line for line in sample.splitlines() if line not in text] == [] != sample.split()
@@ -91,7 +99,7 @@ async def test_the_interface_page_quotes_the_real_answer():
 
 async def test_the_sentence_that_the_interface_page_asks_about_opens_a_history():
     [sentence] = re.findall(r'names a request, as in "(.+?)"', section("interface.md", "Causal traces"))
-    async with demo_at("pbft", 1, "at 3.004s crash r0", 8) as (screen, pilot):
+    async with demo_at("pbft", 1, "at 3s crash r0", 10) as (screen, pilot):
         await select_sentence(screen, pilot, lambda line: sentence in line.text)
         await press(pilot, "w")
         assert "History of request" in await answer(pilot)
