@@ -222,9 +222,9 @@ class Burst(SpikeStory):
         _, recommended = sizer.scaler.stabiliser.recommendations[-1]
         cause = "After the burst and a periodic spike" if self.has_met_periodic_spike(sim) else "After the burst"
         return StoryStop(
-            f"{cause}, the formula gave {plural(recommended, 'worker')}. In case the load returns, the stabilization "
-            f"window keeps the highest result of the last {format_span(window)}: {sizer.desired:,}.",
-            f"The formula gave {recommended:,}, but the stabilization window keeps {sizer.desired:,} workers.",
+            f"{cause}, the autoscaler recommended {plural(recommended, 'worker')}. But it keeps {sizer.desired:,} "
+            f"until it has recommended fewer for {format_span(window)}: the stabilization window.",
+            f"The autoscaler recommended {recommended:,}, but keeps {sizer.desired:,} in case the load returns.",
         )
 
     @stage("Wait for the scale-down", "The pool did not shrink")
@@ -237,7 +237,7 @@ class Burst(SpikeStory):
             brief = f"The autoscaler scales down {change}"
             return StoryStop(fitting_text(f"{brief}: {shrinks.data.why}.", f"{brief}."), f"{brief}.", shrinks)
         return StoryStop(
-            f"The stabilization window has ended: for {window:g} s, the formula never gave more than "
+            f"The stabilization window has ended: for {window:g} s, no recommendation was above "
             f"{shrinks.data.wanted:,}. The pool shrinks {change}, and the surplus workers finish their tasks first.",
             f"The {window:g} s stabilization window ends, and the pool shrinks {change}.",
             shrinks,

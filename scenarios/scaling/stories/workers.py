@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from engine.base.duration import SECOND, format_span
+from engine.base.duration import SECOND, format_moment, format_span
 from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.stories import Story, StoryStop, stage
@@ -47,6 +47,15 @@ def _name_tasks(tasks: Sequence[int]) -> str:
     if len(tasks) > MAX_NAMED_TASKS:
         return f"task {tasks[0]} and {len(tasks) - 1:,} others"
     return f"{'task' if len(tasks) == 1 else 'tasks'} {join_with_and([str(task) for task in tasks])}"
+
+
+def _describe_later_start(sim: ScalingRun, decision: int) -> str:
+    """Return a sentence, with a leading space, if a starting worker was added after the time `decision` (µs)."""
+    starting = [record.name for record in cluster.starting_workers(sim)]
+    later = [name for name in starting if sim.lifecycle.joined.get(sim.ids[name], 0) > decision]
+    if not later:
+        return ""
+    return f" A later decision added {later[0] if len(later) == 1 else plural(len(later), 'worker')}."
 
 
 class WorkerStory(PoolStory):
@@ -123,16 +132,16 @@ class WorkerStory(PoolStory):
     def replace(self, sim: ScalingRun) -> StoryStop | None:
         coordinator = cluster.coordinator(sim)
         reconciled = self.reconciliation()
-        is_scaled_down = self.first(notes.Draining, self.is_about_worker) and self.worker not in coordinator.ejected
-        if reconciled is None and not is_scaled_down:
-            return None
+        if reconciled is None:
+            draining = self.first(notes.Draining, self.is_about_worker)
+            return self._tell_scale_down(sim, draining) if draining and self.worker not in coordinator.ejected else None
         record = None if self.replacement is None else coordinator.records.get(self.replacement)
         if record and record.state == "starting":
             return None
         ready = record and self.first(notes.Ready, lambda note: note.data.worker == record.name)
         if not record or not ready:
             self.replacement = None
-            return self._tell_no_replacement(reconciled)
+            return self._tell_no_replacement(sim, reconciled)
         delay = format_span(ready.time - self.start)
         return StoryStop(
             f"{record.name} replaces {self.name}, {delay} after the fault. The autoscaler found the pool below its "
@@ -141,14 +150,18 @@ class WorkerStory(PoolStory):
             ready,
         )
 
-    def _tell_no_replacement(self, reconciled: Noted[notes.Reconciled] | None) -> StoryStop:
-        if reconciled is None or reconciled.data.workers < reconciled.data.desired:
-            return StoryStop(f"No new worker replaces {self.name}: the pool no longer needed one.")
+    def _tell_scale_down(self, sim: ScalingRun, draining: Noted[notes.Draining]) -> StoryStop:
+        removal = f"A scale-down at {format_moment(draining.time)} chose {self.name} for removal"
+        later = _describe_later_start(sim, draining.time)
+        return StoryStop(f"{removal}, so the autoscaler started no replacement.{later}", f"{removal}.")
+
+    def _tell_no_replacement(self, sim: ScalingRun, reconciled: Noted[notes.Reconciled]) -> StoryStop:
         wanted, had = plural(reconciled.data.desired, "worker"), f"{reconciled.data.workers:,}"
+        decision = f"At {format_moment(reconciled.time)}, the autoscaler wanted {wanted}, and had {had}"
+        outcome = ", so it started no replacement" if reconciled.data.workers >= reconciled.data.desired else ""
         return StoryStop(
-            f"No new worker replaces {self.name}. At its next decision, the autoscaler wanted {wanted}, and the pool "
-            f"had {had} without {self.name}.",
-            f"{self.name} is not replaced: the autoscaler wanted {wanted}, and had {had}.",
+            f"{decision} without {self.name}{outcome}.{_describe_later_start(sim, reconciled.time)}",
+            fitting_brief(f"{decision} without {self.name}.", f"{decision}."),
         )
 
     @stage("Check the outcome", "Task {task} did not end")

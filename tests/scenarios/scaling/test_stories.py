@@ -66,7 +66,7 @@ def check_claims(sim, text):
         assert sim.agents[sim.ids[found[1]]].status == "starting"
     if claim("the queue has drained"):
         assert not coordinator.waiting and sim.now >= cluster.clients(sim).load.boost_until
-    if found := claim(r"never gave more than (\d+)\. The pool shrinks from (\d+)"):
+    if found := claim(r"no recommendation was above (\d+)\. The pool shrinks from (\d+)"):
         assert max(size for _, size in coordinator.sizer.scaler.stabiliser.recommendations) <= int(found[1])
         assert latest(sim, notes.Shrinks).data.before == int(found[2])
     if claim("So the coordinator sheds load"):
