@@ -37,8 +37,8 @@ class Lie(SubjectStory):
             f"{attackers} {verb} the text of updates, which are not signed.",
         )
 
-    @stage("Wait for the first lie", "The attack failed: no honest agent accepted a false text")
-    def first_lie(self, sim: GossipRun) -> StoryStop | None:
+    @stage("Wait for a lie to follow", "The attack failed: no honest agent accepted a false text")
+    def accepted_lie(self, sim: GossipRun) -> StoryStop | None:
         tracked = {one.version: one for one in tally_of(sim).tracked}
         note = next((one for one in self._lies(sim) if _version_of(one) in tracked), None)
         if note is None or note.agent is None:
