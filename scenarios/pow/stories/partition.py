@@ -64,7 +64,9 @@ class _TwoSides(MiningStory):
             if self.payments[own] is None and (transfers := branches[own].transfers()):
                 known = {transfer.id for transfer in branches[other].transfers()}
                 known.update(*[cluster.miner(sim, agent).mempool.waiting for agent in self.sides[other]])
-                self.payments[own] = next((one for one in transfers if one.id not in known), None)
+                rival = self.payments[other]  # the sentences and the tiles name a payment by its amount
+                distinct = [one for one in transfers if rival is None or one.amount != rival.amount]
+                self.payments[own] = next((one for one in distinct if one.id not in known), None)
 
 
 class Partition(_TwoSides):

@@ -41,6 +41,14 @@ def confirmations_on(node, payment):
     return next((depth for depth, one in enumerate(blocks, 1) if payment in [tx.id for tx in one.body.transfers]), 0)
 
 
+@pytest.mark.integration
+def test_the_two_payments_of_a_partition_have_different_amounts():
+    driver = start_demo("pow", 51244)
+    text = next(one.told.stop.text for one in press_through(driver) if "the other lacks" in one.told.stop.text)
+    first, second = re.findall(r"\$\d+", text)
+    assert first != second
+
+
 def check_partition(sim, story, number, text):
     sides = [[sim.agents[agent] for agent in side] for side in story.sides]
     leaders = [max(side, key=lambda node: node.tree.tip.work).tree for side in sides]
