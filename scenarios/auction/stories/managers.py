@@ -99,8 +99,7 @@ class Failover(TaskStory):
         present = format_trust(cluster.next_trust(cluster.acting_manager(sim, self.market), contractor))
         change = f"{sim.names[self.voter]}'s trust in {sim.names[contractor]} was {format_trust(before)}"
         return StoryStop(
-            f"{change}, but {self.leader} starts at {present}. A leader copies its trust in a contractor to the "
-            "standby only with a task that the contractor has won.",
+            f"{change}. As the standby, {self.leader} had no copy of that trust, so it starts at {present}.",
             f"{change}. {self.leader} has no copy, and starts at {present}.",
         )
 

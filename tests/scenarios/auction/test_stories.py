@@ -6,6 +6,7 @@ import pytest
 
 from engine.base.duration import SECOND, format_span
 from scenarios.auction import cluster, manager, notes
+from scenarios.auction.activities import activities
 from scenarios.auction.messages import Grant
 from scenarios.auction.stories import cheat, contractors, managers
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
@@ -205,8 +206,21 @@ def test_a_failover_reports_the_trust_that_the_standby_lacks():
     driver = start_demo("auction", 67281, "at 8s crash c-01; at 16.1s restart c-01; at 16.2s crash m-1")
     text = next(one.told.stop.text for one in play_through(driver, 25) if "starts at" in one.told.stop.text)
     contractor = driver.sim.ids["c-01"]
-    assert text.startswith("m-1's trust in c-01 was 50%, but s-1 starts at 100%.")
+    assert text == "m-1's trust in c-01 was 50%. As the standby, s-1 had no copy of that trust, so it starts at 100%."
     assert agent(driver.sim, "m-1").trust[contractor] == 0.5 and leader(driver.sim).trust.get(contractor, 1) == 1
+
+
+def test_a_contractor_awaits_its_payment_throughout_a_failover():
+    driver = start_demo("auction", 57302, "at 22.05s crash m-1")
+    after_takeover = 0
+    for step in range(30):
+        driver.go_to_time(24 * SECOND + step * SECOND // 20)
+        sim = driver.sim
+        for one in cluster.workers(sim):
+            if any(job.started + job.lasts < sim.now - SECOND for job in one.unpaid.values()):
+                assert "waits for" in activities(sim)[one.id].texts[0]
+                after_takeover += all(job.unanswered == 1 for job in one.unpaid.values())
+    assert after_takeover
 
 
 def test_a_broken_guarantee_is_told_as_broken():
