@@ -95,7 +95,7 @@ class NormalCase:
             PhaseColumn(
                 ("PREPARE",),
                 "blue",
-                quorum_rules(params),
+                _prepare_rules(params),
                 tuple([one for one in everyone if one != primary]),
                 arrows(prepares, self._tag),
                 prepared,
@@ -182,6 +182,16 @@ class NormalCase:
 def quorum_rules(params: PbftParams) -> tuple[str, ...]:
     """Return the wordings of the rule of a phase that needs a quorum of votes."""
     return f"needs {params.quorum} of {params.replicas}", f"needs {params.quorum}"
+
+
+def _prepare_rules(params: PbftParams) -> tuple[str, ...]:
+    """Return the wordings of the rule of the prepare phase, in which the pre-prepare is the primary's vote."""
+    return (
+        f"needs {params.quorum}; the pre-prepare is the primary's vote",
+        f"needs {params.quorum}; the pre-prepare is one",
+        f"needs {params.quorum - 1} + pre-prepare",
+        *quorum_rules(params),
+    )
 
 
 def _proposals(traffic: Traffic) -> list[Sent]:

@@ -31,8 +31,7 @@ def titled_diagram(sim: PbftRun, versions: Versions) -> tuple[str, PhaseDiagram]
     log = sim.fault_log.stories
     story = log.current
     if not isinstance(story, RequestStory):
-        is_disturbed = bool(sim.fault_log.spans.active())
-        return "One request" if is_disturbed else "The normal case", _without_subject(sim, versions)
+        return "One request", _without_subject(sim, versions)
     figure = _figure(sim, story, sim.now - log.stops[-1].time)
     if isinstance(story, CatchUp) and figure is Figure.LOGS:
         return story.title, _logs(sim, story)
