@@ -27,7 +27,7 @@ RUNS = [
         "8 of 60 requests completed, 2 unanswered, 50 never sent",
     ),
     ("pbft", {"requests": 4}, "", "all 4 requests completed and were executed by every live honest replica"),
-    ("auction", {"tasks": 6, "managers": 2}, "at 1s leave m-2,s-2", "3 done, 3 lost with an owner that left"),
+    ("auction", {"tasks": 6, "managers": 2}, "at 1s leave m-2,s-2", "ended (3 done, 3 lost with an owner that left)"),
     ("pow", {"mining": "sampled", "blocks": 6, "miners": 4}, "", "6 blocks were mined, 1 of them stale"),
     ("quorum", {"operations": 3}, "at 0.9s crash role:node", "5 succeeded, {unavailable} timed out"),
     (

@@ -85,7 +85,7 @@ CASES = {
     ),
     "all servers have left": (
         "raft", {}, "at 1s crash leader; at 2s restart *; at 8s leave s1,s2,s3,s4,s5", 10,
-        lines("the crash"), "t=1", "Cannot give the reason",
+        line("Recovered after an outage"), "t=1", "Cannot give the reason",
     ),
     "short freeze during a crash": (
         "scaling", {}, "at 5s crash w-1; at 7.5s freeze coordinator; at 7.6s thaw coordinator", 11.2,

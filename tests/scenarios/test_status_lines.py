@@ -6,6 +6,7 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from scenarios.finality.views import pbft_ledgers
 from scenarios.voting.views import current_tally
@@ -100,8 +101,10 @@ def test_a_fault_restarts_the_count_of_a_routine_line():
 @pytest.mark.integration
 def test_raft_names_a_client_that_waits_for_a_crashed_follower():
     waiting, answered = (history_of("raft", 508, "at 0.36s crash s1", time).sim for time in (0.85, 3))
-    assert Framer(waiting).headline().texts[0] == "s4 leads, but c-1 sent its request to s1, which is not running"
-    assert Framer(answered).headline().tone != "warn"
+    no_story = FrameInputs(has_tutorial=True)
+    text = Framer(waiting).headline(no_story).texts[0]
+    assert text == "s4 leads, but c-1 sent its request to s1, which is not running"
+    assert Framer(answered).headline(no_story).tone != "warn"
 
 
 @pytest.mark.integration

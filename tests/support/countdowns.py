@@ -12,7 +12,7 @@ from engine.views.framing import Framer
 from tests.support.demos import demo
 from widgets.main_view.layout import compose
 
-MAIN_VIEW_SIZES = {(80, 24): (78, 9), (120, 40): (118, 18)}
+MAIN_VIEW_SIZES = {(80, 24): (78, 9), (120, 40): (118, 17)}
 """The size of the main view in a terminal of each size."""
 TIMER = re.compile(r"(?P<bar>[━╸─]{8,}) +(?:(?P<number>[\d.]+) ?(?P<unit>ms|s)|expired)")
 

@@ -42,8 +42,8 @@ async def test_the_lanes_of_pbft_are_evenly_spaced() -> None:
     async with open_live_screen(scenario="pbft") as (_, pilot):
         await press(pilot, "f2")
         lines = (await shown_at(pilot, 1.0)).splitlines()
-    lanes = [y for y, line in enumerate(lines) if re.match(r".{4}(c-|r)\d +[┈─●]", line)][:6]
-    assert [lower - upper for upper, lower in pairwise(lanes)] == [2] * 5
+    lanes = [y for y, line in enumerate(lines) if re.match(r"│ (c-|r)\d .*(client|primary|backup) +─", line)]
+    assert [lower - upper for upper, lower in pairwise(lanes)] == [4] * 4
 
 
 @pytest.mark.integration

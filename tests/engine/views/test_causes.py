@@ -35,7 +35,9 @@ def numbers(framer: Framer, selected: str, width: int = 118, height: int = 20) -
     """The numbers on the stage, from top to bottom and from left to right."""
     view = framer.main_view(selected)
     picture = compose(view.parts, width, height, Viewport(selected=selected, causes=view.causes))
-    return "".join(text for line in picture.lines for text, ink in line if ink == CAUSE_INK and text.isdigit())
+    lines = ["".join(text if ink == CAUSE_INK else " " for text, ink in line) for line in picture.lines]
+    # The filled label of a selected agent has the same ink as the numbers.
+    return "".join(filter(str.isdigit, " ".join(lines).replace(f" {selected} ", " ")))
 
 
 def test_an_update_is_traced_through_its_senders() -> None:

@@ -236,8 +236,13 @@ WORST_EFFECTS = {
     "gossip": [{"less work"}, {"less work"}, {"violation"}],
     "auction": [{"failed work"}, {"failed work"}, {"failed work"}],  # this failover outlasts two leases
     "pow": [{"failed work"}, {"failed work"}, {"fraud"}],
-    "pbft": [{"less work", "delay"}, {"stall"}, {"less work", "delay"}],
-    "scaling": [{"less work", "delay"}, {"delay", "less work", None}, {"failed work"}],
+    "pbft": [{"less work", "delay"}, {"stall"}, {"less work", "delay"}, {"stall"}],
+    "scaling": [
+        {"failed work", "delay"},  # a burst may make the pool shed tasks
+        {"failed work", "less work", "delay", None},
+        {"less work", "delay", None},
+        {"failed work"},
+    ],
 }
 """The possible first effects in the last verdict on each suggested fault. A run may have caught up by the repair."""
 
