@@ -64,7 +64,7 @@ def harm(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
     yield from verdicts
     yield from network[leading:]
     if len(verdicts) == 1 and not network:
-        yield from _replacement(evidence, verdicts[0], period)
+        yield from _replacement(evidence, verdicts[0], period.end)
     if not troubled and not verdicts:
         yield from _slow_tasks(evidence, period)
     if not period.is_over:
@@ -120,10 +120,10 @@ def _verdicts(evidence: ScalingEvidence, period: HarmPeriod, skipped: Collection
     return sorted(list(by_faults.values())[:MAX_VERDICTS], key=attrgetter("serial"))
 
 
-def _replacement(evidence: ScalingEvidence, verdict: Noted[Any], period: HarmPeriod) -> Points:
-    """Yield how long the pool took to replace the worker of `verdict`."""
+def _replacement(evidence: ScalingEvidence, verdict: Noted[Any], until: int) -> Points:
+    """Yield how long the pool took to replace the worker of `verdict`, if it decided to by `until` (µs)."""
     sim, name = evidence.sim, verdict.data.worker
-    losses = [one for one in evidence.notes(notes.Reconciled, verdict.time, period.end) if name in one.data.lost]
+    losses = [one for one in evidence.notes(notes.Reconciled, verdict.time, until) if name in one.data.lost]
     if not losses and isinstance(verdict.data, notes.Suspected):
         yield by_rule("A suspected worker still counts towards the size of the pool, so it gets no replacement.")
     if not losses or losses[0].data.desired <= losses[0].data.workers:
@@ -192,6 +192,11 @@ def _effect(evidence: ScalingEvidence, span: FaultSpan) -> Points:
         yield from attacks.attack(evidence, sim.agents[span.target])
     elif kind in STOP_KINDS:
         yield from agents.stopped_agent(evidence, sim.agents[span.target])
+        deaths = [
+            one for one in evidence.notes(notes.Dead, span.start.time) if one.data.worker == sim.names[span.target]
+        ]
+        if deaths:
+            yield from _replacement(evidence, deaths[-1], sim.now)
     elif kind is FaultKind.SKEW:
         yield by_rule("Heartbeats and leases are timed on monotonic clocks, which a skew does not move.")
     elif kind is FaultKind.DUPLICATE:
