@@ -116,7 +116,8 @@ class Cheat(TaskStory):
     @stage("Wait until its bid loses", "No lowest bid of {name} lost")
     def bid_loses(self, sim: AuctionRun) -> StoryStop | None:
         if self._lost_bid is None:
-            return None
+            outcome = None if self._can_be_outbid(sim) else self.outcome.find(self, sim)
+            return outcome and outcome._replace(is_ending=True)
         self.other_round, stop = self._lost_bid
         return stop
 
@@ -138,6 +139,11 @@ class Cheat(TaskStory):
             f"{unpaid}. {self.task} started {delay} late.",
             tone="good",
         )
+
+    def _can_be_outbid(self, sim: AuctionRun) -> bool:
+        """Return whether the cheat has a rival, and a further round of bidding can take place."""
+        has_rival = any(contractor.id != self.cheat for contractor in sim.alive(Contractor))
+        return has_rival and not sim.over
 
     def _early_ending(self, sim: AuctionRun) -> StoryStop | None:
         """Return the ending for a cheat that has lost its task before that became overdue."""

@@ -49,12 +49,15 @@ class SpikeStory(PoolStory):
         self.longest_wait = 0  # µs, of the spike's finished tasks
         self.longest_queue = 0
         self.shed = 0  # tasks, since the start
+        self.arrived_by_end = 0  # tasks, from the start of the run to the end of the spike
 
     def follow(self, sim: ScalingRun) -> None:
         waits = [done.data.wait for done in self.take(notes.Done) if self.start <= done.data.since < self.end]
         self.longest_wait = max([self.longest_wait, *waits])
         self.longest_queue = max(self.longest_queue, cluster.count_queued(sim))
         self.shed += len(self.take(notes.Shed))
+        if sim.now < self.end:
+            self.arrived_by_end = cluster.clients(sim).arrived
 
     def patience(self, sim: ScalingRun) -> int:
         """Allow for the spike itself, and for the time that the autoscaler needs."""
@@ -84,6 +87,16 @@ class SpikeStory(PoolStory):
         wait = format_span(self.longest_wait)
         return self.conclude(sim, f"The spike's tasks waited up to {wait}.", f"Tasks waited up to {wait}.", event)
 
+    def conclude_backlog(self, sim: ScalingRun) -> StoryStop | None:
+        """Return the last stop if the queue has outlasted the story's patience, as in a pool that stays busy."""
+        queued, waited = cluster.count_queued(sim), sim.now + 1 - sim.fault_log.stories.stops[-1].time
+        if not queued or waited < self.patience(sim):
+            return None
+        since, arrived = format_span(sim.now - self.end), cluster.clients(sim).arrived - self.arrived_by_end
+        backlog = f"The queue still has {plural(queued, 'task')}, {since} after the spike."
+        stop = self.conclude(sim, f"{backlog} In that time, {arrived:,} arrived.", "")
+        return stop._replace(brief=backlog, tone="warn") if stop.tone == "good" else stop
+
     def tell_shedding(self, sim: ScalingRun, saturated: Noted[notes.Degraded]) -> StoryStop:
         waiting, workers = saturated.data.waiting, plural(saturated.data.workers, "worker")
         return StoryStop(
@@ -105,7 +118,7 @@ class SpikeStory(PoolStory):
 
     @stage("Check the outcome", "The spike's tasks did not end")
     def outcome(self, sim: ScalingRun) -> StoryStop | None:
-        return self.conclude_spike(sim) if self.has_finished_tasks(sim) else None
+        return self.conclude_spike(sim) if self.has_finished_tasks(sim) else self.conclude_backlog(sim)
 
 
 class Burst(SpikeStory):
@@ -166,6 +179,11 @@ class Burst(SpikeStory):
         if sizer.desired >= sizer.max_size:
             limit = f"The autoscaler already asks for the limit of {plural(sizer.max_size, 'worker')}"
             return StoryStop(f"{limit}, so it cannot add any.", f"{limit}.")
+        is_capped = sizer.policy == "budget" and sizer.is_capped
+        if is_capped and sizer.desired >= sizer.max_affordable_size(cluster.coordinator(sim).observe_pool()):
+            self.omit("hold", "scale_down")
+            limit = f"The budget limits the pool to {plural(sizer.desired, 'worker')}"
+            return StoryStop(f"{limit}, although the autoscaler's formula gives more.", f"{limit}.")
         if sim.now >= self.end and not cluster.count_queued(sim):
             return StoryStop(
                 "The burst ended and the queue emptied before the autoscaler asked for another worker.",
@@ -202,7 +220,7 @@ class Burst(SpikeStory):
             self.plan.insert(self.stops, "drain")
             return self.tell_shedding(sim, saturated)
         if cluster.count_queued(sim) or sim.now < self.end:
-            return None
+            return self.conclude_backlog(sim)
         self.since = sim.now
         ready = plural(len(cluster.ready_workers(sim)), "worker")
         periodic = " A periodic spike has added to the load." if self.has_met_periodic_spike(sim) else ""
@@ -284,7 +302,7 @@ class Overload(SpikeStory):
     @stage("Wait for the spike's end", "The coordinator did not stop shedding")
     def relief(self, sim: ScalingRun) -> StoryStop | None:
         if sim.now < self.end or cluster.coordinator(sim).degraded:
-            return None
+            return self.conclude_backlog(sim)
         relieved = self.notes(notes.Relieved)[-1]
         waiting = plural(relieved.data.waiting, "task")
         return StoryStop(
