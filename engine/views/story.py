@@ -272,6 +272,8 @@ class FaultRoles:
         step = self._steps.get(key)
         if step and step.group and (forms := step.group.forms(self._sim)):
             return replace(as_story_line(line), role=role, folded=f"{forms[0]}.", brief=f"{forms[-1]}.")
+        if step and step.is_key_event and role in ("detection", "recovery"):
+            return replace(as_story_line(line), role=role, is_response=True)
         return replace(line, role=role)
 
     def _with_roles(self, lines: Mapping[Hashable, NarrationLine]) -> tuple[NarrationLine, ...]:
