@@ -36,9 +36,10 @@ class WorkTally(NamedTuple):
 
     @property
     def worst_latency(self) -> Latency | None:
+        has_ended = self.last.delay_count > self.first.delay_count
         if self.last.longest_open > self.longest_delay:
-            return Latency(self.last.longest_open, is_lower_bound=has_overdue_work(self.last))
-        return Latency(self.longest_delay) if self.last.delay_count > self.first.delay_count else None
+            return Latency(self.last.longest_open, is_lower_bound=not has_ended or has_overdue_work(self.last))
+        return Latency(self.longest_delay) if has_ended else None
 
     def harms(self, kind: HarmKind) -> int:
         return self.last.harms.get(kind, 0) - self.first.harms.get(kind, 0)

@@ -95,7 +95,7 @@ def check_time(text, least, most, *, is_lower_bound):
 
 
 def check_latency(texts, run, start, end, step):
-    """Compare the mean and the worst time from the arrival. Unfinished work counts with its age, marked if old."""
+    """Compare the mean and the worst time from the arrival. Unfinished work counts with its age."""
     mean, *worst = texts
     last = run(end)
     delays = last.delays[len(run(start).delays) :]
@@ -107,7 +107,7 @@ def check_latency(texts, run, start, end, step):
         return
     finished, bound = fmean(delays or [0]), fmean([*delays, *ages])
     expected = bound if bound > 1.1 * finished else finished
-    is_old = max(ages, default=0) > 2 * fmean(last.delays or [0])
+    is_old = not delays or max(ages, default=0) > 2 * fmean(last.delays or [0])
     check_time(mean, expected, expected, is_lower_bound=is_old and expected != finished)
     for text in worst:
         # A longer delay just before the fault can hide those in the rest of its step.
