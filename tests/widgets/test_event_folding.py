@@ -125,6 +125,13 @@ def test_an_outcome_takes_the_place_of_the_newest_notable_line():
     assert shown(lines, 4) == ["fault", "detection", "outcome", "notable"]
 
 
+def test_a_closing_line_comes_last_while_the_status_line_has_it():
+    *lines, summary = lines_of("ended", "detection", "repair", "recovery", "summary")
+    recent = replace(as_story_line(summary), is_in_status_line=True)
+    assert shown([*lines, recent], 3) == ["ended", "repair", "recovery"]
+    assert shown([*lines, summary], 3) == ["ended", "repair", "summary"]
+
+
 def with_stops(*texts):
     """Return the lines of `lines_of`. A text whose first word is `stop` is a stop of a story."""
     lines = lines_of(*texts)

@@ -6,6 +6,7 @@ from bisect import bisect_left
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from engine.base.commands.values import MILLION
 from engine.base.plural import plural_noun
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_log import FaultPeriod
@@ -21,6 +22,11 @@ INTERMITTENT_KINDS = (FaultKind.LOSS, *DELAYING_KINDS)
 """The faults under which work continues in fits and starts."""
 FORKING_KINDS = (FaultKind.PARTITION, FaultKind.LOSS, *_SLOW_LINK_KINDS)
 """The faults that keep a new block from some miners, and so explain a fork."""
+
+
+def is_intermittent(span: FaultSpan) -> bool:
+    """Return whether work can continue in fits and starts under the fault of `span`. It cannot under total loss."""
+    return span.kind in INTERMITTENT_KINDS and not (span.kind is FaultKind.LOSS and span.value >= MILLION)
 
 
 class ComparedFaults(NamedTuple):

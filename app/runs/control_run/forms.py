@@ -11,7 +11,13 @@ from collections.abc import Sequence, Set
 from enum import Enum, auto
 from typing import NamedTuple
 
-from app.runs.control_run.faults import DELAYING_KINDS, FORKING_KINDS, INTERMITTENT_KINDS, ComparedFaults
+from app.runs.control_run.faults import (
+    DELAYING_KINDS,
+    FORKING_KINDS,
+    INTERMITTENT_KINDS,
+    ComparedFaults,
+    is_intermittent,
+)
 from app.runs.control_run.harm import MIN_BACKLOG, WINDOW, PairedReading
 from app.runs.control_run.recovery import NOTICEABLE, WEAK_DEVIATIONS, HarmSign, Recovery
 from app.runs.control_run.verdicts import MIN_DELAY_RATIO, is_beyond_chance
@@ -171,7 +177,7 @@ class _Evidence:
             case VerdictForm.BACKLOG:
                 return self._has_backlog or self._has_stuck_work
             case VerdictForm.SLOWER:
-                return self._is_slower(continues=continues) and not self._is_only_waiting
+                return self._is_slower(continues=continues) and not (self._is_only_waiting or self._mostly_fails)
             case VerdictForm.FAILING:
                 state, earlier = self._state, self._earlier(LONG_LOOK_STEPS if self._is_intermittent else WINDOW)
                 is_open = state.is_harmed or (self._is_intermittent and not state.is_final)
@@ -194,7 +200,7 @@ class _Evidence:
         """Return whether the run has an outage. A lossy or slow network has short pauses all the time."""
         state = self._state
         is_long = self._now.time - state.outages.start >= self._window
-        has_steady_fault = bool(self._kinds.difference(INTERMITTENT_KINDS))
+        has_steady_fault = not all(map(is_intermittent, self._faults.active_at(self._now.time)))
         is_clear = continues or is_long or has_steady_fault or not self._is_intermittent
         return state.sign is HarmSign.STOPPED and is_clear and not (self._is_split and self._work.is_broadcast)
 
@@ -235,6 +241,13 @@ class _Evidence:
     def _failures(self) -> list[HarmKind]:
         """The kinds of failed work of which the run has clearly more than the control."""
         return [kind for kind in self._state.failures if self._state.exceeds_control(kind)]
+
+    @property
+    def _mostly_fails(self) -> bool:
+        """Whether the run is failing, and more work has failed than was completed."""
+        now, base = self._now, self._state.base
+        failed = sum([now.harms_since(base, kind)[0] for kind in self._failures])
+        return failed > now.done_since(base)[0] and self.applies(VerdictForm.FAILING)
 
     @property
     def _peak(self) -> int:

@@ -9,6 +9,7 @@ from app.runs.control_run.sentences import Sentence, describe_normal_work, descr
 from app.runs.control_run.snapshot import RecoverySnapshot
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline, NarrationLine
+from engine.base.viewdata.story_lines import StoryHeadline, StoryLine
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.harms import ReportedHarm
@@ -16,6 +17,7 @@ from engine.views.headline import ACTED, ATTACK, COMMANDED, NEWS, NOW, VERDICT, 
 from engine.views.headline_hold import READING_TIME_S
 
 DISPLAY_TIME_S = 10.0  # real seconds for which the status line reports a recovery
+REPAIR_ANSWER_TIME_S = 1.0  # real seconds for which the answer to a repair hides a present harm
 MAX_LISTED_PERIODS = 200  # Events keeps only the latest lines
 
 
@@ -26,9 +28,9 @@ class VerdictHeadline(Headline, frozen=True):
     cause: Headline | None = None
 
 
-def closing_lines(controls: ControlRuns) -> list[NarrationLine]:
-    """Return the verdict at the end of each comparison that has one, oldest first."""
-    lines = []
+def closing_lines(controls: ControlRuns, speed: float | None = None) -> list[NarrationLine]:
+    """Return the verdict at the end of each comparison that has one, oldest first. `speed` is as in `with_verdict`."""
+    lines: list[NarrationLine] = []
     for faults in controls.compared[-MAX_LISTED_PERIODS:]:
         for snapshot in controls.milestones(faults):
             sentence = describe_run(snapshot)
@@ -36,7 +38,9 @@ def closing_lines(controls: ControlRuns) -> list[NarrationLine]:
                 tone = "accent" if sentence.tone == "good" else sentence.tone
                 fault_event = faults.first.events + 1  # the line opens it
                 time = snapshot.latest.reading.time
-                lines.append(NarrationLine(time, f"{sentence.texts[0]}.", tone, fault_event, is_summary=True))
+                is_recent = _age_s(controls.sim, time, speed) <= DISPLAY_TIME_S
+                text = f"{sentence.texts[0]}."
+                lines.append(StoryLine(time, text, tone, fault_event, is_summary=True, is_in_status_line=is_recent))
     return lines
 
 
@@ -53,8 +57,11 @@ def with_verdict(
     if sentence is None or _is_premature(sentence, snapshot):
         return headline
     if snapshot.has_harmful_form:
+        is_answer = _answers_repair(headline, snapshot) and not isinstance(headline, StoryHeadline)
+        if is_answer and _age_s(sim, headline.time or sim.now, speed) > REPAIR_ANSWER_TIME_S:
+            return VerdictHeadline(sentence.texts, sentence.tone, VERDICT, harm=sentence.harm)
         return _with_harm(headline, sentence, snapshot)
-    age_s = (sim.now - snapshot.time) / SECOND / (speed or sim.declared.default_speed)
+    age_s = _age_s(sim, snapshot.time, speed)
     if age_s > DISPLAY_TIME_S:
         if sentence.tone != "good" or not snapshot.faults.active_at(sim.now):
             return headline
@@ -65,6 +72,11 @@ def with_verdict(
     if headline.rank >= ACTED or headline.rank == ATTACK or (is_warning(headline) and headline.time is None):
         return headline
     return VerdictHeadline(sentence.texts, sentence.tone, VERDICT, harm=sentence.harm)
+
+
+def _age_s(sim: Simulation, time: int, speed: float | None) -> float:
+    """Return the real seconds that the run has taken since `time` (µs) at `speed`."""
+    return (sim.now - time) / SECOND / (speed or sim.declared.default_speed)
 
 
 def _is_premature(sentence: Sentence, snapshot: RecoverySnapshot) -> bool:

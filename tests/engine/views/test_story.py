@@ -116,6 +116,19 @@ def test_the_story_does_not_end_with_a_withdrawal_that_was_reversed():
     assert "infers bike has-part bell" in last and "no longer" not in last
 
 
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "seed", "script", "seconds", "response"),
+    [
+        ("pbft", 43228, "at 2s loss 30%", 7, "View 1 started"),
+        ("auction", 43663, "at 6s freeze contractor\nat 12s thaw *", 15, "Lease on t-04 expired"),
+    ],
+)
+def test_three_rows_keep_the_response_of_the_protocol(name, seed, script, seconds, response):
+    rows = [row for texts in fold(lines_at(framer_of(name, script, seed), seconds), 3, 61).values() for row in texts]
+    assert any(row.startswith(response) for row in rows)
+
+
 DOUBLE_SPEND = "at 30s hashpower miner-1 51%\nat 30s double-spend miner-1 miner-2 2"
 
 

@@ -45,6 +45,26 @@ def test_a_broadcast_has_not_recovered_while_an_update_from_before_the_repair_is
     assert closing_lines(run.controls)[-1].time > 50 * SECOND
 
 
+def test_total_loss_causes_an_outage():
+    run = Run("pbft", 43441, "at 2s loss 100%; at 4s loss 0%")
+    assert form_of(run.line(3.9)) == "No"
+    assert run.line(9.5).texts[0] == "Recovered after an outage of 2.2 s"
+    assert closing_lines(run.controls)[-1].is_in_status_line
+    assert form_of(run.line(12)) == "" and not closing_lines(run.controls)[-1].is_in_status_line
+
+
+def test_a_run_in_which_most_work_fails_is_not_only_slower():
+    assert Run("quorum", 44434, "at 6s loss 40%").line(14).texts[0] == "Failing: 15 operations timed out"
+
+
+def test_a_present_harm_soon_replaces_the_answer_to_a_repair():
+    run = Run("auction", 43663, "at 6s freeze contractor; at 12s thaw *")
+    snapshot = run.snapshot(12.5)
+    thawed = Headline(("6 contractors thawed",), "good", COMMANDED, index=snapshot.spans[0].end.event, time=12 * SECOND)
+    assert with_verdict(thawed, run.sim, snapshot, None) is thawed
+    assert with_verdict(thawed, run.sim, run.snapshot(15), None).texts[0] == "Backlog: 11 tasks unfinished"
+
+
 def test_a_run_with_added_latency_is_only_slower():
     run = Run("pbft", 18803, "at 2s latency 200ms")
     assert form_of(run.line(5)) == "Slower"

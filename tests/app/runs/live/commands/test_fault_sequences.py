@@ -9,7 +9,7 @@ import pytest
 
 from engine.base.duration import NEVER
 from engine.base.tone import Health
-from engine.base.viewdata.story_lines import CHANGE_ROLES, is_stop
+from engine.base.viewdata.story_lines import CHANGE_ROLES, as_story_line, is_stop
 from engine.runtime.observers.fault_kinds import AGENT_KINDS, LINK_COMMANDS, FaultKind
 from engine.simulation import Simulation
 from engine.views.badges import active_faults
@@ -90,6 +90,8 @@ def check_events(framer: Framer, rows: int) -> None:
     story = [line for line in lines if line.role]
     if any(map(is_stop, lines)):
         story = [line for line in lines if is_stop(line) or line.role in CHANGE_ROLES]
+    elif story and story[-1].role in ("notable", "detection", "recovery"):
+        story = [line for line in story if as_story_line(line).is_response] or story
     leading = [line for line in lines if line.role == "outcome"] or story
     assert all(line in shown for line in leading[-1:])
     violations = {one.index for one in sim.invariant_checker.broken.values()}

@@ -32,12 +32,12 @@ async def play(screen, pilot, commands, seconds):
     await settle(pilot)
 
 
-async def test_a_full_pane_has_the_fault_its_latest_stop_and_its_end_each_on_a_line():
+async def test_a_full_pane_has_the_fault_and_its_latest_stops_but_not_the_recent_verdict():
     async with open_demo("pbft") as (screen, pilot):
         await play(screen, pilot, [(3, "crash r0")], 12)
         text = "\n".join(rows_of_events(screen))
         stops = [line for line in screen.run.framer.frame(["events"]).events if is_stop(line)]
-        assert "r0 crashed" in text and stops[-1].text[:40] in text and "Recovered" in text
+        assert "r0 crashed" in text and stops[-1].text[:40] in text and "Recovered" not in text
         assert all(len(re.findall(r" \d+\.\d{3}s ", row)) <= 1 for row in rows_of_events(screen))
 
 
