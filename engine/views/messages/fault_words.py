@@ -87,7 +87,8 @@ def _partition_texts(sim: Simulation, cut: Cut) -> tuple[str, ...]:
         if min(map(len, parts)) == 1:
             return f"partition: {sides}", sides, f"{smaller} cut off", "partition"
         both = f"partition: {smaller} | {larger}", f"partition: {smaller} | the rest", f"partition: {smaller} | rest"
-        return f"partition: {smaller} cut off from {larger}", *both, f"{smaller} cut off", sizes, "partition"
+        minority = () if len(parts[0]) == len(parts[1]) else (f"{smaller} cut off",)
+        return f"partition: {smaller} cut off from {larger}", *both, *minority, sizes, "partition"
     sides = f"{smaller} cut off from {larger}"
     return f"partition: {sides}", sides, sizes, "partition"
 
