@@ -36,7 +36,7 @@ class AuctionObservers(Scenario):
 
     @hears(notes.Ended)
     def count_ended_task(self, sim: AuctionRun, noted: Noted[notes.Ended]) -> None:
-        ended = sim.meters.record(TaskTally).ended
+        ended = sim.meters.records[TaskTally].ended
         if noted.data.task not in ended:
             ended.add(noted.data.task)
             sim.meters.count("ended")
@@ -46,7 +46,7 @@ class AuctionObservers(Scenario):
     @hears(notes.Paid)
     def count_faked_task(self, sim: AuctionRun, noted: Noted[notes.Paid]) -> None:
         payee, task = sim.agents[noted.data.to], noted.data.task
-        faked = sim.meters.record(TaskTally).faked
+        faked = sim.meters.records[TaskTally].faked
         if isinstance(payee, Worker) and task not in payee.delivered and task not in faked:
             faked.add(task)
             sim.meters.count("faked")
@@ -55,7 +55,7 @@ class AuctionObservers(Scenario):
     def discard_task_counters(self, sim: AuctionRun, noted: Noted[notes.Ended]) -> None:
         """Remove the old tasks of an endless stream from the tally."""
         if self.params.continuous and sim.meters.value("ended") % COMPACT_EVERY == 0:
-            sim.meters.record(TaskTally).discard_older(task_stream.oldest_checked(self.params, sim.now))
+            sim.meters.records[TaskTally].discard_older(task_stream.oldest_checked(self.params, sim.now))
 
     @hears(notes.Nobody)
     def count_unanswered(self, sim: AuctionRun, noted: Noted[notes.Nobody]) -> None:
@@ -87,7 +87,7 @@ class AuctionObservers(Scenario):
     def record_wait_at_start(self, sim: AuctionRun, noted: Noted[notes.Began]) -> None:
         """Record how long a task has waited. Unlike `record_wait_time`, this does not wait until it is completed."""
         if task := cluster.running_task(sim, noted.agent, noted.data.task):
-            sim.meters.record(TaskTally).began.add(task.id)
+            sim.meters.records[TaskTally].began.add(task.id)
             sim.meters.observe("wait at start", seconds(max(0, noted.time - task.released)))
 
     @hears(notes.Delivered)
@@ -101,7 +101,7 @@ class AuctionObservers(Scenario):
 
     @hears(notes.Paid)
     def count_payments(self, sim: AuctionRun, noted: Noted[notes.Paid]) -> None:
-        payment, paid = (noted.data.task, noted.data.to), sim.meters.record(TaskTally).paid
+        payment, paid = (noted.data.task, noted.data.to), sim.meters.records[TaskTally].paid
         if payment not in paid:  # a successor may repeat a payment
             paid.add(payment)
             self._count_payment(sim, noted.data.amount)

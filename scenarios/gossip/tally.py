@@ -113,4 +113,4 @@ class Tally(Struct):
 
 def tally_of(sim: GossipRun) -> Tally:
     """Return the records of `sim`. They are stored with its meters, so they outlast the trace and follow a rewind."""
-    return sim.meters.record(Tally)
+    return sim.meters.records[Tally]

@@ -67,7 +67,8 @@ class MetricSampler:
             sim.series.add_to_tail(sim.now, *self._measure_tail(self._sample_tail))
         if is_reading_due or is_sample_due or sim.fault_log.next_time <= sim.now:  # other calls depend on pauses
             sim.fault_log.update()
-            sim.fault_log.stories.update()
+            if sim.fault_log.spans.changes:  # a run without faults has no story
+                sim.fault_log.stories.update()
         elif sim.fault_log.stories.next_time <= sim.now:
             sim.fault_log.stories.update()
 

@@ -60,7 +60,7 @@ def doers(sim: AuctionRun, task: str) -> list[str]:
 
 def payees(sim: AuctionRun, task: str) -> list[str]:
     """Return the names of the contractors that a manager has paid for `task`."""
-    paid = sim.meters.record(TaskTally).paid
+    paid = sim.meters.records[TaskTally].paid
     return [one.name for one in cluster.workers(sim) if (task, one.id) in paid]
 
 

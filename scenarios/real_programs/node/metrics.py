@@ -118,12 +118,12 @@ class NodeMetrics(Scenario):
 
     @hears(Advice)
     def count_advice(self, sim: NodeRun, noted: Any) -> None:
-        sim.meters.record(GivenAdvice).texts[noted.data.text] = None
+        sim.meters.records[GivenAdvice].texts[noted.data.text] = None
 
 
 def advice_given(sim: NodeRun) -> list[str]:
     """Return the text of each distinct `Advice` so far."""
-    return list(sim.meters.record(GivenAdvice).texts)
+    return list(sim.meters.records[GivenAdvice].texts)
 
 
 def _ratio(sim: NodeRun, numerator: str, denominator: str) -> float | None:

@@ -88,7 +88,7 @@ def test_the_records_of_old_tasks_are_discarded_and_the_totals_kept() -> None:
     set_time(manager, 1000 * SECOND)
     for number in (*range(1, task_stream.COMPACT_EVERY), 200):
         manager.ctx.note(notes.Ended(f"t-{number:02}", "expired"))
-    assert sim.meters.record(TaskTally).ended == {"t-200"}
+    assert sim.meters.records[TaskTally].ended == {"t-200"}
     assert sim.meters.value("tasks_expired") == task_stream.COMPACT_EVERY
 
 

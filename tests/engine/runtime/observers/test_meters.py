@@ -29,14 +29,14 @@ def test_counters_and_gauges() -> None:
 def test_a_record_is_created_once_and_follows_a_checkpoint() -> None:
     sim = launch("gossip", {"agents": 3}, 1)
     before = sim.checkpoint()
-    sim.meters.record(list).append("first")
+    sim.meters.records[list].append("first")
     after = sim.checkpoint()
-    sim.meters.record(list).append("second")
-    assert sim.meters.record(list) == ["first", "second"]
+    sim.meters.records[list].append("second")
+    assert sim.meters.records[list] == ["first", "second"]
     sim.restore(after)
-    assert sim.meters.record(list) == ["first"]
+    assert sim.meters.records[list] == ["first"]
     sim.restore(before)
-    assert sim.meters.record(list) == []
+    assert sim.meters.records[list] == []
 
 
 def test_percentiles_by_name() -> None:
