@@ -88,7 +88,7 @@ class SpikeStory(PoolStory):
         return self.conclude(sim, f"The spike's tasks waited up to {wait}.", f"Tasks waited up to {wait}.", event)
 
     def conclude_backlog(self, sim: ScalingRun) -> StoryStop | None:
-        """Return the last stop if the queue has outlasted the story's patience, as in a pool that stays busy."""
+        """Return the last stop if the stage times out with tasks still queued, as in a pool that stays busy."""
         queued, waited = cluster.count_queued(sim), sim.now + 1 - sim.fault_log.stories.stops[-1].time
         if not queued or waited < self.patience(sim):
             return None

@@ -206,3 +206,14 @@ def test_only_a_full_pool_warns_that_it_will_shed_tasks():
 def test_the_tasks_sent_to_a_crashed_idle_worker_are_named():
     crash, suspicion, expiry, *_ = stops_of("at 4.088s crash w-1", 12, seed=78305)
     assert "while idle" in crash and "sent tasks 11, 13 and 15" in suspicion and "tasks 11, 13 and 15" in expiry
+
+
+def test_a_queue_that_outlasts_the_story_is_counted_in_the_last_stop():
+    driver = start_demo("scaling", 1, "at 1s spike x10 for 40s", policy="fixed")
+    sim = driver.sim
+    list(play_through(driver, 41))
+    arrived = cluster.clients(sim).arrived
+    last = next(arrival.told for arrival in play_through(driver, 200) if arrival.told.is_last)
+    assert not last.is_missed and last.stop.tone == "warn"
+    assert f"The queue still has {cluster.count_queued(sim):,} tasks" in last.stop.text
+    assert f"In that time, {cluster.clients(sim).arrived - arrived:,} arrived." in last.stop.text
