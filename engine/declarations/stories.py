@@ -27,7 +27,7 @@ NoteT = TypeVar("NoteT", bound="Note")
 
 MAX_TEXT_CELLS = 170  # two lines of 120 columns, beside a badge
 MAX_BRIEF_CELLS = 72  # one line of 80 columns, after the stop's number
-PATIENCE_S = 60  # on the screen, for each stage
+STAGE_TIMEOUT_S = 60  # on the screen, for each stage
 
 
 def screen_time(sim: Simulation, seconds: float) -> int:
@@ -36,7 +36,7 @@ def screen_time(sim: Simulation, seconds: float) -> int:
 
 
 class StoryStop(NamedTuple):
-    """What has happened, and by which rule, in whole sentences with the numbers of the run.
+    """An event and the rule that decided it, in whole sentences with the numbers of the run.
 
     Attributes:
         text: At most `MAX_TEXT_CELLS` wide.
@@ -110,9 +110,9 @@ class Story:
         """Return whether the last stop stays in the status line beyond its usual time, as a lost quorum does."""
         return False
 
-    def patience(self, sim: Simulation) -> int:
+    def stage_timeout(self, sim: Simulation) -> int:
         """Return the time (µs) that the next stage may take."""
-        return screen_time(sim, PATIENCE_S)
+        return screen_time(sim, STAGE_TIMEOUT_S)
 
     def notes(self, kind: type[NoteT]) -> list[Noted[NoteT]]:
         """Return the notes of a class in `hears` since the start, oldest first. Only the first few hundred are kept."""

@@ -13,7 +13,7 @@ from scenarios.crdt.history import history_of
 from scenarios.crdt.run import CrdtRun
 
 MAX_ELEMENT_LENGTH = 10  # in a sentence
-CONFLICT_PATIENCE = 3  # times the usual one, because a conflict needs a coincidence
+CONFLICT_TIMEOUT_FACTOR = 3  # times the usual one, because a conflict needs a coincidence
 
 
 def choose(sim: CrdtRun, trigger: Trigger) -> Story | None:
@@ -46,8 +46,8 @@ class Divergence(Story):
         """The add and the concurrent remove."""
         self.element = ""
 
-    def patience(self, sim: CrdtRun) -> int:
-        return CONFLICT_PATIENCE * super().patience(sim)
+    def stage_timeout(self, sim: CrdtRun) -> int:
+        return CONFLICT_TIMEOUT_FACTOR * super().stage_timeout(sim)
 
     def open(self, sim: CrdtRun) -> StoryStop:
         return StoryStop(

@@ -41,7 +41,7 @@ def is_finality_current(sim: Simulation) -> bool:
 class FinalityStory(PlannedStory):
     """Follows the last finalized block. The block tree draws a line after it."""
 
-    def patience(self, sim: Simulation) -> int:
+    def stage_timeout(self, sim: Simulation) -> int:
         epoch_s: float = sim.params.checkpoint_every * sim.params.interval
         return round(TIMEOUT_EPOCHS * epoch_s * SECOND)
 

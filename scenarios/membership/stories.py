@@ -16,7 +16,7 @@ from scenarios.membership.peer import suspicion_timeout
 from scenarios.membership.run import MembershipRun
 from scenarios.membership.swim import SwimMember
 
-PATIENCE_PERIODS = 10  # besides the timeout, for a probe or for gossip
+EXTRA_PERIODS = 10  # besides the timeout, for a probe or for gossip
 
 
 def choose(sim: MembershipRun, trigger: Trigger) -> Story | None:
@@ -79,9 +79,9 @@ class Detection(PlannedStory):
         self.timeout = suspicion_timeout(sim.params, member.view.size)
         self.is_removed = False
 
-    def patience(self, sim: MembershipRun) -> int:
+    def stage_timeout(self, sim: MembershipRun) -> int:
         period: int = sim.params.period_us
-        return super().patience(sim) + self.timeout + PATIENCE_PERIODS * period
+        return super().stage_timeout(sim) + self.timeout + EXTRA_PERIODS * period
 
     def follow(self, sim: MembershipRun) -> None:
         """Forget the notes about other members, which would fill the limit in a large group."""

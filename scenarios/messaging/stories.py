@@ -102,8 +102,8 @@ class LostAck(PlannedStory):
             tone="good",
         )
 
-    def patience(self, sim: MessagingRun) -> int:
-        return super().patience(sim) + int(sim.params.retry_period_us)
+    def stage_timeout(self, sim: MessagingRun) -> int:
+        return super().stage_timeout(sim) + int(sim.params.retry_period_us)
 
 
 def followed(sim: MessagingRun) -> LostAck | None:

@@ -119,8 +119,8 @@ class ExpiringLease(Story):
             "good",
         )
 
-    def patience(self, sim: NegotiationRun) -> int:
-        return super().patience(sim) + self.lease
+    def stage_timeout(self, sim: NegotiationRun) -> int:
+        return super().stage_timeout(sim) + self.lease
 
     def _withdrawal(self, sim: NegotiationRun) -> StoryStop | None:
         """Return the last stop if the waiter has given up its request without getting the resource."""

@@ -54,9 +54,9 @@ class NoQuorum(Story):
         self.quorum = chair_of(sim).poll.quorum
         self.votes = _running_votes(sim)
 
-    def patience(self, sim: VotingRun) -> int:
+    def stage_timeout(self, sim: VotingRun) -> int:
         polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
-        return max(super().patience(sim), polls)
+        return max(super().stage_timeout(sim), polls)
 
     def open(self, sim: VotingRun) -> StoryStop:
         voters = len(chair_of(sim).poll.roll)

@@ -1,4 +1,4 @@
-"""Runs the stories of a demo without a screen.
+"""Runs the stories of a headless demo.
 
 `python -m tests.support.told_stories NAME SEED...` prints what `N` tells, and
 `--script "at 3s crash r0"` what a script does.

@@ -136,7 +136,7 @@ class StoryLog:
         stop, waited = stage.find(story, sim), sim.now + 1 - self.stops[-1].time
         if stop is not None:
             self._tell(story, stop, sim.now + 1)
-        elif waited >= story.patience(sim):
+        elif waited >= story.stage_timeout(sim):
             missed = f"{stage.missed.format_map(vars(story))} within {format_span(waited)}."
             self._tell(story, StoryStop(missed, tone="warn", is_ending=True), sim.now + 1, is_missed=True)
 

@@ -63,11 +63,11 @@ class Loss(Spreading):
     def middle_stages(self) -> Sequence[Stage]:
         return [Loss.half] * self.starts_below_half
 
-    def patience(self, sim: GossipRun) -> int:
+    def stage_timeout(self, sim: GossipRun) -> int:
         """Count from the latest receipt, because under heavy loss an update can spread for minutes."""
         receipts = self.update.receipts.values() if self.update else ()
         latest_stop = sim.fault_log.stories.stops[-1].time
-        return super().patience(sim) + max([0, *[receipt.received_at - latest_stop for receipt in receipts]])
+        return super().stage_timeout(sim) + max([0, *[receipt.received_at - latest_stop for receipt in receipts]])
 
     @stage("Wait for half to have it", "The update did not reach half of the agents")
     def half(self, sim: GossipRun) -> StoryStop | None:

@@ -54,8 +54,8 @@ class RequestStory(Story):
         """Return the picture on the way to the stop with this number, and at that stop."""
         return Figure.PHASES
 
-    def patience(self, sim: PbftRun) -> int:
-        return max(super().patience(sim), MAX_WAIT_TIMEOUTS * int(sim.params.timeout_us))
+    def stage_timeout(self, sim: PbftRun) -> int:
+        return max(super().stage_timeout(sim), MAX_WAIT_TIMEOUTS * int(sim.params.timeout_us))
 
     def follow(self, sim: PbftRun) -> None:
         """Keep the notes about the request, and discard the others, which a heavy load produces in great numbers."""

@@ -13,9 +13,9 @@ MAX_STAGE_INTERVALS = 120  # block intervals that a stage may take
 class MiningStory(Story):
     """A story that advances with the blocks, and so at the pace of the block interval."""
 
-    def patience(self, sim: PowRun) -> int:
+    def stage_timeout(self, sim: PowRun) -> int:
         interval: float = sim.params.interval
-        return max(super().patience(sim), round(MAX_STAGE_INTERVALS * interval * SECOND))
+        return max(super().stage_timeout(sim), round(MAX_STAGE_INTERVALS * interval * SECOND))
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         """Return the fork that the block tree draws large, or None for the whole tree. This must change nothing."""

@@ -59,9 +59,9 @@ class SpikeStory(PoolStory):
         if sim.now < self.end:
             self.arrived_by_end = cluster.clients(sim).arrived
 
-    def patience(self, sim: ScalingRun) -> int:
+    def stage_timeout(self, sim: ScalingRun) -> int:
         """Allow for the spike itself, and for the time that the autoscaler needs."""
-        return self.end - self.start + super().patience(sim) + int(sim.params.stabilisation * SECOND)
+        return self.end - self.start + super().stage_timeout(sim) + int(sim.params.stabilisation * SECOND)
 
     def describe_load(self, sim: ScalingRun) -> str:
         """Return the start of the first stop."""
@@ -90,7 +90,7 @@ class SpikeStory(PoolStory):
     def conclude_backlog(self, sim: ScalingRun) -> StoryStop | None:
         """Return the last stop if the stage times out with tasks still queued, as in a pool that stays busy."""
         queued, waited = cluster.count_queued(sim), sim.now + 1 - sim.fault_log.stories.stops[-1].time
-        if not queued or waited < self.patience(sim):
+        if not queued or waited < self.stage_timeout(sim):
             return None
         since, arrived = format_span(sim.now - self.end), cluster.clients(sim).arrived - self.arrived_by_end
         backlog = f"The queue still has {plural(queued, 'task')}, {since} after the spike."

@@ -104,8 +104,8 @@ class WorkerStory(PoolStory):
         """Return the decision at which the autoscaler found that the pool had lost the worker."""
         return self.first(notes.Reconciled, lambda note: self.name in note.data.lost)
 
-    def patience(self, sim: ScalingRun) -> int:
-        return super().patience(sim) + int((sim.params.lease + sim.params.startup) * SECOND)
+    def stage_timeout(self, sim: ScalingRun) -> int:
+        return super().stage_timeout(sim) + int((sim.params.lease + sim.params.startup) * SECOND)
 
     def is_about_worker(
         self, note: Noted[notes.Suspected | notes.Dead | notes.Ejected | notes.Draining | notes.Ready | notes.Unwanted]

@@ -1,4 +1,4 @@
-"""What Agents and Metrics say about the sides of a partition, and about an attacker's published blocks."""
+"""The sides of a partition and an attacker's published blocks, in Agents and Metrics."""
 
 import pytest
 

@@ -11,7 +11,7 @@ from engine.runtime.observers.story_log import ToldStop
 CHARACTERS_PER_S = 40
 MIN_READING_TIME_S = 2.0
 ENDING_EXTRA_TIME_S = 1.5
-MAX_SPEEDUP = 4  # of the default speed; whoever plays faster wants to get ahead, and not to read
+MAX_SPEEDUP = 4  # of the default speed; a user who plays faster wants to get ahead, and not to read
 
 
 class StoryPacer:
