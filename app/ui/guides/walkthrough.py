@@ -109,7 +109,7 @@ class Walkthrough:
 
     @property
     def remark(self) -> str:
-        """The part of the latest `advance` that its offer omits, such as skipped time. It is empty once the run moves on."""
+        """The part of the latest `advance` that its offer omits, such as skipped time, until the run moves on."""
         sim = self._driver.sim
         is_recent = 0 <= sim.now - self._remark_position[1] <= virtual_duration(self._kind, MAX_UNREPORTED_SKIP_S)
         is_shown = (sim.events, sim.now) == self._remark_position or (is_recent and not self._driver.paused)
