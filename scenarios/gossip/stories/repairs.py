@@ -99,7 +99,7 @@ class Restart(Repair):
         is_older = held and not others and held.version < version.version
         kept = f"with v{held.version} in storage, and " if held and is_older else ""
         return StoryStop(
-            f"{who(sim, behind)} restarted {kept}without update {version.name}. Its random exchanges resume.",
+            f"{who(sim, behind)} restarted {kept}without update {version.name}. Random exchanges resume.",
             f"{who(sim, behind)} restarted without update {version.name}. Exchanges resume.",
         )
 
