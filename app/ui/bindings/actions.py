@@ -118,7 +118,7 @@ LIVE: tuple[Action, ...] = (
         "left_square_bracket",
         "key_event(-1)",
         "Previous key event",
-        "Go back to the previous key event: a fault, reorg, view change or violation",
+        "Go back to the previous key event: a fault, story stop, reorg or violation",
         TIME,
         30,
         "[",

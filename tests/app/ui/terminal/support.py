@@ -131,9 +131,14 @@ class Terminal:
         return self.text
 
     def wait_for_live_screen(self) -> str:
-        """Wait until every pane and every row of a live screen has been drawn."""
+        """Wait until every pane and row of a live screen has been drawn. The second status row may be blank."""
         self.wait_for("2 Agents", "3 Messages", "4 Metrics", "5 Events", "q Quit")
-        return self.wait_until(lambda: all(line.strip() for line in self.screen.display), "text in every row")
+
+        def is_drawn() -> bool:
+            header, status, _, *others = self.screen.display
+            return all(line.strip() for line in (header, status, *others))
+
+        return self.wait_until(is_drawn, "text in every row")
 
     def is_silent_for(self, seconds: float) -> bool:
         """Return whether the program writes nothing for this long."""

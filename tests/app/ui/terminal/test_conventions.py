@@ -120,7 +120,7 @@ def test_every_dialog_fits_a_small_terminal(terminal: Open) -> None:
         here.press(key)
         here.wait_for(*words, "Cancel", "esc Cancel", "╭", "╯")
         here.press("escape")
-        here.wait_for("2 Agents", "? Help", gone=words[0])
+        here.wait_for("2 Agents", "? Help", gone="Cancel")
 
 
 def test_a_large_terminal_is_filled(terminal: Open) -> None:

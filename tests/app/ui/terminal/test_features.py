@@ -117,7 +117,7 @@ def test_ctrl_z_suspends_and_fg_resumes_at_the_same_virtual_time(terminal: Open)
     assert not any(on for name, on in here.modes().items() if name != "bracketed paste")  # which the shell wants
     before = _virtual_times(here)
     time.sleep(4)
-    here.resize(100, 36)
+    here.resize(100, 37)
     here.press("fg\r")
     here.wait_for("3 Messages", "Events", "? Help", gone="shell>")
     assert _virtual_times(here)[len(before)] < before[-1] + 2  # the run was stopped as well
