@@ -18,8 +18,12 @@ from tests.support.examples import RELAY
 from tests.support.scenarios import SINGLE
 
 LONGEST_LABEL = 20
-HIDDEN = {"negotiation": {"proposer_share", "rounds", "deferred", "safe_orders"}, "streams": {"owners"}}
-"""Metrics without a row by default, because they belong to another mode or the main view shows them."""
+HIDDEN = {
+    "generals": {"valid"},
+    "negotiation": {"proposer_share", "rounds", "deferred", "safe_orders"},
+    "streams": {"owners"},
+}
+"""Metrics without a row by default, because they do not apply to that run or the main view shows them."""
 
 
 def rows(sim):

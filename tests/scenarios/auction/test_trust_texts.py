@@ -17,8 +17,8 @@ MANUAL = Path(__file__).parents[3] / "docs" / "scenarios" / "auction.md"
         f"returned task multiplies the trust by {manager.FAILURE_TRUST_FACTOR:g}.",
         f"trust in the contractor by {manager.FAILURE_TRUST_FACTOR:g}.",
         f"Each completed task multiplies it by {manager.SUCCESS_TRUST_FACTOR:g},",
-        f"If the trust falls below {manager.MIN_TRUST:.0%},",
-        f"bids for {manager.BAR_LEASES * AuctionParams().lease:g} seconds",
+        f"A contractor below {manager.MIN_TRUST:.0%} is barred",
+        f"barred for {manager.BAR_LEASES * AuctionParams().lease:g} seconds",
         f"returns with {manager.TRUST_AFTER_BAR:.0%} trust",
     ],
 )

@@ -35,7 +35,7 @@ def test_an_empty_pool_can_be_shown():
     sim = launch("scaling", {**RARE_TASKS, "workers": 0, "routing": "random"}, 1, record=True)
     sim.run(until=1)
     timelines, pool = sim.scenario.stage(sim).parts
-    assert timelines.title == "Capacity 0/s"
+    assert timelines.title == "Arrivals 0 tasks/s over 0.96 s, capacity 0/s"
     assert (pool.actual, pool.wanted) == (0, 0)
     assert [row.name for row in Framer(sim).agents().rows] == ["coordinator", "clients"]
 

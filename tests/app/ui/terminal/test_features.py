@@ -141,7 +141,7 @@ def test_ctrl_z_without_a_shell_is_refused(terminal: Open) -> None:
 def test_no_key_of_a_burst_is_lost(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused")
     here.wait_for("PAUSED", "time 0.00s")
-    here.press(":crash a-02\r:crash a-03\rg2s\r1/a-0\rp\rh:freeze a-04\r")
+    here.press(":crash a-02\r:crash a-03\rg2s\r1/a-0\rp\rh:freeze a-04\r5")
     here.wait_for(
         "time 2.00s", "a-02 ✕ crashed", "a-03 ✕ crashed", "a-04 ◐ frozen", "Partition healed", gone="PARTITIONED"
     )
