@@ -83,7 +83,8 @@ def check_events(framer: Framer, rows: int) -> None:
     spans = [span for span in sim.fault_log.spans.between(0, NEVER) if span.start.command and not span.is_brief]
     if not spans:
         return
-    positions = fold(lines, rows, 1000) or range(len(lines))[-rows:]
+    folded = fold(lines, rows, 1000)
+    positions = folded or range(len(lines))[-rows:]
     shown = [lines[position] for position in positions]
     events = {line.index for line in shown}
     assert len(shown) <= rows
@@ -93,7 +94,8 @@ def check_events(framer: Framer, rows: int) -> None:
     elif story and story[-1].role in ("notable", "detection", "recovery"):
         story = [line for line in story if as_story_line(line).is_response] or story
     leading = [line for line in lines if line.role == "outcome"] or story
-    assert all(line in shown for line in leading[-1:])
+    is_long_over = not folded and all(span.end is not None for span in spans)  # the newest lines have returned
+    assert is_long_over or all(line in shown for line in leading[-1:])
     violations = {one.index for one in sim.invariant_checker.broken.values()}
     assert not violations or violations & events
     active = {span.start.event for span in sim.fault_log.spans.active() if not span.is_setup}
