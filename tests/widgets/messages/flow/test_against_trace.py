@@ -80,6 +80,7 @@ def check_mark(moment, arrow, row):
         assert not moment.recent(ended) and not [one for one in moving if one[KIND] in ARRIVALS]
         return "idle"
     mark = re.sub(r"^(\d)/(\d)", r"\1 of \2", mark)
+    mark = re.sub("^(lost on the way to|did not reach)", "lost to", mark)
     assert "lost" in mark or not moment.new_losses(ended)
     if match := re.fullmatch("lost (to and from|to|from) (.+)", mark):
         agents, ends = agents_in(sim, match[2]), {"to": [TARGET], "from": [SOURCE]}.get(match[1], [SOURCE, TARGET])
