@@ -128,7 +128,7 @@ def _text_width(width: int) -> int:
     """Return the cells reserved for text beside the bars. Only `width` matters, so that bars keep their length."""
     if width < 24:
         return 0
-    if width < 28:
+    if width < 26:
         return 9
     if width < 40:
         return 13
