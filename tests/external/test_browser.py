@@ -64,9 +64,9 @@ def test_a_visitor_pauses_partitions_and_downloads_the_run(window, tmp_path, run
 
         tab.press("Space", until="PAUSED")
         tab.press("p", until="Partition the network")
-        tab.press("Enter", until=r"PARTITIONED 2\|2")
+        tab.press("Enter", until=r"(?s)miners 1,2.* partition.*miners 3,4")
         several = r"([3-9]|\d\d+)"
-        tab.press("Space", until=rf"Fork: branches of {several} and {several} blocks")
+        tab.press("Space", until=rf"(?s) {several} blocks.*╱  partition.* {several} blocks")
         tab.press("Space", until="PAUSED")
 
         tab.press("s", until="Save the run")

@@ -161,8 +161,8 @@ def test_touch_is_enough_for_the_main_job(browser, site):
         tab.tap("enter Partition", until="PARTITIONED")
         tab.tap("i Actions", until="Repairs")
         tab.tap("Heal(?= +Reconnect)", until=r"\A(?!(?s:.*)PARTITIONED)")
-        tab.tap(r"(?<= )N \w.*\n.*\Z", until=r"\A(?!(?s:.*)q Quit)")
-        tab.tap(r"\S.*\Z", until="q Quit")
+        status_line = tab.text.splitlines()[1].strip()
+        tab.tap(r"(?<= )N \w.*\n.*\Z", until=rf"\A.*\n(?!.*{re.escape(status_line)})")
         assert tab.page.get_attribute("textarea.xterm-helper-textarea", "inputmode") == "none"
 
         tab.tap(r"\? Help", until="│ Proof of work")
