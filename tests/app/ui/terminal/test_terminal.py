@@ -90,7 +90,7 @@ def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(term
     here.wait_for("Partition healed")
     go_to("90s")
     here.press("[", "[", "[")
-    here.wait_for("of 90.0s")
+    here.wait_for("c → branch 2", gone="time 90.00s")
     go_to("59s")
     here.press("n")
     here.wait_for("New branch at 59s", "at 60s heal")
@@ -148,7 +148,7 @@ def test_the_mouse_reaches_agents_panes_and_keys(terminal: Open) -> None:
     here.press("3")
     here.wait_for_focus("3 Messages")
     for target, view in pairwise(("v Next view", "exchanges", "sequence", "log")):
-        here.click(target)
+        here.click(f"{target} ─")
         here.wait_for(f"─ {view} ")
     here.wait_for("crash")
     here.press("q")
