@@ -222,7 +222,7 @@ class Walkthrough:
     def advance(self, selected: str = "", resume: Resume = lambda commands: commands()) -> None:
         """Do what `offer` says. `selected` is the name of the selected agent.
 
-        A playing run plays to the next stop and pauses. A paused one jumps there, and so does one that is on its way.
+        A playing run plays to the next stop and pauses. It jumps there if it is paused, or if this is a second call.
         A step may have to run to the moment for its commands. If that takes long, `resume` gives them later.
         Raises CommandError if the run refuses a step. That fault is then skipped.
         """

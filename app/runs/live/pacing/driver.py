@@ -173,7 +173,7 @@ class Driver:
 
     @property
     def has_goal(self) -> bool:
-        """Whether the run is on its way after `play_until`."""
+        """Whether the run is playing towards the goal of `play_until`."""
         return self._goal is not None
 
     @property

@@ -63,7 +63,7 @@ def check_counts(snapshot, own, normal):
 
 
 def check_metrics(snapshot, summary):
-    """Check that Metrics has the figures of a present harm, under the same names."""
+    """Check that Metrics has the values of a present harm, under the same names."""
     sentence = describe_run(snapshot)
     text, rows = sentence.texts[0] if sentence else "", row_values(summary)
     if latency := re.fullmatch(r"Slower: (mean \D+) (>?[\d.,]+ m?s) instead of (.+)", text):

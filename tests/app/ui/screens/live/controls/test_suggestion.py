@@ -25,7 +25,7 @@ pytestmark = pytest.mark.integration
 
 
 FREEZE = FaultToTry(
-    "Freeze an agent", "freeze a-01", "a-01 of {params.agents} lags. The others go on.", causes="heard 3 times"
+    "Freeze an agent", "freeze a-01", "a-01 of {params.agents} lags. Others continue.", causes="heard 3 times"
 )
 
 
@@ -86,7 +86,7 @@ async def test_a_fault_without_a_story_has_its_effect_the_repair_and_the_verdict
         await go_to_time(screen, pilot, 6 * SECOND)
         fault, effect, repair, verdict = [await press_next(screen, pilot) for _ in range(4)]
         assert fault.status.endswith("a-01 is frozen.") and "lags" not in fault.status
-        assert effect.offer == "Skip to the effect" and effect.status.endswith("✓ a-01 of 16 lags. The others go on.")
+        assert effect.offer == "Skip to the effect" and effect.status.endswith("✓ a-01 of 16 lags. Others continue.")
         heard = [note.time for note in screen.sim.trace.notes if note.kind == "heard" and note.time > fault.now]
         assert 0 <= effect.now - heard[2] <= SECOND // 5
         assert repair.offer == "Thaw a-01" and verdict.offer == "Skip to the recovery"
