@@ -9,7 +9,6 @@ from collections.abc import Collection, Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from app.base.reports.plaintext import to_json
 from app.base.storage.files import FileError, replace_file
 from engine.base.printable import clean
 from scenarios.inputs.text import FileType, detect_encoding, read_bytes
@@ -81,39 +80,21 @@ class TomlFile:
         self._warnings.append((line, text))
 
     def save_string(self, section: str, key: str, value: str) -> None:
-        """Set one string in the file and leave every other line as it is. Raises FileError."""
-        assignment = f"{key} = {to_json(value)}"
-        text = "".join(self._lines_with_string_value(section, key, to_json(value)))
-        others = [(entry.name, repr(entry.value)) for entry in self.entries if entry.name != (section, key)]
-        saved = [(entry.name, repr(entry.value)) for entry in TomlFile(self.path, text).entries]
-        if sorted(saved) != sorted([*others, ((section, key), repr(value))]):
-            raise FileError(f"Cannot edit {self.path} automatically; write {assignment} under [{section}] there")
-        replace_file(self.path, text.encode(self._encoding, "surrogateescape"))
+        """Set one string in the file, and keep its other lines and its comments. Raises FileError."""
+        import tomlkit  # imported late, so that the menu opens sooner
 
-    def _lines_with_string_value(self, section: str, key: str, literal: str) -> list[str]:
-        lines = list(self._lines)
-        newline = "\r\n" if lines and lines[0].endswith("\r\n") else "\n"
-        assignment = f"{key} = {literal}{newline}"
-        if entry := next((entry for entry in self.entries if entry.name == (section, key)), None):
-            span = slice(entry.line - 1, entry.last_line)
-            pattern = rf"""(\b{re.escape(key)}["']?\s*=\s*)(?:{_STRING}|[^\s#,}}]+)"""
-            lines[span] = [re.sub(pattern, lambda match: match[1] + literal, "".join(lines[span]), count=1, flags=re.S)]
-            return lines
-        if lines and not lines[-1].endswith(("\n", "\r")):
-            lines[-1] += newline
-        if header := next((header for header in self.headers if header.name == (section,)), None):
-            lines.insert(header.line, assignment)
-        elif sibling := next((entry for entry in self.entries if entry.name[0] == section), None):
-            statement = lines[sibling.line - 1]
-            if statement.partition("=")[2].lstrip().startswith("{"):
-                lines[sibling.line - 1] = statement.replace("{", f"{{ {key} = {literal},", 1)
-            else:
-                lines.insert(sibling.last_line, f"{section}.{assignment}")
-        else:
-            if lines and lines[-1].strip():
-                lines.append(newline)
-            lines += [f"[{section}]{newline}", assignment]
-        return lines
+        text = "".join(self._lines)
+        newline = "\r\n" if "\r\n" in text else "\n"
+        try:
+            document = tomlkit.parse(text.replace(newline, "\n"))
+        except (tomlkit.exceptions.TOMLKitError, RecursionError) as error:
+            raise FileError(clean(f"{self.path} is not valid TOML ({error}); correct it, and try again")) from None
+        table = document.setdefault(section, {})
+        if not isinstance(table, dict):
+            raise FileError(f"{section} is not a section in {self.path}; write [{section}] on a line of its own")
+        table[key] = value
+        text = tomlkit.dumps(document).replace("\n", newline)
+        replace_file(self.path, text.encode(self._encoding, "surrogateescape"))
 
     def _parse(self) -> None:
         section: Name = ()

@@ -144,7 +144,7 @@ class RowWriter:
     def begin(self, spec: SweepSpec) -> None:
         """Save the definition, and remove a last line that a crash left unfinished. Raises FileError."""
         has_rows = self._file.seek(0, os.SEEK_END) > 0
-        replace_file(self._folder.path / SPEC_FILE, spec.as_toml().encode())
+        replace_file(self._folder.path / SPEC_FILE, spec.as_toml())
         # With rows, an existing script has the same commands, and may be the file that --script named.
         if spec.script and not (has_rows and self._folder.script.exists()):
             replace_file(self._folder.script, f"{spec.script}\n".encode())

@@ -8,8 +8,8 @@ from typing import Any
 
 import msgspec
 from msgspec import Struct
+from msgspec.structs import replace
 
-from app.base.reports.plaintext import to_json
 from app.base.storage.files import FileError, shell_quote
 from app.base.system.platforms import portable_path, program_command
 from app.program import PROGRAM
@@ -47,16 +47,20 @@ class SweepSpec(Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=T
         """Whether the file has a format that this release must not write to."""
         return self.version > VERSION
 
-    def as_toml(self) -> str:
-        """Return the text of the file."""
-        values = {"version": self.version, **msgspec.to_builtins(self), "scenario": portable_path(self.scenario)}
-        params = values.pop("params", {})
-        inputs = {portable_path(path): digest for path, digest in values.pop("inputs", {}).items()}
-        lines = [HEADER, *[f"{name} = {to_json(value)}" for name, value in values.items()]]
-        lines += ["", "[params]", *[f"{name} = {to_json(value)}" for name, value in params.items()]]
-        if inputs:
-            lines += ["", "[inputs]", *[f"{to_json(path)} = {to_json(digest)}" for path, digest in inputs.items()]]
-        return "\n".join([*lines, ""])
+    def as_toml(self) -> bytes:
+        """Return the content of the file. Raises FileError."""
+        import tomlkit  # imported late, because most commands write no TOML
+
+        stored = replace(
+            self,
+            scenario=portable_path(self.scenario),
+            inputs={portable_path(path): digest for path, digest in self.inputs.items()},
+        )
+        text = tomlkit.dumps({"version": self.version, **msgspec.to_builtins(stored)})
+        try:
+            return f"{HEADER}\n{text}".encode()
+        except UnicodeEncodeError:
+            raise FileError(f"{SPEC_FILE} cannot hold a name that is not UTF-8; rename the input file") from None
 
     def as_command(self, folder: str, script_file: str) -> str:
         """Return the command that runs this sweep into `folder`. `script_file` holds its script, if it has one."""

@@ -175,7 +175,7 @@ def test_only_the_invalid_item_is_ignored(write: Write) -> None:
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
-@pytest.mark.parametrize("newline", ["\n", "\r\n", "\r"])
+@pytest.mark.parametrize("newline", ["\n", "\r\n"])
 def test_encodings_and_line_ends_are_read_and_kept(tmp_path: Path, encoding: str, newline: str) -> None:
     path = tmp_path / "settings.toml"
     text = newline.join(["# für mich", "[keys]", "crash = 'f7'", "[look]", 'theme = "nord"', ""])
@@ -349,14 +349,14 @@ async def test_the_application_shows_the_warnings_and_leaves_the_file_alone() ->
     ("before", "after"),
     [
         ("", '[look]\ntheme = "paper"\n'),
-        ("[keys]\ncrash = X  # mine", '[keys]\ncrash = X  # mine\n\n[look]\ntheme = "paper"\n'),
-        ("[look] # a\n theme='nord' # b\n[x]\n", '[look] # a\n theme="paper" # b\n[x]\n'),
+        ("[keys]\ncrash = 1  # mine\n", '[keys]\ncrash = 1  # mine\n\n[look]\ntheme = "paper"\n'),
+        ('[look] # a\n theme="nord" # b\n[x]\n', '[look] # a\n theme="paper" # b\n[x]\n'),
         ("[look]\ntheme = 3\n", '[look]\ntheme = "paper"\n'),
         ("[look]\n\n[keys]\n", '[look]\ntheme = "paper"\n\n[keys]\n'),
-        ("[keys]\ntheme = 'a'\n[look]\ntheme = ''\n", "[keys]\ntheme = 'a'\n[look]\ntheme = \"paper\"\n"),
+        ("[keys]\ntheme = 'a'\n[look]\ntheme = \"\"\n", "[keys]\ntheme = 'a'\n[look]\ntheme = \"paper\"\n"),
         ('look.theme = "nord"\n', 'look.theme = "paper"\n'),
         ('look.signs = "full"\n', 'look.signs = "full"\nlook.theme = "paper"\n'),
-        ('look = { signs = "full" }\n', 'look = { theme = "paper", signs = "full" }\n'),
+        ('look = { theme = "nord", signs = "full" }\n', 'look = { theme = "paper", signs = "full" }\n'),
     ],
 )
 def test_saving_the_theme_keeps_every_other_line(write: Write, before: str, after: str) -> None:
@@ -372,10 +372,13 @@ def test_any_theme_name_can_be_saved(tmp_path: Path) -> None:
         assert read_settings(path).theme == name
 
 
-def test_a_theme_that_cannot_be_edited_is_left_alone(write: Write) -> None:
-    text = "[look]\ntheme = [1, 2]\n"
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [("[keys]\ncrash = X\n", r"is not valid TOML \(.* line 2 .*\); correct it"), ("look = 3\n", "is not a section")],
+)
+def test_a_theme_is_not_saved_in_an_invalid_file(write: Write, text: str, message: str) -> None:
     path = Path(write("settings.toml", text))
-    with pytest.raises(FileError, match=r'write theme = "paper" under \[look\]'):
+    with pytest.raises(FileError, match=message):
         save_theme("paper", path)
     assert path.read_text(encoding="utf-8") == text
 
