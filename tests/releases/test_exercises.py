@@ -1,4 +1,4 @@
-"""The exercises of each release give the same runs, and their recorded solutions complete every step."""
+"""Released exercises give the same runs, and their recorded solutions complete every step."""
 
 import json
 import re
@@ -8,7 +8,7 @@ import pytest
 from app.program import EXIT_FAILED
 from tests.support.paths import RELEASES
 
-VIOLATING = {"own-parcels", "own-rumours", "own-batons", "own-diary"}  # These violate an invariant on purpose.
+VIOLATING = {"own-batons"}  # It violates an invariant on purpose.
 EXERCISES = sorted(RELEASES.glob("*/exercises/*.exercise"))
 
 pytestmark = [

@@ -13,10 +13,9 @@ LINKS = {
     for number, link in enumerate(path.read_text(encoding="utf-8").splitlines(), 1)
 }
 CORRECTED = [
-    f"{release}-{number}"
-    for release in ("774cd732", "d9b2781f", "5f510ffd", "5c32c1de", "6b2f9c75", "ce7a2ccf", "638bac33", "36653122")
-    for number in (1, 21)  # `auction` and `scaling` with faults
-] + [f"d4389ff5-3.11-{number}" for number in (1, 2, 3)]  # `pow` with sums of hash power
+    *(f"774cd732-{number}" for number in (1, 21)),  # `auction` and `scaling` with faults
+    *(f"d4389ff5-3.11-{number}" for number in (1, 2, 3)),  # `pow` with sums of hash power
+]
 """The links that replay differently because a result was corrected, by release and line."""
 
 TYPED = [item for path in sorted(RELEASES.glob("*/typed-links.json")) for item in json.loads(path.read_bytes()).items()]
