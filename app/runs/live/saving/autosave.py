@@ -115,7 +115,9 @@ class Autosave:
             self._start_recording()
         recording.end()
         summary = _summarize_run(driver.history, self._label)
-        remember_run(self._session, self.title, recording.file, _describe_result(driver), summary)
+        is_unchanged = not (self.is_changed or self._label or self._session.tutorial)  # a bookmark needs its recording
+        result = _describe_result(driver)
+        remember_run(self._session, self.title, recording.file, result, summary, is_unchanged=is_unchanged)
         return recording.file
 
     def reopen(self) -> str:

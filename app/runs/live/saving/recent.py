@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from enum import IntEnum
 from pathlib import Path
 from typing import Any
 
@@ -25,7 +26,16 @@ from scenarios.registry import is_file_name
 AUTOSAVE_FOLDER = "shelf"
 KEPT = 50
 MAX_AUTOSAVE_BYTES = 50 * MEGABYTE
-"""The size limit of the autosave folder. The oldest recordings are deleted first."""
+"""The size limit of the autosave folder. `_runs_within_limits` chooses the recordings that stay."""
+
+
+class Worth(IntEnum):
+    """How much the user loses if a run leaves the list."""
+
+    OPENED = 0  # It has only been opened, and may not be kept.
+    UNCHANGED = 1  # Its inputs give the same run again.
+    SAVED_ELSEWHERE = 2  # Its recording stays.
+    ONLY_COPY = 3
 
 
 class RecentRun(Struct, frozen=True):
@@ -47,6 +57,16 @@ class RecentRun(Struct, frozen=True):
     """The run's duration and its numbers of branches and commands."""
     branch: int = 1
     """The branch of `file` to open, or 1 for the one on which it was saved. Files of 0.7.0 and 0.8.0 lack that."""
+    is_unchanged: bool = False
+    """Whether the user only watched the run. Releases before 2.0.0 did not store this."""
+
+    @property
+    def worth(self) -> Worth:
+        if not self.file:
+            return Worth.UNCHANGED if self.about else Worth.OPENED
+        if not _is_autosaved(self):
+            return Worth.SAVED_ELSEWHERE
+        return Worth.UNCHANGED if self.is_unchanged else Worth.ONLY_COPY
 
     @property
     def file_with_branch(self) -> str:
@@ -84,22 +104,27 @@ def _autosaved_runs() -> list[RecentRun]:
     return sorted(runs, key=lambda one: -one.at)
 
 
-def remember_run(session: Session, title: str, file: str = "", figure: str = "", about: str = "") -> None:
+def remember_run(
+    session: Session, title: str, file: str = "", figure: str = "", about: str = "", *, is_unchanged: bool = False
+) -> None:
     """Put a run first in the list. `FILE#2` names a branch.
 
     A recording that is replayed keeps its description, and the branch that this describes.
     """
     is_replayed = file == session.file and not about
     file, branch = split_branch_suffix(file)
-    new = replace(_make_recent_run(session, title, file and os.path.realpath(file), figure, about), branch=branch)
+    new = _make_recent_run(session, title, file and os.path.realpath(file), figure, about)
+    new = replace(new, branch=branch, is_unchanged=is_unchanged)
 
     def put_first(previous: list[RecentRun]) -> list[RecentRun]:
         run = new
         before = next((one for one in previous if run.file and one.file == run.file), None)
         if is_replayed and before is not None and before.about:
-            run = replace(run, figure=before.figure, about=before.about, branch=before.branch)
+            run = replace(
+                run, figure=before.figure, about=before.about, branch=before.branch, is_unchanged=before.is_unchanged
+            )
         others = [one for one in previous if (one.file != run.file if one.file else one.inputs != run.inputs)]
-        return list(_runs_within_limits([run, *others]))
+        return _runs_within_limits(run, others)
 
     _update(put_first)
 
@@ -127,14 +152,22 @@ def _make_recent_run(session: Session, title: str, file: str = "", figure: str =
     return RecentRun(name, title, session.seed or 0, time.time(), session.params, script, file, figure, about)
 
 
-def _runs_within_limits(runs: Sequence[RecentRun]) -> Iterable[RecentRun]:
-    """Yield the runs that fit within the limits on their number and on the size of the autosave folder."""
-    room = MAX_AUTOSAVE_BYTES
-    for at, one in enumerate(runs[:KEPT]):
-        is_autosaved = _is_autosaved(one)
-        room -= _file_size(one.file) if is_autosaved else 0
-        if room >= 0 or not is_autosaved or not at:
-            yield one
+def _runs_within_limits(newest: RecentRun, others: Sequence[RecentRun]) -> list[RecentRun]:
+    """Return `newest`, and the `others` that fit within the limits on their number and on the autosave folder's size.
+
+    The runs that are worth least leave first, and among those the oldest. `newest` never displaces a run that is worth
+    more, so the list can exceed its limits by one run for each lower worth.
+    """
+    room = MAX_AUTOSAVE_BYTES - _autosaved_size(newest)
+    if room < 0:  # Deleting the others would not make it fit.
+        room = MAX_AUTOSAVE_BYTES
+    kept: list[RecentRun] = []
+    for run in sorted(others, key=lambda run: -run.worth):
+        size = _autosaved_size(run)
+        if run.worth > newest.worth or (len(kept) + 1 < KEPT and size <= room):
+            kept.append(run)
+            room = max(0, room - size)
+    return [newest, *[run for run in others if run in kept]]
 
 
 def _update(change: Callable[[list[RecentRun]], list[RecentRun]]) -> None:
@@ -156,9 +189,10 @@ def _is_autosaved(run: RecentRun) -> bool:
     return bool(run.file) and Path(run.file).parent == Path(os.path.realpath(autosave_folder()))
 
 
-def _file_size(file: str) -> int:
+def _autosaved_size(run: RecentRun) -> int:
+    """Return the bytes that `run` takes in the autosave folder."""
     try:
-        return Path(file).stat().st_size
+        return Path(run.file).stat().st_size if _is_autosaved(run) else 0
     except OSError:
         return 0
 

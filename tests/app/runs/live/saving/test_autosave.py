@@ -12,7 +12,7 @@ from app.runs.live.pacing.driver import Driver
 from app.runs.live.replays import open_replay_session
 from app.runs.live.saving import recent
 from app.runs.live.saving.autosave import MIN_WATCH_TIME_S, OPEN_RUN_SUMMARY, Autosave
-from app.runs.live.saving.recent import KEPT, autosave_folder, recent_runs, remember_run
+from app.runs.live.saving.recent import autosave_folder, recent_runs, remember_run
 from app.runs.live.saving.recording import LiveRecording
 from app.runs.live.session import Session, experiment_session
 from app.runs.live.tutorials.progress import completed_tutorials, mark_completed
@@ -85,9 +85,64 @@ def test_the_oldest_autosaves_are_deleted_and_users_files_stay(tmp_path: Path, m
     leave(5, "crash a-03")
     assert [run.seed for run in recent_runs()] == [5, 4, 1]
     assert len(list(autosave_folder().iterdir())) == 2
-    for seed in range(100, 100 + KEPT):
+    monkeypatch.setattr(recent, "KEPT", 1)
+    leave(6, "crash a-03")
+    assert len(list(autosave_folder().iterdir())) == 1 and mine.is_file()
+
+
+def saved_seeds() -> list[int]:
+    """Return the seeds of the listed runs that have a recording, and check that the folder has exactly those files."""
+    runs = [run for run in recent_runs() if run.file]
+    assert {Path(run.file) for run in runs} == set(autosave_folder().iterdir())
+    return [run.seed for run in runs]
+
+
+@pytest.mark.integration
+def test_opening_runs_deletes_no_recording(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(recent, "KEPT", 2)
+    leave(1, "crash a-03")
+    leave(2, seconds=MIN_WATCH_TIME_S)
+    for seed in range(100, 105):
         remember_run(Session("pow", {}, seed), "Proof of work")
-    assert not list(autosave_folder().iterdir()) and mine.is_file()
+    assert saved_seeds() == [2, 1] and len(recent_runs()) == 3
+
+
+@pytest.mark.integration
+def test_unchanged_runs_are_deleted_before_an_older_run_with_a_fault(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(recent, "KEPT", 3)
+    leave(1, "crash a-03")
+    for seed in (2, 3, 4):
+        leave(seed, seconds=MIN_WATCH_TIME_S)
+    assert saved_seeds() == [4, 3, 1]
+    leave(5, "crash a-03")
+    leave(6, "crash a-03")
+    assert saved_seeds() == [6, 5, 1]
+
+
+@pytest.mark.integration
+def test_only_a_changed_run_displaces_a_run_with_a_fault(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    monkeypatch.setattr(recent, "KEPT", 2)
+    leave(1, "crash a-03")
+    leave(2, "crash a-03")
+    leave(3, seconds=MIN_WATCH_TIME_S)
+    leave(4, seconds=MIN_WATCH_TIME_S)
+    assert saved_seeds() == [4, 2, 1]
+    remember_run(Session("gossip", {}, 5), "Gossip", str(tmp_path / "mine.swarm"))
+    assert [run.seed for run in recent_runs()] == [5, 2, 1]
+    leave(6, "crash a-03")
+    assert saved_seeds() == [6, 2]
+
+
+@pytest.mark.integration
+def test_a_recording_above_the_size_limit_deletes_no_other(monkeypatch: pytest.MonkeyPatch) -> None:
+    leave(1, "crash a-03")
+    monkeypatch.setattr(recent, "MAX_AUTOSAVE_BYTES", 100_000)
+    large = autosave_folder() / "large.swarm"
+    large.write_bytes(bytes(100_001))
+    remember_run(Session("gossip", {}, 2), "Gossip", str(large))
+    assert saved_seeds() == [2, 1]
+    leave(3, "crash a-03")
+    assert saved_seeds() == [3, 1]
 
 
 def test_a_failed_save_raises_an_error() -> None:
