@@ -16,18 +16,18 @@ from typing import Annotated, Literal, NamedTuple
 
 from msgspec import Struct
 
-from engine.base.duration import SECOND
 from engine.base.errors import FileError, ParameterError, abbreviate
 from engine.base.printable import clean
 from engine.declarations.display import Formatter
 from engine.declarations.params import NetworkParams, param
-from scenarios.common.traces import PRIORITIES, SERIAL_DATES
+from scenarios.common.traces import PRIORITIES
+from scenarios.inputs.cells import Cells
 from scenarios.inputs.table import Table, TableSchema, list_lines, read_table
 from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, read_bytes
 from scenarios.inputs.time_columns import TimeColumns, is_time_unit
 from scenarios.inputs.timestamps import is_timestamp
 
-TASK_FILE = FileType("task file", 5 * MEGABYTE, allows_pipes=True, allows_windows_1252=True)
+TASK_FILE = FileType("task file", 5 * MEGABYTE, allows_pipes=True)
 MAX_LINES = 20_000
 MAX_ID_CHARS = 40
 MAX_CYCLE_SHOWN = 8  # tasks of a dependency cycle that its error message lists
@@ -48,6 +48,7 @@ SCHEMA = TableSchema(
     positional=("id", "size", "description", "priority", "deadline", "capabilities", "arrival", "dependencies"),
     is_value=lambda cell: False,  # the columns have no customary order, so a header is required
     is_unit=is_time_unit,
+    without_totals=("capabilities", "dependencies"),
 )
 
 _PRIORITY_NUMBER = re.compile(r"'?([+-]?[0-9]{1,6})(?:[.,]0{1,2})?")
@@ -142,18 +143,13 @@ def _load(path: str) -> _TaskFile:
 
 @lru_cache(maxsize=2)  # by contents: every rewind and every run of a sweep sets up the scenario again
 def _parse(data: bytes, label: str) -> _TaskFile:
-    file = decode(data, TASK_FILE, label)
-    check_line_count(file.text, MAX_LINES, TASK_FILE, label)
-    table = read_table(file.text, SCHEMA, label)
+    text = decode(data, TASK_FILE, label)
+    check_line_count(text, MAX_LINES, TASK_FILE, label)
+    table = read_table(text, SCHEMA, label)
     if not table.lines:
         raise FileError(f"{label} has no tasks; write a header such as id,size and then one task per line")
     tasks = _TaskColumnParser(table, label).tasks()
-    warnings = [*file.warnings, *table.warnings, *_slash_warnings(table, label)]
-    if all(task.arrival // SECOND in SERIAL_DATES for task in tasks):
-        warnings.append(
-            f"{label}: the arrivals are read as seconds; if they are spreadsheet dates, format them as dates with times"
-        )
-    return _TaskFile(tasks, tuple(warnings))
+    return _TaskFile(tasks, (*table.warnings, *_slash_warnings(table, label)))
 
 
 def _split_size(cell: str) -> list[str]:
@@ -216,7 +212,7 @@ class _TaskColumnParser:
 
     def _cells(self, name: str) -> Sequence[str]:
         column = self._table.columns.get(name)
-        return column.cells if column else [""] * len(self._table.lines)
+        return list(column.cells) if column else [""] * len(self._table.lines)
 
     def _index_ids(self) -> dict[str, int]:
         """Return the row of each id. Without an id column, the tasks are t1, t2 and so on."""
@@ -309,7 +305,7 @@ class _TaskColumnParser:
             return [[] for _ in texts]
         # One time per row makes a table that TimeColumns can read. It infers the decimal mark from all columns.
         columns = {
-            other: self._table.columns[other]._replace(cells=[text for row in rows for text in row])
+            other: self._table.columns[other]._replace(cells=Cells(text for row in rows for text in row))
             for other, rows in (self._times | {name: texts}).items()
             if other in self._table.columns
         }

@@ -5,34 +5,41 @@ docs/reference/input-files.md has the format.
 
 from __future__ import annotations
 
+from bisect import bisect_left
+from collections.abc import Iterator, Sequence
 from functools import lru_cache
+from heapq import merge
+from itertools import islice
 from typing import NamedTuple
 
 from engine.base.duration import SECOND, brief_duration
 from engine.base.errors import FileError, ParameterError
 from engine.declarations.params import NetworkParams
-from engine.protocols.workload import LoadParams, Task
+from engine.protocols.workload import LoadParams, Task, TaskTrace
+from scenarios.inputs.cells import Cells
 from scenarios.inputs.table import Table, TableSchema, read_table
 from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, read_bytes
 from scenarios.inputs.time_columns import TimeColumns, is_time_unit, is_time_value
 
 PRIORITIES = ("low", "normal", "high")
 NO_PRIORITY = -1
-TRACE_FILE = FileType("trace", 100 * MEGABYTE, allows_pipes=True, allows_windows_1252=True)
+TRACE_FILE = FileType("trace", 100 * MEGABYTE, allows_pipes=True)
 MAX_LINES = 2_000_000
 LATE_START_US = 3600 * SECOND  # a later first arrival suggests a time of day, or a wrong unit
-SERIAL_DATES = range(36_526, 73_051)  # the years 2000 to 2099, in the days that spreadsheets count
+SORTED_AT_ONCE = 50_000  # tasks
+DURATION_HEADERS = ("duration", "work", "run time", "runtime")
 
 SCHEMA = TableSchema(
     columns={
         "time": ("time", "timestamp", "time stamp", "arrival time", "arrival", "arrived at", "datetime", "date time"),
-        "service": ("service", "service time"),
+        "service": ("service", "service time", *DURATION_HEADERS),
         "priority": ("priority",),
         "date": ("date",),
     },
     positional=("time", "service", "priority"),
     is_value=is_time_value,
     is_unit=is_time_unit,
+    without_totals=("priority",),
 )
 
 # The number of tasks in each second of the built-in trace: a quiet start, two gradual peaks and a sudden one.
@@ -44,11 +51,11 @@ _MINUTE = (
 
 
 class _TraceFile(NamedTuple):
-    tasks: tuple[Task, ...]
+    tasks: TaskTrace
     warnings: tuple[str, ...]
 
 
-def read_trace(params: LoadParams) -> tuple[Task, ...]:
+def read_trace(params: LoadParams) -> Sequence[Task]:
     """Return the tasks of the trace that `params` names, sorted by time.
 
     The result is empty unless `arrivals` is `trace`. Without a file, it is a built-in trace of one minute. Raises
@@ -57,7 +64,7 @@ def read_trace(params: LoadParams) -> tuple[Task, ...]:
     if params.arrivals != "trace":
         return ()
     if params.trace:
-        return _load(params.trace).tasks
+        return read_trace_file(params.trace)
     return tuple(
         Task(second * SECOND + index * SECOND // count)
         for second, count in enumerate(_MINUTE)
@@ -73,22 +80,22 @@ def trace_warnings(params: NetworkParams) -> list[str]:
     warnings = list(trace.warnings)
     first, last = trace.tasks[0].time, trace.tasks[-1].time
     if last >= params.arrivals_end:
-        skipped = sum(task.time >= params.arrivals_end for task in trace.tasks)
+        skipped = len(trace.tasks) - bisect_left(trace.tasks.times, params.arrivals_end)
         warnings.append(
             f"trace={params.trace}: skipped {skipped:,} of {len(trace.tasks):,} tasks, which arrive after "
             f"horizon={params.horizon:g}; the whole trace needs horizon={last // SECOND + 1}"
         )
-    if first // SECOND in SERIAL_DATES and last // SECOND in SERIAL_DATES:
-        warnings.append(
-            f"trace={params.trace}: the times are read as seconds, so the first task arrives after "
-            f"{brief_duration(first)}; if they are spreadsheet dates, change the column's header to: time (days)"
-        )
-    elif first >= max(LATE_START_US, last - first):
+    if first >= max(LATE_START_US, last - first):
         warnings.append(
             f"trace={params.trace}: the first task arrives after {brief_duration(first)}; times count in seconds from "
             "the start of the run, unless the header names a unit, as in time (ms)"
         )
     return warnings
+
+
+def read_trace_file(path: str) -> Sequence[Task]:
+    """Return the tasks in the trace file at `path`, sorted by time. Raises ParameterError."""
+    return _load(path).tasks
 
 
 def _load(path: str) -> _TraceFile:
@@ -101,25 +108,38 @@ def _load(path: str) -> _TraceFile:
 
 @lru_cache(maxsize=2)  # by contents: every rewind and every run of a sweep sets up the scenario again
 def _parse(data: bytes, label: str) -> _TraceFile:
-    file = decode(data, TRACE_FILE, label)
-    check_line_count(file.text, MAX_LINES, TRACE_FILE, label)
-    table = read_table(file.text, SCHEMA, label)
+    table = _read_table(data, label)
     if not table.lines:
         raise FileError(f"{label} has no tasks; write one time in seconds per line, such as 1.5")
-    warnings = [*file.warnings, *table.warnings]
+    warnings = table.warnings
     if "date" in table.columns and not _prepend_dates(table):
         warnings.append(f"{label}: ignored column {table.columns['date'].header!r}, because time is not a time of day")
     columns = TimeColumns(table, ("time", "service"), label)
     tasks = map(Task, columns.read_times("time"), columns.read_durations("service"), _priorities(table, columns))
-    return _TraceFile(tuple(sorted(tasks)), tuple(warnings))
+    return _TraceFile(_sort(tasks), tuple(warnings))
+
+
+def _read_table(data: bytes, label: str) -> Table:
+    text = decode(data, TRACE_FILE, label)
+    check_line_count(text, MAX_LINES, TRACE_FILE, label)
+    return read_table(text, SCHEMA, label)
+
+
+def _sort(tasks: Iterator[Task]) -> TaskTrace:
+    """Sort `tasks` in batches, because a list of all would take five times the memory of the result."""
+    batches = []
+    while batch := sorted(islice(tasks, SORTED_AT_ONCE)):
+        batches.append(TaskTrace(batch))
+    return TaskTrace(merge(*batches))
 
 
 def _prepend_dates(table: Table) -> bool:
     """Merge the date column into the time column, if that holds times of day. Return whether it does."""
-    times = table.columns["time"].cells
-    if ":" not in times[0][:3]:
+    times = table.columns["time"]
+    if ":" not in times.cells[0][:3]:
         return False
-    times[:] = [f"{date} {time}".strip() for date, time in zip(table.columns["date"].cells, times, strict=True)]
+    pairs = zip(table.columns["date"].cells, times.cells, strict=True)
+    table.columns["time"] = times._replace(cells=Cells(f"{date} {time}".strip() for date, time in pairs))
     return True
 
 

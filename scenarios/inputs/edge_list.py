@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Sequence
-from itertools import islice
+from itertools import islice, starmap
 from typing import Any, NamedTuple
 
 from engine.base.duration import is_duration
 from engine.base.errors import FileError, abbreviate
-from scenarios.inputs.edge_rows import BLANK, LINK_CELLS, Row, guess_separator, is_content, parse_row, split_cells
-from scenarios.inputs.table import MAX_TITLE_ROWS, header_words, list_lines
+from scenarios.inputs.edge_rows import LINK_CELLS, Row, guess_separator, is_content, parse_row, split_cells
+from scenarios.inputs.header_search import BLANK, MAX_TITLE_ROWS, Line, find_headers, header_words
+from scenarios.inputs.table import list_lines
 
 SOURCE_HEADERS = frozenset({"source", "src", "from", "node1", "fromnodeid"})
 TARGET_HEADERS = frozenset({"target", "dst", "dest", "destination", "to", "node2", "tonodeid"})
@@ -67,7 +68,7 @@ def parse_edge_list(text: str, label: str, warnings: list[str], limit: int) -> l
     Reading stops soon after `limit` links.
     """
     lines = [line.strip(" ") for line in text.split("\n")]
-    header = _find_header(lines)
+    header = next(find_headers(starmap(Line, enumerate(lines, 1)), _read_header), _Header())
     rows = _read_rows(lines, header, label, limit)
     if header.line and _is_first_link(header, rows) and is_content(lines[header.line - 1]):
         header = _Header()
@@ -113,19 +114,23 @@ def _has_open_quote(row: Row) -> bool:
 # Headers
 
 
-def _find_header(lines: list[str]) -> _Header:
-    """Return the first line that names the source and the target, which may be a comment."""
-    above: set[str] = set()
-    for number, line in enumerate(islice(lines, MAX_TITLE_ROWS + 1), 1):
-        text = _UNIT_IN_HEADER.sub("", line.lstrip("#% \t"))
-        separator = guess_separator(text)
-        cells = split_cells(text, separator)
-        header = _as_header(number, cells)
-        if header and above.isdisjoint(header.names_in(cells)) and not (separator == " " and _is_prose(header)):
-            return header
-        if is_content(line) and len(cells) <= LINK_CELLS:
-            above.update(cells[:2])
-    return _Header()
+def _read_header(line: Line, above: Sequence[Line]) -> Iterator[_Header]:
+    """Yield the header on `line`, which may be a comment, unless a link above it has its names as nodes."""
+    separator, cells = _split_header(line.text)
+    header = _as_header(line.number, cells)
+    if header is None or (separator == " " and _is_prose(header)):
+        return
+    rows = [_split_header(text)[1] for _, text in above if is_content(text)]
+    nodes = {name for row in rows if len(row) <= LINK_CELLS for name in row[:2]}
+    if nodes.isdisjoint(header.names_in(cells)):
+        yield header
+
+
+def _split_header(line: str) -> tuple[str, list[str]]:
+    """Return the separator and the cells of a line that may be a header."""
+    text = _UNIT_IN_HEADER.sub("", line.lstrip("#% \t"))
+    separator = guess_separator(text)
+    return separator, split_cells(text, separator)
 
 
 def _is_prose(header: _Header) -> bool:

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import ast
-import csv
 import re
 from typing import Any, NamedTuple
 
 from engine.base.duration import is_duration_unit
 from engine.base.errors import FileError
+from scenarios.inputs.header_search import BLANK, split_line
 
-BLANK = ' \t,;|"'
-"""A line with only these characters is empty."""
 LINK_CELLS = 3  # two names and a latency
 
 _COMMENT_LINE = re.compile(r"\s*#|%|//|\"?sep=")
@@ -55,13 +53,7 @@ def split_cells(line: str, separator: str) -> list[str]:
     """Split `line` at `separator`, and drop empty cells at its end. A space or a tab stands for either."""
     if separator.isspace():
         separator = "\t" if "\t" in line else " "
-    try:
-        reader = csv.reader([line.rstrip(f" {separator}")], delimiter=separator, skipinitialspace=True)
-        cells = [cell.strip() for cell in next(reader, [])]
-    except csv.Error:
-        return []
-    while cells and not cells[-1]:
-        cells.pop()
+    cells = split_line(line.rstrip(f" {separator}"), separator)
     if separator == " " and len(cells) > LINK_CELLS and is_duration_unit(cells[-1]):
         return [*cells[:-2], " ".join(cells[-2:])]
     return cells

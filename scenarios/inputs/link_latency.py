@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from engine.base.duration import SECOND, format_duration, is_duration, is_duration_unit, parse_duration
 from engine.base.errors import FileError, ParameterError, abbreviate
 from engine.base.separators import ambiguity_advice, is_ambiguous, normalize_number
-from scenarios.inputs.table import header_words
+from scenarios.inputs.header_search import header_words
 
 MAX_LATENCY_US = 3600 * SECOND
 

@@ -4,23 +4,34 @@ from __future__ import annotations
 
 import csv
 import re
-from collections.abc import Callable, Iterator, Mapping, Sequence
-from itertools import islice, pairwise
+from array import array
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
+from itertools import islice, pairwise, starmap, takewhile
 from typing import NamedTuple
 
 from engine.base.errors import FileError
+from scenarios.inputs.cells import Cells
+from scenarios.inputs.header_search import (
+    BLANK,
+    Line,
+    find_headers,
+    header_words,
+    iterate_lines,
+    split_line,
+    strip_cells,
+)
+from scenarios.inputs.totals import is_total, is_totals_label
 
 SEPARATORS = (",", ";", "\t", "|", " ")
-MAX_TITLE_ROWS = 50
 MAX_HEADER_CHARS = 200  # a longer cell names no known column
 MAX_LISTED = 5  # line numbers or column names in one warning
 
-_SEPARATOR_LINE = re.compile(r'"?sep=(.)"?', re.IGNORECASE)  # Excel's way to declare the separator
-_WORD_BOUNDARY = re.compile(r"(?<=[a-z]{2})(?=[A-Z])|[\s_./()\[\]-]+")
+_SEPARATOR_LINE = re.compile(r'"?sep=(.)"?$', re.IGNORECASE | re.MULTILINE)  # Excel's way to declare the separator
 _BRACKETED = re.compile(r"(.+?)\s*[(\[](.*)[)\]]")
 _ENDS_IN_DIGITS = re.compile(r"[\d\s:.T-]*\d")
 _COMMENT = re.compile(r"#(?!N/A|[A-ZÄÖÜ/0]+[!?])")  # a spreadsheet's error value, such as #DIV/0!, is data
-_TOTAL = re.compile(r"(?:grand )?(?:total|sum|average|mean):?", re.IGNORECASE)
+_NUMBER_WITH_COMMA = re.compile(r"[^,\s][^,]*(,\d[\d.]*)+")
 _END_MARKER = "\0"
 
 
@@ -29,13 +40,15 @@ class TableSchema(NamedTuple):
 
     `columns` maps each column to its accepted headers, in lower case and in order of preference. The first column is
     required, and `is_value` recognizes its cells. A table without a header has the columns in `positional`.
-    `is_unit` recognizes a unit at the end of a header, as in `time_ms`.
+    `is_unit` recognizes a unit at the end of a header, as in `time_ms`. A row of totals leaves the columns
+    in `without_totals` empty.
     """
 
     columns: Mapping[str, Sequence[str]]
     positional: Sequence[str]
     is_value: Callable[[str], bool]
     is_unit: Callable[[str], bool]
+    without_totals: Sequence[str] = ()
 
 
 class TableColumn(NamedTuple):
@@ -43,14 +56,14 @@ class TableColumn(NamedTuple):
 
     header: str
     unit: str
-    cells: list[str]
+    cells: Cells
 
 
 class Table(NamedTuple):
     """The columns that a table has, the line number of each row, and a warning for everything that was skipped."""
 
     columns: dict[str, TableColumn]
-    lines: list[int]
+    lines: Sequence[int]
     separator: str
     warnings: list[str]
 
@@ -58,7 +71,11 @@ class Table(NamedTuple):
 class _Row(NamedTuple):
     line: int
     last_line: int
+    text: str  # of its last line
     cells: list[str]
+
+    def cell(self, index: int) -> str:
+        return self.cells[index] if index < len(self.cells) else ""
 
 
 class _Layout(NamedTuple):
@@ -76,86 +93,64 @@ def read_table(text: str, schema: TableSchema, label: str) -> Table:
     Blank lines and lines that start with `#` are skipped. Raises FileError if the required column is missing, or if
     the cells of a row cannot be assigned to columns.
     """
-    lines = text.split("\n")
     separators: Sequence[str] = SEPARATORS
-    if declared := _SEPARATOR_LINE.fullmatch(lines[0]):
+    if declared := _SEPARATOR_LINE.match(text):
         separators = declared[1]
-        lines[0] = ""
-    if not any(map(_is_content, lines)):
+        text = text[declared.end() :]
+    if not any(_content_lines(text)):
         return Table({}, [], separators[0], [])
-    layout = _find_layout(lines, separators, schema, label)
-    warnings = []
-    titles = [number for number, line in enumerate(lines[: layout.line - 1], 1) if _is_content(line)]
-    if titles:
-        warnings.append(f"{label}: skipped {list_lines(titles)} above the header on line {layout.line}")
-    rows = _data_rows(lines, layout, label, warnings)
-    if not layout.headers:
-        width = max(len(row.cells) for row in rows)
-        layout = layout._replace(positions={name: at for name, at in layout.positions.items() if at[0] < width})
-    warnings += _ignored_cells(rows, layout, schema, label)
-    columns = {
-        name: TableColumn(
-            layout.headers[index] if layout.headers else name,
-            unit,
-            [row.cells[index] if index < len(row.cells) else "" for row in rows],
-        )
-        for name, (index, unit) in layout.positions.items()
-    }
-    return Table(columns, [row.line for row in rows], layout.separator, warnings)
+    layout = _find_layout(text, separators, schema, label)
+    builder = _TableBuilder(layout, schema, label)
+    if titles := [line.number for line in takewhile(lambda line: line.number < layout.line, _content_lines(text))]:
+        builder.warnings.append(f"{label}: skipped {list_lines(titles)} above the header on line {layout.line}")
+    return builder.build(_parse_rows(text, layout, label))
 
 
-def _is_content(line: str) -> bool:
-    return bool(line.strip(' \t,;|"')) and not _COMMENT.match(line.lstrip())
+def _content_lines(text: str) -> Iterator[Line]:
+    """Yield the lines that are neither blank nor comments."""
+    lines = starmap(Line, enumerate(iterate_lines(text), 1))
+    return (line for line in lines if line.text.strip(BLANK) and not _COMMENT.match(line.text.lstrip()))
 
 
-def _split_cells(line: str, separator: str) -> list[str]:
-    """Return the stripped cells of one line, without empty ones at its end."""
-    try:
-        return _without_trailing_blanks(
-            next(csv.reader([line.strip(" ")], delimiter=separator, skipinitialspace=True), [])
-        )
-    except csv.Error:
-        return []
+# Headers
 
 
-def _without_trailing_blanks(cells: list[str]) -> list[str]:
-    cells = [cell.strip() for cell in cells]
-    while cells and not cells[-1]:
-        cells.pop()
-    return cells
-
-
-def _find_layout(lines: list[str], separators: Sequence[str], schema: TableSchema, label: str) -> _Layout:
+def _find_layout(text: str, separators: Sequence[str], schema: TableSchema, label: str) -> _Layout:
     """Find the header row, or the first row of a table without one."""
-    content = ((number, line) for number, line in enumerate(lines, 1) if _is_content(line))
-    candidates = list(islice(content, MAX_TITLE_ROWS + 1))
-    first_number, first_line = candidates[0]
-    if layout := _headerless_layout(first_number, first_line, separators, schema):
-        # NumPy and others write the header as a comment.
-        comments = [(number, line.lstrip("# ")) for number, line in enumerate(lines[: first_number - 1], 1) if line]
-        commented = _header_layout(*comments[-1], layout.separator, schema, label) if comments else None
-        return commented if commented and len(commented.positions) == len(commented.headers) else layout
+
+    def read_headers(marks: Sequence[str], line: Line, _above: Sequence[Line]) -> Iterable[_Layout]:
+        return filter(None, (_header_layout(*line, mark, schema, label) for mark in marks))
+
+    def is_data(line: Line) -> bool:
+        return _headerless_layout(*line, separators, schema) is not None
+
+    first = next(_content_lines(text))
+    if layout := _headerless_layout(*first, separators, schema):
+        return _commented_header(text, layout, schema, label) or layout
     # A title such as "Arrival time of requests" must not pass for a header with spaces as separators.
-    for attempt in ([mark for mark in separators if mark != " "], [mark for mark in separators if mark == " "]):
-        headers: list[_Layout] = []
-        for number, line in candidates:
-            if headers and _headerless_layout(number, line, separators, schema):
-                break
-            headers += filter(None, (_header_layout(number, line, mark, schema, label) for mark in attempt))
-        if headers:
+    for marks in ([mark for mark in separators if mark != " "], [mark for mark in separators if mark == " "]):
+        if headers := list(find_headers(_content_lines(text), partial(read_headers, marks), is_data)):
             return max(headers, key=lambda layout: len(layout.positions))
     required = next(iter(schema.columns))
     raise FileError(
-        f"{label}: no header row names the column {required}; line {first_number} is {first_line.strip()[:60]!r}. "
+        f"{label}: no header row names the column {required}; line {first.number} is {first.text.strip()[:60]!r}. "
         f"Start the file with a header such as {','.join(schema.positional)}"
     )
+
+
+def _commented_header(text: str, headerless: _Layout, schema: TableSchema, label: str) -> _Layout | None:
+    """Return the layout that the last comment above the data defines. NumPy and others write the header as one."""
+    above = enumerate(islice(iterate_lines(text), headerless.line - 1), 1)
+    number, comment = max(((number, line) for number, line in above if line), default=(0, ""))
+    layout = _header_layout(number, comment.lstrip("# "), headerless.separator, schema, label)
+    return layout if layout and len(layout.positions) == len(layout.headers) else None
 
 
 def _headerless_layout(number: int, line: str, separators: Sequence[str], schema: TableSchema) -> _Layout | None:
     """Return the layout of a table that starts with `line`, if that is a row of data."""
     # The comma comes late, because it may be a decimal comma in a row with another separator.
     for separator in sorted(separators, key=lambda mark: (mark == " ", mark == ",")):
-        cells = _split_cells(line, separator)
+        cells = split_line(line.strip(" "), separator)
         margin = next((index for index, cell in enumerate(cells) if cell), 0)
         is_plausible = len(cells) > margin + 1 or separator == "," or len(separators) == 1
         if cells and is_plausible and schema.is_value(cells[margin]):
@@ -166,7 +161,7 @@ def _headerless_layout(number: int, line: str, separators: Sequence[str], schema
 
 def _header_layout(number: int, line: str, separator: str, schema: TableSchema, label: str) -> _Layout | None:
     """Return the layout that `line` defines, if it is a header with the required column."""
-    headers = _split_cells(line, separator)
+    headers = split_line(line.strip(" "), separator)
     parsed = {header: _parse_header(header, schema) for header in set(headers) if len(header) <= MAX_HEADER_CHARS}
     indices: dict[str, list[int]] = {}
     for index, header in enumerate(headers):
@@ -199,63 +194,152 @@ def _parse_header(header: str, schema: TableSchema) -> tuple[str, str]:
     return " ".join(words), unit
 
 
-def header_words(header: str) -> list[str]:
-    """Return the words of a header such as `serviceTime_ms`, in lower case."""
-    return [word.lower() for word in _WORD_BOUNDARY.split(header.rstrip(":*")) if word]
+# Rows
 
 
-def _parse_rows(lines: list[str], layout: _Layout, label: str) -> Iterator[_Row]:
+def _parse_rows(text: str, layout: _Layout, label: str) -> Iterator[_Row]:
     """Yield the rows below the header. Raises FileError for a quote that is never closed."""
     skipped = layout.line if layout.headers else layout.line - 1
-    body = [line.strip(" ") for line in lines[skipped:]]
-    body = ["" if line.startswith("#") and line.count('"') % 2 else line for line in body]
-    # Python's reader lets an open quote swallow the rest of the file. It then swallows the end marker too.
-    reader = csv.reader(
-        [*(f"{line}\n" for line in body), _END_MARKER], delimiter=layout.separator, skipinitialspace=True
-    )
+    line_count = text.count("\n") + 1
+    latest = ""
+
+    def body() -> Iterator[str]:
+        nonlocal latest
+        for latest in islice(iterate_lines(text), skipped, None):
+            stripped = latest.strip(" ")
+            yield "\n" if stripped.startswith("#") and stripped.count('"') % 2 else f"{stripped}\n"
+        # Python's reader lets an open quote swallow the rest of the file. It then swallows the end marker too.
+        yield _END_MARKER
+
+    reader = csv.reader(body(), delimiter=layout.separator, skipinitialspace=True)
     line = skipped + 1
     try:
         for cells in reader:
-            if cells == [_END_MARKER] and line > len(lines):
+            if line > line_count:
                 return
             last_line = skipped + reader.line_num
-            if last_line > len(lines):
+            if last_line > line_count:
                 break
             if last_line > line:  # A line break inside quotes separates words.
                 cells = [cell.replace("\n", " ") for cell in cells]
-            yield _Row(line, last_line, _without_trailing_blanks(cells))
+            yield _Row(line, last_line, latest, strip_cells(cells))
             line = last_line + 1
     except csv.Error:  # the cell has exceeded the reader's size limit
         pass
     raise FileError(f'{label}, line {line}: a quote (") is not closed, or a cell is too long; close or remove it')
 
 
-def _data_rows(lines: list[str], layout: _Layout, label: str, warnings: list[str]) -> list[_Row]:
-    """Return the rows that hold data, and add a warning about other rows to `warnings`."""
-    rows = []
-    repeated_headers = []
-    is_single_column = len(layout.headers) == 1 and layout.separator == ","
-    for row in _parse_rows(lines, layout, label):
-        if not row.cells or _is_comment(row, layout):
-            continue
-        if row.cells == layout.headers:
-            repeated_headers.append(row.line)
-        elif is_single_column and len(row.cells) > 1 and re.fullmatch(r"[^,\s][^,]*(,\d[\d.]*)+", lines[row.line - 1]):
-            rows.append(row._replace(cells=[lines[row.line - 1].strip()]))  # the comma is part of the number
+class _TableBuilder:
+    """Collects the cells of the known columns one row at a time, so that a large table needs little memory."""
+
+    def __init__(self, layout: _Layout, schema: TableSchema, label: str) -> None:
+        self.warnings: list[str] = []
+        self._layout = layout
+        self._schema = schema
+        self._label = label
+        self._cells = {index: Cells() for index, _ in layout.positions.values()}
+        self._lines = array("I")
+        self._width = 0  # the most cells in a row
+        self._ignored_columns: set[int] = set()
+        self._long_lines = array("I")  # of the rows with more cells than the header
+        self._repeated_headers = array("I")
+        self._merged: _Row | None = None  # the first row that spans several lines
+
+    def build(self, rows: Iterable[_Row]) -> Table:
+        """Return the table of `rows`. Raises FileError if a decimal comma has split a number."""
+        last: _Row | None = None
+        has_totals_label = False
+        for row in self._data_rows(rows):
+            if last is not None:
+                has_totals_label = has_totals_label or is_totals_label(last.cells[0])
+                self._add(last)
+            last = row
+        if last is not None and self._lines and not has_totals_label and is_totals_label(last.cells[0]):
+            self._add_unless_totals(last)
+        elif last is not None:
+            self._add(last)
+        headers = self._layout.headers
+        columns = {
+            name: TableColumn(headers[index] if headers else name, unit, self._cells[index])
+            for name, (index, unit) in self._layout.positions.items()
+            if headers or index < self._width
+        }
+        warnings = [*self.warnings, *(f"{self._label}: {warning}" for warning in self._skipped_parts())]
+        return Table(columns, self._lines, self._layout.separator, warnings)
+
+    def _data_rows(self, rows: Iterable[_Row]) -> Iterator[_Row]:
+        layout = self._layout
+        is_single_column = len(layout.headers) == 1 and layout.separator == ","
+        for row in rows:
+            if not row.cells or _is_comment(row, layout):
+                continue
+            if row.cells == layout.headers:
+                self._repeated_headers.append(row.line)
+            elif is_single_column and row.last_line == row.line and _NUMBER_WITH_COMMA.fullmatch(row.text):
+                yield row._replace(cells=[row.text.strip()]) if len(row.cells) > 1 else row
+            else:
+                yield row
+
+    def _add_unless_totals(self, last: _Row) -> None:
+        """Add the last row, which starts with a word such as `Total`, unless it holds the totals of the others."""
+        positions = self._layout.positions
+        required, (index, _) = next(iter(positions.items()))
+        total = last.cell(index)
+        has_number = any(map(str.isdigit, total))
+        if has_number and any(
+            last.cell(positions[name][0]) for name in self._schema.without_totals if name in positions
+        ):
+            self._add(last)
+        elif has_number and not is_total(last.cells[0], total, self._cells[index]):
+            self._add(last)
+            self.warnings.append(
+                f"{self._label}: line {last.line} is read as a task, because its {required} is not the "
+                f"{last.cells[0].lower().rstrip(':')} of the other rows; if it holds totals, remove it"
+            )
         else:
-            rows.append(row)
-    if len(rows) > 1 and _is_totals_row(rows[-1], rows[:-1]):
-        warnings.append(f"{label}: skipped the totals on line {rows.pop().line}")
-    if repeated_headers:
-        warnings.append(f"{label}: skipped the repeated header on {list_lines(repeated_headers)}")
-    if merged := next((row for row in rows if row.last_line > row.line), None):
-        warnings.append(f"{label}: lines {merged.line} to {merged.last_line} are one row, because a quote spans them")
-    return rows
+            self.warnings.append(f"{self._label}: skipped the totals on line {last.line}")
 
+    def _add(self, row: _Row) -> None:
+        self._lines.append(row.line)
+        for index, cells in self._cells.items():
+            cells.append(row.cell(index))
+        self._width = max(self._width, len(row.cells))
+        for index, cell in enumerate(row.cells):
+            if cell and index not in self._cells:
+                self._ignored_columns.add(index)
+        if self._merged is None and row.last_line > row.line:
+            self._merged = row
+        if 0 < len(self._layout.headers) < len(row.cells):
+            self._check_no_split_number(row)
+            self._long_lines.append(row.line)
 
-def _is_totals_row(last: _Row, others: list[_Row]) -> bool:
-    """Return whether the last row starts with a label such as `Total`, and no other row does."""
-    return bool(_TOTAL.fullmatch(last.cells[0])) and not any(_TOTAL.fullmatch(row.cells[0]) for row in others)
+    def _check_no_split_number(self, row: _Row) -> None:
+        if self._layout.separator == "," and any(
+            _ENDS_IN_DIGITS.fullmatch(left) and right.isdecimal() for left, right in pairwise(row.cells)
+        ):
+            raise FileError(
+                f"{self._label}, line {row.line} has {len(row.cells)} cells, but the header has "
+                f"{len(self._layout.headers)}; if a number has a decimal comma, write a point instead or separate the "
+                "columns with semicolons"
+            )
+
+    def _skipped_parts(self) -> Iterator[str]:
+        """Describe the rows and the cells that belong to no known column."""
+        if self._repeated_headers:
+            yield f"skipped the repeated header on {list_lines(self._repeated_headers)}"
+        if self._merged is not None:
+            yield f"lines {self._merged.line} to {self._merged.last_line} are one row, because a quote spans them"
+        headers = self._layout.headers
+        names = [
+            repr(headers[index][:40]) if headers and headers[index] else str(index + 1)
+            for index in sorted(self._ignored_columns)
+            if not headers or index < len(headers)
+        ]
+        if names:
+            known = ", ".join(self._schema.positional)
+            yield f"ignored {format_numbered_list('column', names)}; only the columns {known} are used"
+        if self._long_lines:
+            yield f"ignored the cells without a header on {list_lines(self._long_lines)}"
 
 
 def _is_comment(row: _Row, layout: _Layout) -> bool:
@@ -266,45 +350,12 @@ def _is_comment(row: _Row, layout: _Layout) -> bool:
     return first_position == 0 or len(row.cells) <= first_position
 
 
-def _ignored_cells(rows: list[_Row], layout: _Layout, schema: TableSchema, label: str) -> list[str]:
-    """Return warnings about the cells that belong to no known column.
-
-    Raises FileError if a row has more cells than the header because a decimal comma has split a number.
-    """
-    used = {index for index, _ in layout.positions.values()}
-    ignored = {index for row in rows for index, cell in enumerate(row.cells) if cell and index not in used}
-    known = ", ".join(schema.positional)
-    if not layout.headers:
-        names = [str(index + 1) for index in sorted(ignored)]
-        return (
-            [f"{label}: ignored {format_numbered_list('column', names)}; only the columns {known} are used"]
-            if names
-            else []
-        )
-    warnings = []
-    width = len(layout.headers)
-    if names := [
-        repr(layout.headers[i][:40]) if layout.headers[i] else str(i + 1) for i in sorted(ignored) if i < width
-    ]:
-        warnings.append(f"{label}: ignored {format_numbered_list('column', names)}; only the columns {known} are used")
-    long_rows = [row for row in rows if len(row.cells) > width]
-    for row in long_rows if layout.separator == "," else ():
-        if any(_ENDS_IN_DIGITS.fullmatch(left) and right.isdecimal() for left, right in pairwise(row.cells)):
-            raise FileError(
-                f"{label}, line {row.line} has {len(row.cells)} cells, but the header has {width}; if a number has a "
-                "decimal comma, write a point instead or separate the columns with semicolons"
-            )
-    if long_rows:
-        warnings.append(f"{label}: ignored the cells without a header on {list_lines([row.line for row in long_rows])}")
-    return warnings
-
-
 def list_lines(numbers: Sequence[int]) -> str:
     """Return a phrase such as `lines 3, 7`."""
-    return format_numbered_list("line", [str(number) for number in numbers])
+    return format_numbered_list("line", numbers)
 
 
-def format_numbered_list(noun: str, items: Sequence[str]) -> str:
+def format_numbered_list(noun: str, items: Sequence[object]) -> str:
     """Return a phrase such as `line 3` or `lines 1, 2, 4, 5, 6 and 12 more`."""
-    text = f"{noun}{'s' if len(items) > 1 else ''} {', '.join(items[:MAX_LISTED])}"
+    text = f"{noun}{'s' if len(items) > 1 else ''} {', '.join(map(str, items[:MAX_LISTED]))}"
     return f"{text} and {len(items) - MAX_LISTED:,} more" if len(items) > MAX_LISTED else text

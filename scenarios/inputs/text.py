@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import codecs
 from difflib import get_close_matches
 from functools import cache
+from io import BytesIO
 from pathlib import Path
 from typing import BinaryIO, NamedTuple
 
@@ -14,17 +14,8 @@ from engine.base.plural import with_article
 from scenarios.inputs.access import REFUSAL, check_readable, is_visitor
 
 MEGABYTE = 1_000_000
-SNIFFED_BYTES = 256
 DOS_END_OF_FILE = "\x1a"
 
-# UTF-32 comes first, because its little-endian mark starts with that of UTF-16.
-_BYTE_ORDER_MARKS = (
-    (codecs.BOM_UTF32_LE, "utf-32"),
-    (codecs.BOM_UTF32_BE, "utf-32"),
-    (codecs.BOM_UTF16_LE, "utf-16"),
-    (codecs.BOM_UTF16_BE, "utf-16"),
-    (codecs.BOM_UTF8, "utf-8-sig"),
-)
 _BINARY_FORMATS = {
     b"\x1f\x8b": "it is compressed with gzip; decompress it first",
     b"\x28\xb5\x2f\xfd": "it is compressed with zstd; decompress it first",
@@ -41,19 +32,11 @@ class FileType(NamedTuple):
     name: str
     max_bytes: int
     allows_pipes: bool = False
-    allows_windows_1252: bool = False
 
     @property
     def with_article(self) -> str:
         """The name after `a` or `an`."""
         return with_article(self.name)
-
-
-class TextFile(NamedTuple):
-    """The decoded text of a file, with LF line ends, and a warning if its encoding was guessed."""
-
-    text: str
-    warnings: tuple[str, ...] = ()
 
 
 def user_path(name: str | Path) -> Path:
@@ -117,57 +100,32 @@ def _read_pipe(file: Path, inode: int, file_type: FileType, label: str) -> bytes
 
 def read_stream(stream: BinaryIO, file_type: FileType, label: str) -> bytes:
     """Read `stream` to its end. Raises FileError as soon as it exceeds the size limit of `file_type`."""
-    chunks = []
-    size = 0
+    contents = BytesIO()
     while chunk := stream.read(MEGABYTE):
-        size += len(chunk)
-        _check_size(size, file_type, label)
-        chunks.append(chunk)
-    return b"".join(chunks)
+        _check_size(contents.tell() + len(chunk), file_type, label)
+        contents.write(chunk)
+    return contents.getvalue()
 
 
-def read_text(path: str | Path, file_type: FileType, label: str = "") -> TextFile:
+def read_text(path: str | Path, file_type: FileType, label: str = "") -> str:
     """Read and decode the file at `path`. Raises FileError as `read_bytes` and `decode` do."""
     return decode(read_bytes(path, file_type, label), file_type, label or str(path))
 
 
-def decode(data: bytes, file_type: FileType, label: str) -> TextFile:
-    """Decode the contents of the file that messages call `label`. Raises FileError if they are not text."""
+def decode(data: bytes, file_type: FileType, label: str) -> str:
+    """Return the text of the file that messages call `label`, with LF line ends. Raises FileError unless UTF-8."""
     for signature, advice in _BINARY_FORMATS.items():
         if data.startswith(signature):
             raise FileError(f"{label} is not a text file: {advice}")
-    encoding = detect_encoding(data)
-    warnings: tuple[str, ...] = ()
     try:
-        text = data.decode(encoding)
+        text = data.decode("utf-8-sig")
     except UnicodeDecodeError as error:
-        if not encoding.startswith("utf-8"):
-            raise FileError(f"{label} is not valid {encoding.upper()}; it may be truncated. Save it as UTF-8") from None
         line = normalize_line_ends(error.object[: error.start].decode()).count("\n") + 1
-        if not file_type.allows_windows_1252 or encoding != "utf-8":
-            raise FileError(f"{label}, line {line} is not valid UTF-8; save the {file_type.name} as UTF-8") from None
-        text = data.decode("cp1252", "replace")
-        warnings = (f"{label}, line {line} is not valid UTF-8, so the file was read as Windows-1252; save it as UTF-8",)
+        raise FileError(f"{label}, line {line} is not valid UTF-8; save the {file_type.name} as UTF-8") from None
     # A crash can leave NUL bytes at the end of a text file. The file's parser reports those.
     if "\0" in (text.rstrip("\0") or text):
-        raise FileError(f"{label} is not a text file: it contains NUL bytes. Save the {file_type.name} as UTF-8")
-    return TextFile(normalize_line_ends(text).removesuffix(DOS_END_OF_FILE), warnings)
-
-
-def detect_encoding(data: bytes) -> str:
-    """Return the name of the codec for `data`: the one that its byte order mark names, UTF-16 or UTF-8."""
-    for mark, encoding in _BYTE_ORDER_MARKS:
-        if data.startswith(mark):
-            return encoding
-    # Without a mark, UTF-16 shows as a NUL byte in most characters, always on the same side.
-    start = data[:SNIFFED_BYTES]
-    even_nuls = start[0::2].count(0)
-    odd_nuls = start[1::2].count(0)
-    if odd_nuls > len(start) // 4 and not even_nuls:
-        return "utf-16-le"
-    if even_nuls > len(start) // 4 and not odd_nuls:
-        return "utf-16-be"
-    return "utf-8"
+        raise FileError(f"{label} is not UTF-8 text: it contains NUL bytes; save the {file_type.name} as UTF-8")
+    return normalize_line_ends(text).removesuffix(DOS_END_OF_FILE)
 
 
 def invalid_name_message(path: str | Path) -> str:

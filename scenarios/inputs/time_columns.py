@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Iterable
+from array import array
+from collections.abc import Iterable, Iterator, Sequence
 from decimal import Decimal, localcontext
 
 from engine.base.duration import MICROS_PER_UNIT, SECOND
@@ -16,6 +17,7 @@ from scenarios.inputs.timestamps import DAY, TimestampError, elapsed_times, is_t
 
 MAX_SECONDS = 10**9
 MIN_UNIX_TIME = 10**8  # March 1973 in seconds; no run lasts that long
+SERIAL_DATES = range(36_526, 73_051)  # the years 2000 to 2099, in the days that spreadsheets count
 
 _SCALES = {
     **{unit: Decimal(micros) for unit, micros in MICROS_PER_UNIT.items()},
@@ -44,34 +46,45 @@ class TimeColumns:
     def __init__(self, table: Table, names: Iterable[str], label: str) -> None:
         self._table = table
         self._label = label
-        cells = {cell for name in names if name in table.columns for cell in table.columns[name].cells}
-        marks = {decimal_mark(_split_unit(cell)[0]) for cell in cells} - {""}
+        cells = (cell for name in names if name in table.columns for cell in table.columns[name].cells)
+        marks = {decimal_mark(_split_unit(cell)[0]) for cell in cells if "." in cell or "," in cell} - {""}
         self._mark = marks.pop() if len(marks) == 1 else ""
         # Semicolons are the separator of the locales that write 1.234 for 1234.
         self._is_point_decimal = self._mark == "." or not (self._mark or marks or table.separator == ";")
 
-    def read_times(self, name: str) -> list[int]:
+    def read_times(self, name: str) -> Sequence[int]:
         """Return the times in a column, in µs. Timestamps and Unix times count from the earliest. Raises FileError."""
         column = self._table.columns[name]
         if is_timestamp(column.cells[0]):
             return self._read_timestamps(name, column)
-        quantities = [self._split_quantity(name, row, cell) for row, cell in enumerate(column.cells)]
         scale = self._micros_per_unit(column)
-        lowest = min(float(number) * float(_SCALES[unit] if unit else scale) for number, unit in quantities)
-        if lowest >= MIN_UNIX_TIME * SECOND:
-            return self._read_unix_times(column, quantities)
-        times = [self._to_micros(name, row, number, unit, scale) for row, (number, unit) in enumerate(quantities)]
+        if all(
+            float(number) * float(_SCALES[unit] if unit else scale) >= MIN_UNIX_TIME * SECOND
+            for number, unit in self._quantities(name)
+        ):
+            return self._read_unix_times(name, column)
+        if self.may_be_serial_dates(name):
+            advice = f"name the unit in the header: {name} (s) or {name} (days)"
+            raise self.error(name, 0, f"it could be seconds or a spreadsheet's date; {advice}")
+        quantities = enumerate(self._quantities(name))
+        times = array("q", (self._to_micros(name, row, number, unit, scale) for row, (number, unit) in quantities))
         if min(times) < 0:
             raise self.error(name, times.index(min(times)), "it must be a number of seconds, 0 or more")
         return times
 
-    def read_durations(self, name: str) -> list[int]:
+    def may_be_serial_dates(self, name: str) -> bool:
+        """Return whether a column of numbers has no unit, and only values that a spreadsheet has for recent dates."""
+        return not _names_unit(self._table.columns[name]) and all(
+            not unit and int(float(number)) in SERIAL_DATES for number, unit in self._quantities(name)
+        )
+
+    def read_durations(self, name: str) -> Sequence[int]:
         """Return the durations in a column, in µs; 0 for an empty cell or a missing column. Raises FileError."""
         column = self._table.columns.get(name)
         if column is None:
-            return [0] * len(self._table.lines)
+            return array("q", [0]) * len(self._table.lines)
         scale = self._micros_per_unit(column)
-        durations = []
+        durations = array("q")
         for row, cell in enumerate(column.cells):
             if not cell:
                 durations.append(0)
@@ -93,6 +106,10 @@ class TimeColumns:
             raise FileError(f"{self._label}: the unit in the header {column.header[:40]!r} is unknown; use s, ms or us")
         return _SCALES.get(column.unit, _SCALES["s"])
 
+    def _quantities(self, name: str) -> Iterator[tuple[str, str]]:
+        """Yield the number and the unit of each cell in a column."""
+        return (self._split_quantity(name, row, cell) for row, cell in enumerate(self._table.columns[name].cells))
+
     def _split_quantity(self, name: str, row: int, cell: str) -> tuple[str, str]:
         """Return a cell's number in Python's notation, and the unit that follows it."""
         if self._is_point_decimal and _to_float(cell) is not None:  # the common case
@@ -111,26 +128,35 @@ class TimeColumns:
             raise self.error(name, row, f"it must be at most {MAX_SECONDS:,} seconds")
         return round(micros) if micros >= 0 else -1
 
-    def _read_unix_times(self, column: TableColumn, quantities: list[tuple[str, str]]) -> list[int]:
+    def _read_unix_times(self, name: str, column: TableColumn) -> Sequence[int]:
         """Return the µs since the earliest Unix time. Floats are too coarse for this, so it uses decimals."""
         with localcontext(DECIMALS):
             scale = self._micros_per_unit(column)
-            if not column.unit or column.unit in _NOT_UNITS:
+            if not _names_unit(column):
                 # Without a unit, the number of digits tells seconds from milliseconds, microseconds and nanoseconds.
-                digits = Decimal(quantities[0][0]).adjusted() - Decimal(MIN_UNIX_TIME).adjusted()
+                digits = Decimal(next(self._quantities(name))[0]).adjusted() - Decimal(MIN_UNIX_TIME).adjusted()
                 scale = _SCALES["s"] / 1000 ** min(3, max(0, digits // 3))
-            times = [Decimal(number) * (_SCALES[unit] if unit else scale) for number, unit in quantities]
-            earliest = min(times)
-            if max(times) - earliest > MAX_SECONDS * SECOND:
-                name = next(name for name, other in self._table.columns.items() if other is column)
-                raise self.error(name, times.index(max(times)), "all Unix times must have the same unit")
-            return [round(time - earliest) for time in times]
 
-    def _read_timestamps(self, name: str, column: TableColumn) -> list[int]:
+            def times() -> Iterator[Decimal]:
+                return (Decimal(number) * (_SCALES[unit] if unit else scale) for number, unit in self._quantities(name))
+
+            earliest = min(times())
+            elapsed = array("q")
+            for row, time in enumerate(times()):
+                if time - earliest > MAX_SECONDS * SECOND:
+                    raise self.error(name, row, "all Unix times must have the same unit")
+                elapsed.append(round(time - earliest))
+            return elapsed
+
+    def _read_timestamps(self, name: str, column: TableColumn) -> Sequence[int]:
         try:
             return elapsed_times(column.cells)
         except TimestampError as error:
             raise self.error(name, error.row, str(error)) from None
+
+
+def _names_unit(column: TableColumn) -> bool:
+    return bool(column.unit) and column.unit not in _NOT_UNITS
 
 
 def _split_unit(cell: str) -> tuple[str, str]:

@@ -7,8 +7,10 @@ the local time zone.
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from array import array
+from collections.abc import Iterable, Sequence
 from datetime import date
+from itertools import pairwise
 from typing import NamedTuple
 
 from engine.base.duration import SECOND
@@ -47,25 +49,38 @@ def is_timestamp(text: str) -> bool:
     return _match_timestamp(text) is not None
 
 
-def elapsed_times(cells: Sequence[str]) -> list[int]:
+def elapsed_times(cells: Iterable[str]) -> Sequence[int]:
     """Return the time of each timestamp in µs since the earliest one. Raises TimestampError."""
-    stamps = [_parse_timestamp(row, cell) for row, cell in enumerate(cells)]
-    for row, stamp in enumerate(stamps):
-        if stamp.has_zone != stamps[0].has_zone:
+    readings = {0: array("q"), 1: array("q")}  # the times with dates read day first and month first, while valid
+    first: _Timestamp | None = None
+    ambiguous_row = -1
+    for row, cell in enumerate(cells):
+        stamp = _parse_timestamp(row, cell)
+        first = first or stamp
+        if stamp.has_zone != first.has_zone:
             raise TimestampError(row, "only some rows have a time zone; give one in all rows or in none")
-        if (stamp.days is None) != (stamps[0].days is None):
+        if (stamp.days is None) != (first.days is None):
             raise TimestampError(row, "only some rows have a date; give one in all rows or in none")
-    if stamps[0].days is None:
-        _check_no_midnight(stamps)
-        return _since_earliest([stamp.time_of_day for stamp in stamps])
-    readings = [times for order in (0, 1) if (times := _read_dates(stamps, order)) is not None]
-    if not readings:
-        row = next(row for row, stamp in enumerate(stamps) if stamp.days and None in stamp.days)
-        raise TimestampError(row, "some dates start with the day and others with the month; write them as 2026-03-02")
-    if readings[0] != readings[-1]:
-        row = next(row for row, stamp in enumerate(stamps) if stamp.days and stamp.days[0] != stamp.days[1])
-        raise TimestampError(row, "the date could start with the day or with the month; write it as 2026-03-02")
-    return readings[0]
+        days = stamp.days or (0, 0)
+        if ambiguous_row < 0 and days[0] != days[1]:
+            ambiguous_row = row
+        for order, day in enumerate(days):
+            if day is None:
+                readings.pop(order, None)
+            elif order in readings:
+                readings[order].append(day * DAY + stamp.time_of_day)
+        if not readings:
+            raise TimestampError(
+                row, "some dates start with the day and others with the month; write them as 2026-03-02"
+            )
+    if first is not None and first.days is None:
+        _check_no_midnight(readings[0])
+    elapsed = [_since_earliest(times) for times in readings.values()]
+    if elapsed[0] != elapsed[-1]:
+        raise TimestampError(
+            ambiguous_row, "the date could start with the day or with the month; write it as 2026-03-02"
+        )
+    return elapsed[0]
 
 
 def _match_timestamp(text: str) -> re.Match[str] | None:
@@ -121,23 +136,12 @@ def _day_number(year: str, month: str, day: str) -> int | None:
         return None
 
 
-def _read_dates(stamps: Sequence[_Timestamp], order: int) -> list[int] | None:
-    """Return the elapsed times with dates read day first (`order` 0) or month first (1), or None if one is invalid."""
-    times = []
-    for stamp in stamps:
-        day = stamp.days[order] if stamp.days else None
-        if day is None:
-            return None
-        times.append(day * DAY + stamp.time_of_day)
-    return _since_earliest(times)
-
-
-def _check_no_midnight(stamps: Sequence[_Timestamp]) -> None:
-    for row in range(1, len(stamps)):
-        if stamps[row - 1].time_of_day - stamps[row].time_of_day > DAY // 2:
+def _check_no_midnight(times_of_day: Sequence[int]) -> None:
+    for row, (previous, time) in enumerate(pairwise(times_of_day), 1):
+        if previous - time > DAY // 2:
             raise TimestampError(row, "the times appear to pass midnight; add the date to each row")
 
 
-def _since_earliest(times: list[int]) -> list[int]:
+def _since_earliest(times: Sequence[int]) -> Sequence[int]:
     earliest = min(times)
-    return [time - earliest for time in times]
+    return array("q", (time - earliest for time in times))

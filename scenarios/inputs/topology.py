@@ -22,7 +22,7 @@ from scenarios.inputs.link_latency import is_latency_name, read_latency
 from scenarios.inputs.table import format_numbered_list
 from scenarios.inputs.text import MEGABYTE, FileType, decode, read_bytes
 
-TOPOLOGY_FILE = FileType("topology file", 5 * MEGABYTE, allows_windows_1252=True)  # a recording embeds up to 5 MB
+TOPOLOGY_FILE = FileType("topology file", 5 * MEGABYTE)  # a recording embeds up to 5 MB
 MAX_NODES = 10_000
 MAX_LINKS = 100_000
 
@@ -56,8 +56,8 @@ def read_topology(path: str) -> NetworkGraph:
 @lru_cache(maxsize=8)
 def _parse(data: bytes, label: str) -> NetworkGraph:
     """Parse the contents of a file. They decide the format, so that the file's suffix does not matter."""
-    text, encoding_warnings = decode(data, TOPOLOGY_FILE, label)
-    warnings = list(encoding_warnings)
+    text = decode(data, TOPOLOGY_FILE, label)
+    warnings: list[str] = []
     if text.lstrip().startswith("<"):
         graph = _parse_graphml(text, label, warnings)
     elif _GML_GRAPH.search(text):

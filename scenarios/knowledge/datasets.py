@@ -84,7 +84,7 @@ def _read_file(path: str, agents: int) -> tuple[Fact, ...]:
         raise ParameterError(f"there is no dataset {abbreviate(path)!r}{hint}")
     label = f"dataset={path}"
     try:
-        facts, size = _parse(read_text(path, TURTLE_FILE, label).text, label)
+        facts, size = _parse(read_text(path, TURTLE_FILE, label), label)
     except FileError as error:
         raise ParameterError(str(error)) from None
     if size * agents > MAX_COPIES:

@@ -157,13 +157,14 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
 
     def with_derived_defaults(self, explicit: Collection[str]) -> Self:
         """Extend the default horizon to the end of a trace file, so that all of its tasks arrive."""
-        if "horizon" in explicit or self.continuous or self.loop == "closed" or not self.file_parameters():
-            return self
+        params = super().with_derived_defaults(explicit)
+        if "horizon" in explicit or params.continuous or params.loop == "closed" or not params.file_parameters():
+            return params
         try:
-            end = read_trace(self)[-1].time // SECOND + 1.0
+            end = read_trace(params)[-1].time // SECOND + 1.0
         except ParameterError:  # The run reports it.
-            return self
-        return replace(self, horizon=end) if self.horizon < end <= MAX_HORIZON_S else self
+            return params
+        return replace(params, horizon=end) if params.horizon < end <= MAX_HORIZON_S else params
 
     def input_warnings(self) -> tuple[str, ...]:
         warnings = []

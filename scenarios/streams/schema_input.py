@@ -32,7 +32,7 @@ def load_schema(parameter: str, value: str) -> str:
     """Return the schema that `parameter` holds or names, as normalized JSON. Raises ParameterError."""
     label = f"{parameter}={value}" if is_file_name(value) else parameter
     try:
-        return _normalize(read_text(value, SCHEMA_FILE, label).text if is_file_name(value) else value)
+        return _normalize(read_text(value, SCHEMA_FILE, label) if is_file_name(value) else value)
     except FileError as error:
         raise ParameterError(str(error)) from None
     except SchemaError as error:

@@ -27,7 +27,7 @@ from scenarios.voting.choice.profiles import Ranking
 
 SUFFIXES = (".soc", ".soi", ".toc", ".toi")
 COMPLETE_TYPES = ("soc", "toc")
-BALLOT_FILE = FileType("ballot file", 100 * MEGABYTE, allows_windows_1252=True)
+BALLOT_FILE = FileType("ballot file", 100 * MEGABYTE)
 MAX_LINES = 1_000_000
 
 _METADATA = re.compile(
@@ -69,13 +69,13 @@ def read_preflib(path: str) -> Ballots:
 
 @lru_cache(maxsize=2)  # by contents: every rewind and every run of a sweep sets up the scenario again
 def _parse(data: bytes, label: str) -> Ballots:
-    file = decode(data, BALLOT_FILE, label)
-    check_line_count(file.text, MAX_LINES, BALLOT_FILE, label)
+    contents = decode(data, BALLOT_FILE, label)
+    check_line_count(contents, MAX_LINES, BALLOT_FILE, label)
     voters = 0
-    for count in _VOTER_COUNT.finditer(file.text):  # refuse an oversized election before any order is parsed
+    for count in _VOTER_COUNT.finditer(contents):  # refuse an oversized election before any order is parsed
         voters += int(count[1])
         _check_voter_limit(voters, label)
-    lines = [_Line(number, text) for number, line in enumerate(file.text.splitlines(), 1) if (text := line.strip())]
+    lines = [_Line(number, text) for number, line in enumerate(contents.splitlines(), 1) if (text := line.strip())]
     orders = [line for line in lines if not line.text.startswith("#")]
     if orders and orders[0].text.rstrip(",;").isdecimal():
         header, orders = _read_old_header(orders, label)
@@ -92,7 +92,7 @@ def _parse(data: bytes, label: str) -> Ballots:
             "the file is truncated or was edited. Restore it, or correct the declared number"
         )
     candidates = tuple(header.names.values()) or parser.named_candidates
-    warnings = [*file.warnings, *_inconsistencies(header, len(candidates), orders, votes, label)]
+    warnings = _inconsistencies(header, len(candidates), orders, votes, label)
     return Ballots(candidates, tuple(votes), tuple(warnings))
 
 

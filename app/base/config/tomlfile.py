@@ -10,8 +10,9 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from app.base.storage.files import FileError, replace_file
+from app.base.storage.old_encodings import convert_utf16_or_32
 from engine.base.printable import clean
-from scenarios.inputs.text import FileType, detect_encoding, read_bytes
+from scenarios.inputs.text import FileType, read_bytes
 
 MAX_BYTES = 100_000
 MAX_VALUE_LINES = 500  # a value is parsed again after each of its lines
@@ -46,11 +47,10 @@ class Header(NamedTuple):
 class TomlFile:
     """The valid statements of a TOML file, and a warning for each line that is ignored."""
 
-    def __init__(self, path: Path, text: str = "", encoding: str = "utf-8") -> None:
+    def __init__(self, path: Path, text: str = "") -> None:
         self.path = path
         self.entries: list[Assignment] = []
         self.headers: list[Header] = []
-        self._encoding = encoding
         self._lines: list[str] = _LINE.findall(text)
         self._warnings: list[tuple[int, str]] = []
         self._defined: dict[Name, int] = {}
@@ -58,17 +58,13 @@ class TomlFile:
 
     @classmethod
     def read(cls, path: Path, file_type: str) -> TomlFile:
-        """Read a file in UTF-8, UTF-16 or UTF-32. `what` names the kind of file in errors. Raises FileError."""
-        data = read_bytes(path, FileType(file_type, MAX_BYTES))
-        encoding = detect_encoding(data)
-        try:
-            # Bytes of another encoding, typically in a comment, survive reading and writing.
-            text = data.decode(encoding, "surrogateescape")
-        except UnicodeDecodeError:
-            text = None
-        if text is None or "\0" in text:
+        """Read a settings file or a theme. `file_type` names it in errors. Raises FileError."""
+        data = convert_utf16_or_32(read_bytes(path, FileType(file_type, MAX_BYTES)))
+        # Bytes of another encoding, typically in a comment, survive reading and writing.
+        text = data.decode("utf-8-sig", "surrogateescape")
+        if "\0" in text:
             raise FileError(f"{path} is not a text file; save it as UTF-8")
-        return cls(path, text, encoding)
+        return cls(path, text)
 
     @property
     def warnings(self) -> tuple[str, ...]:
@@ -94,7 +90,7 @@ class TomlFile:
             raise FileError(f"{section} is not a section in {self.path}; write [{section}] on a line of its own")
         table[key] = value
         text = tomlkit.dumps(document).replace("\n", newline)
-        replace_file(self.path, text.encode(self._encoding, "surrogateescape"))
+        replace_file(self.path, text.encode("utf-8", "surrogateescape"))
 
     def _parse(self) -> None:
         section: Name = ()

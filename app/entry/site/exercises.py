@@ -11,10 +11,8 @@ from urllib.parse import quote
 from app.entry.site.sources import HOME, SWARMSCOPE, Files
 from app.entry.site.tools import SiteError
 from app.runs.exercises.names import SUFFIX, is_exercise_file
-from app.runs.exercises.reader import parse_exercise, scenario_name
-from app.runs.exercises.syntax import EXERCISE_FILE
+from app.runs.exercises.reader import parse_exercise, read_exercise_text, scenario_name
 from app.runs.live.tutorials.exercise_trial import play_exercise
-from scenarios.inputs.text import read_text
 from scenarios.registry import load_file
 
 
@@ -35,7 +33,7 @@ def collect_exercises(paths: Sequence[Path], scenario_files: Sequence[Path]) -> 
             raise SiteError(f"{path}: the name of an exercise file must end in {SUFFIX}; rename it")
         if path.name in exercises:
             raise SiteError(f"{path}: the site already has an exercise file named {path.name}; rename one of them")
-        text = read_text(path, EXERCISE_FILE).text
+        text, _ = read_exercise_text(path)
         exercise = parse_exercise(text, str(path), own.get(scenario_name(text, str(path))))
         play_exercise(exercise)
         fragment = f"{exercise.kind.name}?tutorial={quote(path.name, safe='')}"

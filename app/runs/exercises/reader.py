@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from app.base.storage.old_encodings import convert_utf16_or_32, convert_windows_1252
 from app.runs.exercises.misreads import find_misreads, hidden_steps
 from app.runs.exercises.syntax import (
     COMMAND,
@@ -30,7 +31,7 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.tutorials import ALWAYS_FALSE, ALWAYS_TRUE, Question, Step
 from scenarios.common.side_by_side import require_one_side
 from scenarios.inputs.access import refusing_all_files
-from scenarios.inputs.text import read_text
+from scenarios.inputs.text import decode, read_bytes
 from scenarios.presets import with_preset
 from scenarios.registry import SCENARIOS, canonical_name, find, is_file_name
 
@@ -56,9 +57,17 @@ class Exercise(NamedTuple):
 
 def read_exercise(path: str, kind: type[Scenario] | None = None) -> Exercise:
     """Read the exercise at `path`. `kind` is its scenario, if the user has named one. Raises SwarmscopeError."""
-    file = read_text(path, EXERCISE_FILE)
-    exercise = parse_exercise(file.text, path, kind)
-    return exercise._replace(warnings=(*file.warnings, *exercise.warnings))
+    text, warnings = read_exercise_text(path)
+    exercise = parse_exercise(text, path, kind)
+    return exercise._replace(warnings=(*warnings, *exercise.warnings))
+
+
+def read_exercise_text(path: str | Path) -> tuple[str, list[str]]:
+    """Return the text of the exercise at `path`, and a warning if it may be garbled. Raises FileError."""
+    stored = convert_utf16_or_32(read_bytes(path, EXERCISE_FILE))
+    converted = convert_windows_1252(stored)
+    warnings = [] if converted == stored else [f"{path} was read as Windows-1252; save it as UTF-8"]
+    return decode(converted, EXERCISE_FILE, str(path)), warnings
 
 
 def scenario_name(text: str, source: str) -> str:

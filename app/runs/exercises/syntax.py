@@ -19,7 +19,7 @@ from scenarios.inputs.text import MEGABYTE, FileType
 
 VERSION = 1
 FIRST_LINE = f"swarmscope exercise {VERSION}"
-EXERCISE_FILE = FileType("exercise file", MEGABYTE // 10, allows_windows_1252=True)
+EXERCISE_FILE = FileType("exercise file", MEGABYTE // 10)
 MAX_STEPS = 30
 
 HEADER_FIELDS = ("title", "scenario", "preset", "parameters", "seed", "speed", "next")

@@ -81,6 +81,6 @@ class ScreenView(Struct, frozen=True):
 def read_screen_view(path: str) -> ScreenView:
     """Return the view that `ScreenView.write` has stored. Raises SwarmscopeError."""
     try:
-        return msgspec.json.decode(read_text(path, SCREEN_FILE).text, type=ScreenView)
+        return msgspec.json.decode(read_text(path, SCREEN_FILE), type=ScreenView)
     except msgspec.DecodeError as error:
         raise SwarmscopeError(f"{path} does not describe a screen ({error}); remove --screen") from None

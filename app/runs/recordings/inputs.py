@@ -89,6 +89,12 @@ def _extract(stored: StoredInput, name: str, file: str) -> Path:
         content = b""
     if hashlib.sha256(content).hexdigest() != stored.sha256:
         raise RecordingError(f"{file}: the embedded input file {name} is damaged; use an unmodified copy of {file}")
+    return cache_input(content, name, file)
+
+
+def cache_input(content: bytes, name: str, file: str) -> Path:
+    """Write an input of the recording `file` to the cache as `name`, and return its path. Raises RecordingError."""
+    stored = StoredInput(hashlib.sha256(content).hexdigest(), len(content))
     relative = Path(stored.sha256[:16], re.sub(r"[^\w.-]", "_", name)[-60:].lstrip(".") or "input")
     path = user_cache_path("swarmscope") / "inputs" / relative
     if _has_contents(path, stored):

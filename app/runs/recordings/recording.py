@@ -31,6 +31,11 @@ def is_newer_release(program: str) -> bool:
     return _release_order(program) > _release_order(__version__)
 
 
+def is_older_release(program: str, version: str) -> bool:
+    """Return whether the version `program`, from a recording, precedes `version`. An unknown one does."""
+    return _release_order(program) < _release_order(version)
+
+
 def _release_order(version: str) -> tuple[int, ...]:
     """Return a sort key in which a version with a suffix, such as `.dev0`, precedes the one without."""
     match = re.fullmatch(r"([0-9]{1,9})\.([0-9]{1,9})\.([0-9]{1,9})(.*)", version)

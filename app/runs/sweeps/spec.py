@@ -11,10 +11,11 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from app.base.storage.files import FileError, shell_quote
+from app.base.storage.old_encodings import read_stored_text
 from app.base.system.platforms import portable_path, program_command
 from app.program import PROGRAM
 from engine.tools.sweep.ranges import format_value
-from scenarios.inputs.text import MEGABYTE, FileType, read_text
+from scenarios.inputs.text import MEGABYTE, FileType
 
 SPEC_FILE = "sweep.toml"
 SPEC_FILE_TYPE = FileType("sweep definition", 50 * MEGABYTE)
@@ -86,7 +87,7 @@ def _format_values(values: Any) -> str:
 def read_spec(file: Path) -> SweepSpec:
     """Read a `sweep.toml`. In a newer format, unknown fields are ignored. Raises FileError."""
     try:
-        values = tomllib.loads(read_text(file, SPEC_FILE_TYPE).text)
+        values = tomllib.loads(read_stored_text(file, SPEC_FILE_TYPE))
         version = values.get("version", VERSION)
         if isinstance(version, int) and version > VERSION:
             return _read_newer(file, values)

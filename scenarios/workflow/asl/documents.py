@@ -18,7 +18,7 @@ def is_inline_object(text: str) -> bool:
 
 def read_document(path: str, file_type: FileType) -> Document:
     """Read the file at `path`. Without a known suffix, it is JSON if it starts with a bracket. Raises FileError."""
-    text = read_text(path, file_type).text
+    text = read_text(path, file_type)
     if not text.strip():
         raise FileError(f"{path} is empty; {file_type.with_article} must contain JSON or YAML")
     return _parse(text, path)

@@ -181,7 +181,7 @@ def test_the_built_in_trace_repeats_until_the_horizon() -> None:
 
 def test_a_trace_is_read_from_a_file(write: Callable[[str, str], str]) -> None:
     def read(name: str, text: str) -> tuple[Task, ...]:
-        return read_trace(LoadParams(arrivals="trace", trace=write(name, text)))
+        return tuple(read_trace(LoadParams(arrivals="trace", trace=write(name, text))))
 
     text = "time,service,priority\n0.5,2,high\n\n2.5,,low\n1,0.25,\n"
     assert read("load.csv", text) == ((500_000, 2_000_000, 2), (1_000_000, 250_000, -1), (2_500_000, 0, 0))

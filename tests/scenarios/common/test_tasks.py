@@ -50,7 +50,7 @@ def test_a_spreadsheet_export_gives_the_same_tasks(read):
         'report;;2000;;20;;;"fetch; train"\r\n'
         ";;;;;;;\r\n"
     )
-    assert read(text, "utf-16") == EXPECTED
+    assert read(text, "utf-8-sig") == EXPECTED
 
 
 def test_only_the_size_is_required(read):
@@ -90,9 +90,37 @@ def test_an_error_quotes_the_whole_size(read, cell):
         read(f"id,size\na,{cell}\n")
 
 
-def test_arrivals_that_may_be_spreadsheet_dates_give_a_warning(write):
-    [warning] = TaskParams(tasks=write("tasks.csv", "size,arrival\n1,45674.4\n1,45674.5\n")).input_warnings()
-    assert "spreadsheet dates" in warning
+def test_arrivals_that_may_be_spreadsheet_dates_need_a_unit(read):
+    rows = "1,45674.25\n1,45674.5\n"
+    with pytest.raises(ParameterError, match=r"line 2: .* arrival \(s\) or arrival \(days\)"):
+        read(f"size,arrival\n{rows}")
+    assert [task.arrival for task in read(f"size,arrival (days)\n{rows}")] == [0, 6 * 3600 * SECOND]
+    assert read(f"size,arrival (s)\n{rows}")[0].arrival == 45_674_250_000
+
+
+@pytest.mark.parametrize(
+    ("rows", "last", "warning"),
+    [
+        ("a,1,\nsquare,2,\nsum,5,square", "sum", ""),
+        ("a,3,\nsquare,2,\nsum,5,square", "sum", ""),
+        ("a,1,\nb,2,\nsum,5,", "sum", "line 4 is read as a task, because its size is not the sum of the other rows"),
+        ("a,2.3,\nb,2.4,\nsum,5,", "sum", "line 4 is read as a task"),
+        ("a,2,\nb,2,\nsum,2,", "sum", "line 4 is read as a task"),
+        ("a,1,\nb,2,\nmean,3,", "mean", "line 4 is read as a task"),
+        ("a,1,\nb,2,\nTotal,3,", "b", "skipped the totals on line 4"),
+        ("a,1,\nb,2,\nTotal,,", "b", "skipped the totals on line 4"),
+        ("a,100ms,\nb,200ms,\nTotal:,300 ms,", "b", "skipped the totals on line 4"),
+        ('a,"0,125",\nb,"2,5",\nSum,"2,63",', "b", "skipped the totals on line 4"),
+        ('a,600.5,\nb,599.5,\nGrand total,"1,200",', "b", "skipped the totals on line 4"),
+        ("a,1,\nb,1,\nc,2,\nAverage,1.33,", "c", "skipped the totals on line 5"),
+    ],
+)
+def test_a_last_row_is_skipped_only_if_it_holds_the_totals(write, rows, last, warning):
+    path = write("tasks.csv", f"id,size,dependencies\n{rows}\n")
+    warnings = " ".join(TaskParams(tasks=path).input_warnings())
+    assert read_tasks(path)[-1].id == last
+    assert warning in warnings
+    assert bool(warnings) == bool(warning)
 
 
 @pytest.mark.parametrize(("cell", "reading"), [("1/2", "a fraction"), ("1/2/2025", "a run time on each worker")])

@@ -20,7 +20,7 @@ def read(tmp_path, monkeypatch):
     def read_text(text):
         Path("t.csv").write_bytes(text.encode())
         params = LoadParams(arrivals="trace", trace="t.csv", horizon=1e7)
-        return read_trace(params), " ".join(trace_warnings(params))
+        return tuple(read_trace(params)), " ".join(trace_warnings(params))
 
     return read_text
 
@@ -29,6 +29,8 @@ def read(tmp_path, monkeypatch):
     "text",
     [
         "time,service,priority\n0,1.25,low\n1.5,0.5,high\n",
+        "time,duration,priority\n0,1.25,low\n1.5,0.5,high\n",
+        "time,Run time (ms),priority\n0,1250,low\n1.5,500,high\n",
         "0,1.25,low\n1.5,0.5,high",
         "0;1,25;low\n1,5;0,5;high",
         "1,5;0,5;high\n0;1,25;low",
@@ -80,7 +82,7 @@ def test_timestamps_count_from_the_earliest_row(read, text):
     [
         ("Arrival time of requests\n2026-03-02\n\ntime\n1\n", 1, "skipped lines 1, 2 above the header"),
         ("Time\n\ntime,service\n1,2\n", 1, "skipped line 1 above the header on line 3"),
-        ("time,duration\n1,2\n", 1, "ignored column 'duration'"),
+        ("time,bytes\n1,2\n", 1, "ignored column 'bytes'"),
         ("id,time\n#1,2\n#2,3\n", 2, "ignored column 'id'"),
         ("1,2,low,first\n", 1, "ignored column 4"),
         ("time,service\n1.5,2.5,note\n", 1, "ignored the cells without a header on line 2"),
@@ -88,7 +90,7 @@ def test_timestamps_count_from_the_earliest_row(read, text):
         ("name,time\na,1\nb,2\nTotal,3\n", 2, "skipped the totals on line 4"),
         ('time,note\n0,"a\n1,b"\n2,c\n', 2, "lines 2 to 3 are one row"),
         ("date,time\n2026-03-02,1\n", 1, "ignored column 'date'"),
-        ("timestamp\n46083.375\n46083.376\n", 2, "the first task arrives after 46,083s"),
+        ("time (s)\n46083.375\n46083.376\n", 2, "the first task arrives after 46,083s"),
     ],
 )
 def test_whatever_is_skipped_is_reported(read, text, count, warning):
@@ -112,6 +114,8 @@ def test_whatever_is_skipped_is_reported(read, text, count, warning):
         ("time\n2026-03-02T09:00:00Z\n2026-03-02T09:00:01\n", "line 3: .* only some rows have a time zone"),
         ("time\n2026-02-30 09:00:00\n", "there is no such date"),
         ("time\n23:59:59\n00:00:01\n", "line 3: .* pass midnight"),
+        ("time\n45674.51\n45674.52\n", r"line 2: .* name the unit in the header: time \(s\) or time \(days\)"),
+        ("45674,51;2\n45674,52;2\n", "line 1: .* could be seconds or a spreadsheet's date"),
         ("time\n1:30\n", "could be hours and minutes, or minutes and seconds"),
         ("time\n1772442000\n1772442001500\n", "line 3: .* must have the same unit"),
         ("time\n0\n1772442000\n", "line 3: .* at most 1,000,000,000 seconds"),

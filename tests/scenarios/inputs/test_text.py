@@ -10,27 +10,30 @@ import pytest
 from engine.base.errors import FileError
 from scenarios.inputs.text import FileType, check_line_count, decode, read_stream, read_text, user_path
 
-NOTE = FileType("note", 2_000_000, allows_windows_1252=True)
+NOTE = FileType("note", 2_000_000)
 TEXT = "Café 1\nline 2\n"
 
 
 @pytest.mark.parametrize("line_end", ["\n", "\r\n", "\r", "\r\r\n"])
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
-def test_encodings_and_line_ends_give_the_same_text(encoding, line_end):
-    assert decode(TEXT.replace("\n", line_end).encode(encoding), NOTE, "a.txt") == (TEXT, ())
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
+def test_a_byte_order_mark_and_line_ends_give_the_same_text(encoding, line_end):
+    assert decode(TEXT.replace("\n", line_end).encode(encoding), NOTE, "a.txt") == TEXT
 
 
 def test_concatenated_files_lose_their_byte_order_marks():
-    assert decode(2 * TEXT.encode("utf-8-sig") + b"\x1a", NOTE, "a.txt").text == 2 * TEXT
+    assert decode(2 * TEXT.encode("utf-8-sig") + b"\x1a", NOTE, "a.txt") == 2 * TEXT
 
 
-def test_windows_1252_is_read_with_a_warning_where_it_is_allowed():
-    data = "first\rCafé".encode("cp1252")
-    file = decode(data, NOTE, "a.txt")
-    assert file.text == "first\nCafé"
-    assert "a.txt, line 2 is not valid UTF-8" in file.warnings[0]
+@pytest.mark.parametrize("encoding", ["cp1252", "mac-roman", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
+@pytest.mark.parametrize("text", [TEXT, "Zürich"])
+def test_any_other_encoding_is_refused_with_the_name_and_the_fix(encoding, text):
+    with pytest.raises(FileError, match=r"^a\.txt\b.*; save the note as UTF-8$"):
+        decode(text.encode(encoding), NOTE, "a.txt")
+
+
+def test_the_line_of_a_stray_byte_is_named():
     with pytest.raises(FileError, match="line 2 is not valid UTF-8"):
-        decode(data, FileType("recording", 100), "a.txt")
+        decode("Zürich\r".encode("utf-8-sig") + b"Caf\xe9", NOTE, "a.txt")
 
 
 @pytest.mark.parametrize(
@@ -41,7 +44,7 @@ def test_windows_1252_is_read_with_a_warning_where_it_is_allowed():
         (b"{\\rtf1\\ansi crash a}", "Rich Text Format"),
         (b"some text\0\0 and more", "NUL bytes"),
         (bytes(100), "NUL bytes"),
-        (TEXT.encode("utf-16")[:-1], "not valid UTF-16"),
+        ("time\n".encode("utf-16-le"), "NUL bytes; save the note as UTF-8"),
     ],
 )
 def test_other_formats_are_named(data, cause):
@@ -75,7 +78,7 @@ def test_a_pipe_can_be_read_twice_if_the_file_type_allows_pipes():
     path = f"/dev/fd/{reading}"
     with pytest.raises(FileError, match="not a regular file"):
         read_text(path, NOTE)
-    assert [read_text(path, NOTE._replace(allows_pipes=True)).text for _ in range(2)] == ["text", "text"]
+    assert [read_text(path, NOTE._replace(allows_pipes=True)) for _ in range(2)] == ["text", "text"]
     os.close(reading)
 
 

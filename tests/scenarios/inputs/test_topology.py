@@ -59,7 +59,7 @@ def read(tmp_path: Path):
         "a b {'latency': 0.0015}\nb c {'latency_ms': 20}",
     ],
 )
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 def test_every_format_gives_the_same_graph(read, text: str, encoding: str) -> None:
     graph = read(text if encoding == "utf-8" else text.replace("\n", "\r\n"), encoding)
     assert (graph.labels, graph.links, graph.warnings) == (("a", "b", "c"), {(0, 1): 1500, (1, 2): 20_000}, ())

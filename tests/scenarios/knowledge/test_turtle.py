@@ -45,7 +45,7 @@ def test_the_owl_vocabulary_drives_the_rules(turtle):
     ]
 
 
-@pytest.mark.parametrize(("encoding", "newline"), [("utf-8-sig", "\r\n"), ("utf-16", "\r")])
+@pytest.mark.parametrize(("encoding", "newline"), [("utf-8-sig", "\r\n"), ("utf-8", "\r")])
 def test_encodings_and_line_ends_give_the_same_facts(turtle, encoding, newline):
     expected = facts_of(turtle(ZOO))
     assert facts_of(turtle(f"{ZOO}# {encoding}", encoding, newline)) == expected

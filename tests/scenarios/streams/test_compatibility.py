@@ -220,7 +220,7 @@ def test_a_change_gives_a_new_schema(change, fields):
     assert json.loads(evolve(DEFAULT_SCHEMA, change))["fields"] == expected
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 def test_a_schema_file_equals_the_inline_schema(tmp_path, encoding):
     path = tmp_path / "command.avsc"
     path.write_text(json.dumps(json.loads(DEFAULT_SCHEMA), indent=2), encoding=encoding, newline="\r\n")

@@ -17,10 +17,11 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from app.base.storage.files import FileError, remove_file
+from app.base.storage.old_encodings import read_stored_text
 from app.base.storage.state import StateFile, state_directory
 from app.runs.live.session import Session
 from app.runs.recordings.format import RECORDING_FILE, split_branch_suffix
-from scenarios.inputs.text import MEGABYTE, read_text
+from scenarios.inputs.text import MEGABYTE
 from scenarios.registry import is_file_name
 
 AUTOSAVE_FOLDER = "shelf"
@@ -94,7 +95,7 @@ def _autosaved_runs() -> list[RecentRun]:
     runs: list[RecentRun] = []
     for file in autosave_folder().glob("*.swarm"):
         with suppress(FileError, OSError, KeyError, ValueError):
-            lines = [line.partition(" ") for line in read_text(file, RECORDING_FILE).text.splitlines()]
+            lines = [line.partition(" ") for line in read_stored_text(file, RECORDING_FILE).splitlines()]
             head = {word: rest for word, _, rest in lines if word in ("scenario", "seed")}
             params = dict([rest.split("=", 1) for word, _, rest in lines if word == "param"])
             name = head["scenario"]

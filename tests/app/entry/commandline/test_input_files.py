@@ -69,8 +69,19 @@ def test_an_explicit_horizon_warns_about_the_tasks_after_it(run_cli):
     assert "skipped 2 of 3 tasks, which arrive after horizon=180; the whole trace needs horizon=251" in output.err
 
 
-def test_a_trace_that_is_not_used_gives_a_warning(run_cli):
-    assert "it needs arrivals=trace" in run_cli("run scaling -p trace=trace.csv --until 1").err
+@pytest.mark.integration
+def test_a_trace_file_is_enough_to_replay_it(run_cli):
+    Path("long.csv").write_text("time,duration\n0,30\n250,30\n")
+    output = run_cli("run scaling -p trace=long.csv --seed 1 --json --record long.swarm")
+    metrics = json.loads(output.out)["metrics"]
+    assert (metrics["arrived"], metrics["done"], output.err) == (2, 2, "")
+    assert metrics["latency_p50"] > 20
+    Path("long.csv").unlink()
+    assert "the replay matches" in run_cli("replay long.swarm --verify").out
+
+
+def test_explicit_arrivals_override_a_trace_with_a_warning(run_cli):
+    assert "it needs arrivals=trace" in run_cli("run scaling -p trace=trace.csv -p arrivals=spike --until 1").err
 
 
 @pytest.mark.parametrize(
@@ -97,11 +108,10 @@ def test_a_title_row_is_skipped_with_a_warning(run_cli, result):
 
 
 @pytest.mark.parametrize("rows", ["45674.5\n45674.50003", "45674,5\n45674,50003", "45674\n46674"])
-def test_dates_saved_as_serial_numbers_give_a_warning(run_cli, rows):
+def test_serial_dates_without_a_unit_are_refused(run_cli, rows):
     Path("saved.csv").write_text(f"timestamp\n{rows}\n")
-    assert "spreadsheet dates, change the column's header to: time (days)" in (
-        run_cli(f"run {SCALING}saved.csv --until 1").err
-    )
+    [line] = run_cli(f"run {SCALING}saved.csv --until 1", 2).err.splitlines()
+    assert line.endswith("name the unit in the header: time (s) or time (days)")
 
 
 def test_serial_dates_are_read_with_the_unit_days(result):
@@ -159,10 +169,10 @@ def test_a_tie_is_reported_as_a_tie(run_cli):
     "data",
     [
         SCRIPT.replace("\n", "\r").encode(),
-        SCRIPT.replace("\n", "\r\n").encode("utf-16"),
+        SCRIPT.replace("\n", "\r\n").encode("utf-8-sig"),
         b"at 1 s crash 7.5 %\nat 2 s latency 80 ms\n",
     ],
-    ids=["cr-line-ends", "utf-16", "blank-before-unit"],
+    ids=["cr-line-ends", "byte-order-mark", "blank-before-unit"],
 )
 def test_an_ordinary_script_gives_the_same_run_as_a_clean_one(result, monkeypatch, data):
     expected = result("gossip --until 3 --script faults.txt")

@@ -543,7 +543,7 @@ def test_a_missing_or_binary_file_is_refused(tmp_path: Path) -> None:
     with pytest.raises(RecordingError, match="it contains a NUL"):
         read(f"{tmp_path}/run\0.swarm")
     (tmp_path / "noise").write_bytes(b"\xff\xfe\x00")
-    with pytest.raises(RecordingError, match="not valid UTF-16"):
+    with pytest.raises(RecordingError, match="save the recording as UTF-8"):
         read(str(tmp_path / "noise"))
 
 

@@ -176,14 +176,17 @@ def test_only_the_invalid_item_is_ignored(write: Write) -> None:
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "cp1252"])
 @pytest.mark.parametrize("newline", ["\n", "\r\n"])
-def test_encodings_and_line_ends_are_read_and_kept(tmp_path: Path, encoding: str, newline: str) -> None:
+def test_settings_in_every_earlier_encoding_are_read_and_saved_whole(
+    tmp_path: Path, encoding: str, newline: str
+) -> None:
     path = tmp_path / "settings.toml"
     text = newline.join(["# für mich", "[keys]", "crash = 'f7'", "[look]", 'theme = "nord"', ""])
     path.write_bytes(text.encode(encoding))
     settings = read_settings(path)
     assert (settings.keys, settings.theme, settings.warnings) == ({"crash": "f7"}, "nord", ())
     save_theme("paper", path)
-    assert path.read_bytes() == text.replace("nord", "paper").encode(encoding)
+    saved_encoding = "cp1252" if encoding == "cp1252" else "utf-8"
+    assert path.read_bytes() == text.replace("nord", "paper").encode(saved_encoding)
 
 
 def test_non_breaking_spaces_count_as_spaces_outside_strings(write: Write) -> None:

@@ -26,7 +26,7 @@ States:
 """
 
 
-@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig"])
 def test_yaml_keeps_timestamps_and_words_as_text(tmp_path, capsys, encoding):
     path = tmp_path / "a.asl.yaml"
     path.write_bytes(YAML.replace("\n", "\r\n").encode(encoding))
