@@ -95,7 +95,7 @@ class BrowserApp(SwarmscopeApp):
     def _save_tutorial_position(self) -> None:
         """Save what a terminal saves when the user leaves a run. A tab can close at any moment."""
         if live := self._open_runs():
-            live[0].lifecycle.save_tutorial_position()
+            live[0].lifecycle.save_progress()
 
     def _open_runs(self) -> list[LiveScreen]:
         return [cast("LiveScreen", screen) for screen in self.screen_stack if _shows_run(type(screen))]

@@ -40,6 +40,8 @@ class Replay(Struct, frozen=True):
     """Whether the recording has several branches and the user named none. The screen then says which one it shows."""
     file: str = ""
     """The file from which the recording was read, without a branch number. A link has none."""
+    is_continued: bool = False
+    """Whether the user returns to their run. If `file` is an autosave, the run is then saved there again."""
 
 
 class ViewingOptions(Struct, frozen=True):
@@ -70,6 +72,15 @@ class Bookmark(Struct, frozen=True):
     """The event count and the virtual time (µs) at the start of each step so far. Earlier releases did not store it."""
     answer: str = ""
     """The text of the answer chosen at `step`. Unlike its index, it stays valid if the answers are reordered."""
+
+
+class TutorialProgress(Struct, frozen=True):
+    """How far the user is in the tutorial with this `title`."""
+
+    title: str
+    step: int
+    """The index of the step at which the tutorial resumes. It equals `steps` when the tutorial is complete."""
+    steps: int
 
 
 class LiveProgram(Struct, frozen=True):

@@ -9,7 +9,7 @@ from app.base.storage.files import FileError, NameTakenError
 from app.runs.live.pacing.driver import Driver
 from app.runs.live.saving.recent import autosave_folder, forget_recording, forget_run, remember_run
 from app.runs.live.saving.recording import LiveRecording
-from app.runs.live.session import Session
+from app.runs.live.session import Session, TutorialProgress
 from app.runs.live.tutorials.progress import mark_completed
 from app.runs.rewinding.history import History
 from engine.base.duration import brief_duration
@@ -41,6 +41,7 @@ class Autosave:
         self._initial_changes = _count_changes(driver.history)
         self._has_tried_to_start = False
         self._is_closed = False
+        self._tutorial: TutorialProgress | None = None
         self.file = ""
         """The run's recording in the autosave folder, or "" if it has none there."""
 
@@ -61,10 +62,32 @@ class Autosave:
         """The file in which the run was recorded, in any folder, or "" if that file does not have the whole run."""
         return self._recording.file if self._recording.is_complete else ""
 
+    @property
+    def has_progress(self) -> bool:
+        """Whether the user has changed the run, has returned to it, or is past the first step of its tutorial."""
+        replay = self._session.replay
+        is_continued = replay is not None and replay.is_continued
+        return self.is_changed or is_continued or (self._tutorial is not None and self._tutorial.step > 0)
+
+    def note_tutorial(self, progress: TutorialProgress) -> None:
+        """List the run under the name and the step of its tutorial."""
+        if progress != self._tutorial:
+            self._tutorial = progress
+            if self.file and not self._is_closed:
+                self._list_open_run()
+
     def start_if_changed(self) -> None:
-        """Call `start` once the user has given a command or made a branch, so that a killed process loses neither."""
-        if not self._has_tried_to_start and self.is_changed:
+        """Call `start` once the user has made progress, so that a killed process does not lose it."""
+        self._leave_displaced_file()
+        if not self._has_tried_to_start and self.has_progress:
             self.start()
+
+    def _leave_displaced_file(self) -> None:
+        """Stop writing to an autosave that another instance has replaced or deleted, so that a new one starts."""
+        if self.file and self._recording.is_displaced:
+            self._recording.end()
+            self.file = self._recording.file = ""
+            self._has_tried_to_start = False
 
     def start(self) -> None:
         """Start recording, unless the run is being recorded or cannot be.
@@ -80,7 +103,7 @@ class Autosave:
             self._list_open_run()
 
     def _list_open_run(self) -> None:
-        remember_run(self._session, self.title, self.file, "", OPEN_RUN_SUMMARY)
+        remember_run(self._session, self.title, self.file, "", OPEN_RUN_SUMMARY, tutorial=self._tutorial)
 
     def save_as(self, file: str) -> None:
         """Continue the recording in the user's `file`, and delete the autosaved copy. Raises FileError."""
@@ -100,24 +123,36 @@ class Autosave:
         if not driver.runs.can_be_recorded:  # the menu starts such a run again from its parameters
             remember_run(session, self.title, "", _format_first_metric(driver.sim), brief_duration(driver.sim.now))
             return
-        if not recording.file and not self._label and not self.is_changed:
-            if session.replay is not None and session.bookmark is None:  # it has its recording already
+        if not recording.file and not self._label and not self.has_progress:
+            if session.replay is not None:  # it has its recording already
                 return
             if driver.clock() - self._opened_at < MIN_WATCH_TIME_S:
                 forget_run(session)
+                return
+            if self._tutorial is not None:  # a recording would add an equal row for each visit to the first step
+                remember_run(session, self.title, about=brief_duration(driver.sim.now), tutorial=self._tutorial)
                 return
         self.save_now()
 
     def save_now(self) -> str:
         """Finish the run's recording, or write one, and return its file. Raises FileError or RecordingError."""
         driver, recording = self._driver, self._recording
+        self._leave_displaced_file()
         if not recording.is_active:  # it was never started, or a write error has stopped it
             self._start_recording()
         recording.end()
         summary = _summarize_run(driver.history, self._label)
-        is_unchanged = not (self.is_changed or self._label or self._session.tutorial)  # a bookmark needs its recording
+        is_unchanged = not (self.has_progress or self._label)
         result = _describe_result(driver)
-        remember_run(self._session, self.title, recording.file, result, summary, is_unchanged=is_unchanged)
+        remember_run(
+            self._session,
+            self.title,
+            recording.file,
+            result,
+            summary,
+            is_unchanged=is_unchanged,
+            tutorial=self._tutorial,
+        )
         return recording.file
 
     def reopen(self) -> str:
@@ -144,7 +179,7 @@ class Autosave:
             autosave_folder().mkdir(parents=True, exist_ok=True)
         except OSError as error:
             raise FileError(f"{autosave_folder()} cannot be created: {error.strerror}") from None
-        while True:
+        while not self._recording.take_over():
             with suppress(NameTakenError):  # another instance chose the same name at the same time
                 self._recording.start(self._recording.unused_file_name(str(autosave_folder())))
                 break

@@ -19,7 +19,7 @@ from msgspec.structs import replace
 from app.base.storage.files import FileError, remove_file
 from app.base.storage.old_encodings import read_stored_text
 from app.base.storage.state import StateFile, state_directory
-from app.runs.live.session import Session
+from app.runs.live.session import Session, TutorialProgress
 from app.runs.recordings.format import RECORDING_FILE, split_branch_suffix
 from scenarios.inputs.text import MEGABYTE
 from scenarios.registry import is_file_name
@@ -60,6 +60,8 @@ class RecentRun(Struct, frozen=True):
     """The branch of `file` to open, or 1 for the one on which it was saved. Files of 0.7.0 and 0.8.0 lack that."""
     is_unchanged: bool = False
     """Whether the user only watched the run. Releases before 2.0.0 did not store this."""
+    tutorial: TutorialProgress | None = None
+    """The tutorial that guided the run, if any."""
 
     @property
     def worth(self) -> Worth:
@@ -106,7 +108,14 @@ def _autosaved_runs() -> list[RecentRun]:
 
 
 def remember_run(
-    session: Session, title: str, file: str = "", figure: str = "", about: str = "", *, is_unchanged: bool = False
+    session: Session,
+    title: str,
+    file: str = "",
+    figure: str = "",
+    about: str = "",
+    *,
+    is_unchanged: bool = False,
+    tutorial: TutorialProgress | None = None,
 ) -> None:
     """Put a run first in the list. `FILE#2` names a branch.
 
@@ -118,8 +127,8 @@ def remember_run(
     new = replace(new, branch=branch, is_unchanged=is_unchanged)
 
     def put_first(previous: list[RecentRun]) -> list[RecentRun]:
-        run = new
-        before = next((one for one in previous if run.file and one.file == run.file), None)
+        before = next((one for one in previous if new.file and one.file == new.file), None)
+        run = replace(new, tutorial=tutorial or (before and before.tutorial))
         if is_replayed and before is not None and before.about:
             run = replace(
                 run, figure=before.figure, about=before.about, branch=before.branch, is_unchanged=before.is_unchanged

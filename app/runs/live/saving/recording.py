@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from hashlib import file_digest
 from pathlib import Path
 from tempfile import gettempdir
@@ -11,6 +12,7 @@ from app.base.storage.files import FileError, unused_file_name
 from app.base.storage.state import state_directory
 from app.runs.exercises.names import is_exercise_file
 from app.runs.live.pacing.driver import Driver
+from app.runs.live.saving.recent import autosave_folder
 from app.runs.live.session import Session
 from app.runs.recordings.header import RecordingHeader
 from app.runs.recordings.recorder import Recorder
@@ -33,6 +35,8 @@ class LiveRecording:
         self._closed_digest: bytes | None = None  # of `file` when its recording stopped
         self._is_finished = False
         self._has_had_internal_error = False
+        self._continued_file = _continued_autosave(session)
+        self._continued_digest = _content_digest(self._continued_file)
         self.file = ""
         """The file of the latest recording, or "" if none was started."""
         driver.observers.append(self.update)
@@ -40,6 +44,11 @@ class LiveRecording:
     @property
     def is_active(self) -> bool:
         return self._recorder is not None
+
+    @property
+    def is_displaced(self) -> bool:
+        """Whether another process has replaced or deleted the file while it is being recorded."""
+        return self._recorder is not None and not self._recorder.file.is_in_place
 
     @property
     def is_complete(self) -> bool:
@@ -65,6 +74,19 @@ class LiveRecording:
         self._recorder = recorder
         self.file = file
 
+    def take_over(self) -> bool:
+        """Start to record in the autosave that the session continues.
+
+        Return False, and write nothing, if there is none, or if it has changed since the run was opened.
+        """
+        file = self._continued_file
+        if self.file or self._continued_digest is None or self._continued_digest != _content_digest(file):
+            return False
+        with suppress(FileError):  # On Windows, another instance may have it open.
+            self._replace_file(file)
+            self.file = file
+        return self.is_active
+
     def resume(self) -> bool:
         """Continue a recording that has ended, in the same file. A write error is passed to `on_error`.
 
@@ -74,12 +96,12 @@ class LiveRecording:
             return True
         if not self._is_file_unchanged():
             return False
-        self._try_write(self._replace_file)
+        self._try_write(lambda: self._replace_file(self.file))
         return True
 
-    def _replace_file(self) -> None:
+    def _replace_file(self, file: str) -> None:
         """Write the run again, and give the new file the name at once, so that it survives a killed process."""
-        recorder = self.open_recorder(self.file, force=True)
+        recorder = self.open_recorder(file, force=True)
         try:
             recorder.file.sync()
             recorder.file.publish(keep_backup=False)
@@ -133,6 +155,14 @@ class LiveRecording:
             self._on_error(str(error))
             return False
         return True
+
+
+def _continued_autosave(session: Session) -> str:
+    """Return the autosave that `session` continues, or "". A recording that replays differently must stay as it is."""
+    replay = session.replay
+    if replay is None or not replay.is_continued or session.differences:
+        return ""
+    return replay.file if Path(replay.file).parent.resolve() == autosave_folder().resolve() else ""
 
 
 def _content_digest(file: str) -> bytes | None:

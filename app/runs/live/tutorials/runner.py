@@ -81,9 +81,14 @@ class TutorialRunner:
         return self.attempt.wrong_command_message or self.attempt.dead_end_message if self.attempt else ""
 
     @property
+    def finished_steps(self) -> int:
+        """The number of steps that are complete or skipped."""
+        return self.number + self.is_step_complete
+
+    @property
     def has_reached_end(self) -> bool:
         """Whether the last step is complete or skipped."""
-        return self.number + self.is_step_complete >= len(self.tutorial.steps)
+        return self.finished_steps >= len(self.tutorial.steps)
 
     @property
     def can_retry(self) -> bool:

@@ -7,6 +7,7 @@ from itertools import groupby
 
 from app.base.system.platforms import IS_BROWSER
 from app.runs.live.saving.recent import RecentRun, format_age, recent_runs
+from app.runs.live.session import TutorialProgress
 from app.ui.screens.menu.entries import MenuEntry, Section, matches
 from app.ui.screens.menu.launchers import SavedRunLauncher
 from scenarios.inputs.access import is_visitor
@@ -25,7 +26,9 @@ class SavedRunSource:
     def sections(self, query: str) -> list[Section]:
         now = time.time()
         runs = [
-            run for run in recent_runs() if matches(query, _run_label(run), run.scenario, run.file, *_run_details(run))
+            run
+            for run in recent_runs()
+            if matches(query, _run_label(run), run.title, run.scenario, run.file, *_run_details(run))
         ]
         days = groupby(runs, key=lambda run: format_age(run.at, now))
         return [Section(day, [_menu_entry(run) for run in same_day]) for day, same_day in days]
@@ -53,12 +56,16 @@ def _menu_entry(run: RecentRun) -> MenuEntry:
         subtitle=f"seed {run.seed}",
         summary=_run_details(run),
         hints=HINTS,
-        note=(run.figure, "dim"),
+        note=(run.figure if run.tutorial is None else _describe_progress(run.tutorial), "dim"),
     )
 
 
 def _run_label(run: RecentRun) -> str:
-    return f"{run.title}, seed {run.seed}"
+    return f"{(run.tutorial or run).title}, seed {run.seed}"
+
+
+def _describe_progress(tutorial: TutorialProgress) -> str:
+    return f"step {tutorial.step + 1} of {tutorial.steps}" if tutorial.step < tutorial.steps else "completed"
 
 
 def _run_details(run: RecentRun) -> tuple[str, ...]:

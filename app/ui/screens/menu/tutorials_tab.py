@@ -11,7 +11,7 @@ from app.runs.live.tutorials.bookmark import load_bookmark
 from app.runs.live.tutorials.progress import completed_tutorials
 from app.ui.screens.menu.course import ChapterProgress, course_progress, is_completed, progress_mark
 from app.ui.screens.menu.entries import MenuEntry, Section, matches
-from app.ui.screens.menu.launchers import DemoLauncher, ExperimentLauncher
+from app.ui.screens.menu.launchers import UNCHANGED, DemoLauncher, ExperimentLauncher
 from app.ui.screens.menu.scenarios_tab import catalog_in_menu_order
 from engine.base.plural import plural
 from scenarios.catalog import CatalogItem
@@ -155,7 +155,5 @@ def _start_label(scenario: str, experiment: Experiment) -> str:
     """Return what Enter does with an experiment: start it, or resume it at a step."""
     if not experiment.steps:
         return "Run experiment"
-    saved = load_bookmark(scenario, experiment.name)
-    if saved is None:
-        return f"Start tutorial ({plural(len(experiment.steps), 'step')})"
-    return f"Resume at step {saved.step + 1} of {len(experiment.steps)}"
+    resume = ExperimentLauncher(scenario, experiment).resume_label(UNCHANGED)
+    return resume or f"Start tutorial ({plural(len(experiment.steps), 'step')})"

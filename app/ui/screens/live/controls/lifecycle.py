@@ -86,11 +86,17 @@ class LifecycleController:
         if session.bookmark or (session.replay is not None and session.replay.is_of_new_run):
             session = replace(session, bookmark=None, replay=None)
         if session.replay is not None:
-            replay = replace(session.replay, opens_at_end=False, reloaded_at=None, is_branch_implied=False)
+            replay = replace(
+                session.replay, opens_at_end=False, reloaded_at=None, is_branch_implied=False, is_continued=False
+            )
             session = replace(session, replay=replay)
         if seed is None:
             session = replace(session, replay=None, file="")
-        if self._drops_commands(session):
+        tutorial = self._host.tutorial
+        if seed is None and tutorial is not None and tutorial.runner.bookmark() is not None:
+            notice = f"The tutorial starts again with a new seed. Your place with seed {self._run.sim.seed} is kept."
+            session = replace(session, notice=notice)
+        elif self._drops_commands(session):
             start = "The run has a new seed, and starts" if seed is None else "The run starts again"
             session = replace(session, notice=f"{start} without your faults and commands.")
         try:
@@ -194,15 +200,15 @@ class LifecycleController:
         edited.install()
         return app_services(self._host.app).play(session)
 
-    def save_tutorial_position(self) -> None:
-        """Save the tutorial's position while it is open, because a browser closes a tab without notice."""
+    def save_progress(self) -> None:
+        """Save the run so far and the tutorial's position, while the run stays open."""
         tutorial = self._host.tutorial
-        if tutorial is None:
-            return
-        if tutorial.runner.bookmark() is not None:
-            self.autosave.start()
-            self.recording.update()
-        tutorial.save_bookmark(self.recording.file)
+        if tutorial:
+            self.autosave.note_tutorial(tutorial.progress)
+        self._autosave_changes()
+        self.recording.update()
+        if tutorial:
+            tutorial.save_bookmark(self.recording.file)
 
     def suspend(self) -> None:
         """Pause the run and save it as `close` does, so that nothing is left to do if the user does not return."""
@@ -227,7 +233,10 @@ class LifecycleController:
         """Save the run and the tutorial's position, and finish the recording. It is safe to call this twice."""
         if self._is_suspended:  # The run that replaces this one may have a newer position in the same tutorial.
             return
+        tutorial = self._host.tutorial
+        if tutorial:
+            self.autosave.note_tutorial(tutorial.progress)
         app_services(self._host.app).save_closed_run(self.autosave)
-        if self._host.tutorial:
-            self._host.tutorial.save_bookmark(self.recording.file)
+        if tutorial:
+            tutorial.save_bookmark(self.recording.file)
         self.recording.end()

@@ -52,7 +52,8 @@ def test_a_changed_file_is_left_and_the_run_is_autosaved(change, is_saved, tmp_p
         file.write_bytes(OTHER)
     elif change == "removed":
         file.unlink()
-    assert autosave.reopen().startswith(f"{file.name} was changed or removed")
+    has_moved_already = change == "replaced while open" and not is_saved
+    assert autosave.reopen().startswith(f"{file.name} was changed or removed") != has_moved_already
     driver.apply(parse("crash a-03"))
     autosave.close()
     autosaved = Path(recent_runs()[0].file)

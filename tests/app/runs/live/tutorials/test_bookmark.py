@@ -138,7 +138,7 @@ async def test_a_step_left_after_its_action_resumes_before_it(tmp_path, scenario
         leave(screen, tmp_path / "left.swarm")
         result = play_headless(find(scenario), runner.tutorial, 7).results[skipped]
     if not has_starts:
-        BOOKMARKS.update(lambda stored: {key: replace(place, starts={}) for key, place in stored.items()})
+        BOOKMARKS.update(lambda stored: {key: [replace(place, starts={})] for key, [place] in stored.items()})
     async with open_live_screen({}, scenario=scenario, tutorial=name) as (screen, _):
         runner = screen.tutorial.runner
         assert runner.number == skipped and runner.needs_action and runner.can_go_back == has_starts
