@@ -133,7 +133,9 @@ def check_screen():
 
 
 def check_narration():
-    assert "crash" in same_output("play gossip --seed 7 --narrate --speed max", typed=b"crash a-03\r\n")
+    assert "crash" in same_output(
+        "play gossip --preset defaults --seed 7 --narrate --speed max", typed=b"crash a-03\r\n"
+    )
     with started(WINDOWS, "-m", "swarmscope", "play", "gossip", "--narrate") as process:
         process.stdout.readline()
         process.stdin.write(b"help\n")

@@ -14,8 +14,7 @@ class DemoRun(NamedTuple):
     @property
     def options(self) -> str:
         """The options of `swarmscope play SCENARIO` for this run."""
-        settings = [f"-p {name}={value}" for name, value in self.params.items()]
-        return " ".join(["--preset demo", *settings]) if settings else ""
+        return " ".join([f"-p {name}={value}" for name, value in self.params.items()])
 
 
 class ExperimentRun(NamedTuple):

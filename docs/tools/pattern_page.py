@@ -21,7 +21,7 @@ FEATURE_PATTERNS = (
     ),
     (
         "bottlenecks",
-        "swarmscope play scaling --preset demo -p policy=fixed -p workers=2 -p arrival_rate=4",
+        "swarmscope play scaling -p policy=fixed -p workers=2 -p arrival_rate=4",
         "Press `F`. The [findings](findings.md) report that the workers are saturated.",
     ),
     (

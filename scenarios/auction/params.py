@@ -108,13 +108,19 @@ class AuctionParams(NetworkParams, frozen=True, kw_only=True):
         param("task costs. work: size × the contractor's rate × a random factor; uniform: uniform from 0 to 1"),
     ] = "work"
     stated_values: Annotated[
-        str, param("mode=single-item: each bidder's value for every item, such as 10,12.5,15; random if empty")
+        str,
+        param(
+            "mode=single-item: each bidder's value for every item, such as 10,12.5,15; random if empty", is_input=True
+        ),
     ] = ""
     stated_costs: Annotated[
-        str, param("each contractor's cost for every task, such as 3,4.5,6; drawn as `costs` specifies if empty")
+        str,
+        param(
+            "each contractor's cost for every task, such as 3,4.5,6; drawn as `costs` specifies if empty", is_input=True
+        ),
     ] = ""
     stated_bids: Annotated[
-        str, param("each contractor's bid in every round, such as 10,-,15; with - it follows its policy")
+        str, param("each contractor's bid in every round, such as 10,-,15; with - it follows its policy", is_input=True)
     ] = ""
     topology: Annotated[
         str, param("mode=neighbours: which agents can trade; in other modes it affects only the drawing")

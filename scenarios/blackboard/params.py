@@ -29,13 +29,15 @@ class BlackboardParams(NetworkParams, frozen=True, kw_only=True):
     """The problem, its knowledge sources and the controller's policy."""
 
     problem: Annotated[Literal["sudoku", "identification"], param(_PROBLEM_HELP)] = "sudoku"
-    puzzle: Annotated[str, param("the Sudoku: 81 digits, row by row, with 0 for an empty cell")] = EASY
+    puzzle: Annotated[str, param("the Sudoku: 81 digits, row by row, with 0 for an empty cell", is_input=True)] = EASY
     sources: Annotated[str, param(_SOURCES_HELP)] = ",".join(SUDOKU_SOURCES)
     batch: Annotated[int, param("most digits that a source posts per activation", low=1, high=81)] = 3
     hypotheses: Annotated[int, param("number of equally likely hypotheses", low=2, high=26)] = 2
     sensors: Annotated[int, param("number of sensors; each observes once", low=1, high=MAX_SENSORS)] = 3
     accuracy: Annotated[float, param("probability that an observation is correct", low=0.001, high=0.999)] = 0.8
-    evidence: Annotated[str, param("each sensor's observation, such as A,A,B, instead of random ones")] = ""
+    evidence: Annotated[
+        str, param("each sensor's observation, such as A,A,B, instead of random ones", is_input=True)
+    ] = ""
     problems: Annotated[
         int, param("number of problems; later Sudokus are shuffles of the first; 0: no limit", low=0, high=100_000)
     ] = 1

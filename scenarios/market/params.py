@@ -38,10 +38,17 @@ class MarketParams(NetworkParams, frozen=True, kw_only=True):
     buyers: Annotated[int, param("number of buyers; each wants one unit", low=1, high=MAX_TRADERS_PER_SIDE)] = 10
     sellers: Annotated[int, param("number of sellers; each offers one unit", low=1, high=MAX_TRADERS_PER_SIDE)] = 10
     values: Annotated[
-        str, param("each buyer's value, such as 120,90,70; default: evenly spaced from 75% to 30% of max_price")
+        str,
+        param(
+            "each buyer's value, such as 120,90,70; default: evenly spaced from 75% to 30% of max_price", is_input=True
+        ),
     ] = ""
     costs: Annotated[
-        str, param("each seller's cost, such as 40,80,95; default: evenly spaced from 27.5% to 72.5% of max_price")
+        str,
+        param(
+            "each seller's cost, such as 40,80,95; default: evenly spaced from 27.5% to 72.5% of max_price",
+            is_input=True,
+        ),
     ] = ""
     max_price: Annotated[int, param("highest allowed price; the lowest is 1", low=10, high=10_000)] = 200
     book: Annotated[Literal["full", "best"], param(_BOOK_HELP)] = "full"

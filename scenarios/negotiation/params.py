@@ -48,9 +48,12 @@ class NegotiationParams(TaskParams, frozen=True, kw_only=True):
         str, param("CSV file of tasks to run instead of random jobs; a task needs one unit of each of its capabilities")
     ] = ""
     demands: Annotated[
-        str, param("amounts that each process requests and keeps, instead of jobs: 2,2.6,4,5 or 0/1/0,2/0/0")
+        str,
+        param("amounts that each process requests and keeps, instead of jobs: 2,2.6,4,5 or 0/1/0,2/0/0", is_input=True),
     ] = ""
-    claims: Annotated[str, param("maximum that each process may hold, written like demands; default: its demand")] = ""
+    claims: Annotated[
+        str, param("maximum that each process may hold, written like demands; default: its demand", is_input=True)
+    ] = ""
     hold: Annotated[float, param("mean duration of a job or meal", unit="s", low=0.001, high=3600.0)] = 1.5
     think: Annotated[float, param("mean pause before a job, meal or offer", unit="s", low=0.001, high=3600.0)] = 1.5
     min_share: Annotated[

@@ -63,7 +63,9 @@ class SchedulingParams(WorkParams, frozen=True, kw_only=True):
     load: Annotated[
         float, param("rate at which random work arrives, relative to the workers' capacity", low=0.01, high=1000.0)
     ] = 0.9
-    periodic: Annotated[str, param("periodic tasks, each as execution time over period in seconds")] = "1/4,2/6,3/10"
+    periodic: Annotated[str, param("periodic tasks, each as execution time over period in seconds", is_input=True)] = (
+        "1/4,2/6,3/10"
+    )
     continuous: Annotated[bool, param("random tasks keep arriving, and each DAG or assignment has a successor")] = False
     speeds: Annotated[str, param("speed of each worker, such as 1,2; the list repeats")] = "1"
     prices: Annotated[str, param("price of a busy second on each worker; the list repeats")] = "1,2,3"

@@ -46,8 +46,12 @@ class SecurityParams(NetworkParams, frozen=True, kw_only=True):
     retention: Annotated[float, param("time for which a worker may keep data", unit="s", low=0.1, high=86400.0)] = 10.0
     parties: Annotated[int, param("number of parties; at least 2t + 1", low=MIN_PARTIES, high=MAX_PARTIES)] = 5
     threshold: Annotated[int, param(_THRESHOLD_HELP, low=1, high=14)] = 1
-    inputs: Annotated[str, param("each party's secret number, such as 30,50,20, instead of random ones")] = ""
-    votes: Annotated[str, param("each party's secret vote, such as yes,no,yes, instead of random ones")] = ""
+    inputs: Annotated[
+        str, param("each party's secret number, such as 30,50,20, instead of random ones", is_input=True)
+    ] = ""
+    votes: Annotated[
+        str, param("each party's secret vote, such as yes,no,yes, instead of random ones", is_input=True)
+    ] = ""
     topology: Annotated[str, param("links in the network drawing; all requests pass through the broker")] = "star"
 
     ignored_params = (

@@ -74,9 +74,11 @@ class StreamsParams(NetworkParams, frozen=True, kw_only=True):
     subscriptions: Annotated[
         str, param("topics of the first consumers, such as t0;t0,t1; all other consumers subscribe to every topic")
     ] = ""
-    schema: Annotated[str, param("first Avro schema of the commands, as JSON or a file; empty: a built-in one")] = ""
+    schema: Annotated[
+        str, param("first Avro schema of the commands, as JSON or a file; empty: a built-in one", is_input=True)
+    ] = ""
     new_schema: Annotated[
-        str, param("Avro schema, as JSON or a file, that register-schema proposes if it has no argument")
+        str, param("Avro schema, as JSON or a file, that register-schema proposes if it has no argument", is_input=True)
     ] = ""
     latency: Annotated[float, param("median one-way message delay", unit="s", low=0.0, high=3600.0)] = 0.01
 

@@ -56,10 +56,12 @@ class VotingParams(NetworkParams, frozen=True, kw_only=True):
     candidates: Annotated[int, param("number of candidates; majority rules decide yes or no", low=2, high=20)] = 4
     rule: Annotated[Rule, param(_RULE_HELP)] = "plurality"
     culture: Annotated[Culture, param(_CULTURE_HELP)] = "impartial"
-    profile: Annotated[str, param("the preferences, such as A>B>C:3; B>A=C:2, or the path of a PrefLib file")] = ""
+    profile: Annotated[
+        str, param("the preferences, such as A>B>C:3; B>A=C:2, or the path of a PrefLib file", is_input=True)
+    ] = ""
     quorum: Annotated[float, param("required turnout: a share up to 1, or a number of votes above 1", low=0.0)] = 0.5
     weights: Annotated[
-        str, param("votes per voter, such as 3,1,1; of the majority rules, only weighted counts them")
+        str, param("votes per voter, such as 3,1,1; of the majority rules, only weighted counts them", is_input=True)
     ] = ""
     deadline: Annotated[float, param("maximum time that a poll stays open", unit="s", low=0.001, high=86_400.0)] = 10.0
     delegation: Annotated[float, param("share of voters who delegate their vote", low=0.0, high=1.0)] = 0.0

@@ -19,7 +19,11 @@ class WorkflowParams(NetworkParams, frozen=True, kw_only=True):
 
     definition: Annotated[
         str,
-        param(f"a file in the Amazon States Language, a CloudFormation template, or one of {', '.join(BUILT_IN)}"),
+        param(
+            f"a file in the Amazon States Language, a CloudFormation template, or one of {', '.join(BUILT_IN)}",
+            is_input=True,
+            built_in=BUILT_IN,
+        ),
     ] = "order"
     state_machine: Annotated[str, param("the state machine in a template; needed if it has several")] = ""
     definition_uri: Annotated[str, param("a file to use in place of the DefinitionUri of a template")] = ""
@@ -27,8 +31,10 @@ class WorkflowParams(NetworkParams, frozen=True, kw_only=True):
         Literal["given", "generated"],
         param("where input and mocks are not set. given: they are {}; generated: they follow from the definition"),
     ] = "given"
-    input: Annotated[str, param("input of every execution: inline JSON, a file, or generated")] = "{}"
-    mocks: Annotated[str, param("a file of task results in the format of Step Functions Local")] = ""
+    input: Annotated[
+        str, param("input of every execution: inline JSON, a file, or generated", is_input=True, built_in=(GENERATED,))
+    ] = "{}"
+    mocks: Annotated[str, param("a file of task results in the format of Step Functions Local", is_input=True)] = ""
     test_case: Annotated[str, param("the test case in the mock file; needed if it has several")] = ""
     workers: Annotated[int, param("number of workers; each runs one task at a time", low=1, high=1000)] = 4
     executions: Annotated[int, param("number of executions to start; 0: no limit", low=0, high=100_000)] = 1

@@ -71,7 +71,7 @@ async def test_the_save_dialog_names_a_command_that_the_shell_finds(program: str
         ("play gossip", "run SCENARIO"),
         ("tutorials", "play SCENARIO --tutorial NAME"),
         ("protocols", "protocols SCENARIO"),
-        ("sweep gossip -p agents=4,5 --seeds 2 --jobs 1 --until 1", "play gossip -p agents="),
+        ("sweep gossip -p agents=4,5 --seeds 2 --jobs 1 --until 1", "play gossip --preset defaults -p agents="),
     ],
 )
 def test_a_subcommand_prints_a_command_that_the_shell_finds(capsys, program: str, typed: str, offered: str) -> None:

@@ -10,7 +10,7 @@ from tests.benchmarks.terminal import Terminal
 
 def measure(seconds: float = 8.0, scenario: str = "gossip") -> list[Figure]:
     """Return the CPU use in percent of one core, and the output rate, over `seconds`."""
-    with Terminal(["-m", "app", "play", scenario, "--seed", "1"]) as terminal:
+    with Terminal(["-m", "app", "play", scenario, "--preset", "defaults", "--seed", "1"]) as terminal:
         terminal.wait_for(r"time [\d.,]+s")
         terminal.rest(2)  # let the run start and the caches fill
         terminal.press(" ")

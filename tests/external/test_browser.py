@@ -55,7 +55,7 @@ class Tab:
 def test_a_visitor_pauses_partitions_and_downloads_the_run(window, tmp_path, run_cli):
     # Blocks propagate in a hundredth of the block interval, so only a partition causes a fork three blocks deep.
     options = ["-p", "miners=4", "-p", "interval=5", "-p", "latency=0.01", "--seed", "1", "--speed", "15", "--fps", "2"]
-    with run_server(tmp_path, "pow", *options) as server:
+    with run_server(tmp_path, "pow", "--preset", "defaults", *options) as server:
         tab = Tab(window, server.link)
         tab.wait_for("Block tree")
         tab.page.wait_for_selector("#starting", state="hidden")

@@ -17,12 +17,13 @@ from app.entry.browser.address_bar import AddressBar
 from app.entry.browser.commands import WorkerProcess
 from app.entry.browser.driver import PageDriver
 from app.runs.live.replays import open_replay_session
-from app.runs.live.session import Session, play_command
+from app.runs.live.session import Session, play_command_for
 from app.ui.application import SwarmscopeApp
 from app.ui.screens.interfaces import RunViewer
 from app.ui.screens.replay_check import ReplayCheckDialog
 from engine.base.errors import SwarmscopeError
 from engine.base.install import NOT_IN_BROWSER
+from scenarios.registry import find
 
 if TYPE_CHECKING:
     from app.runs.live.pacing.driver import Driver as RunDriver
@@ -74,7 +75,7 @@ class BrowserApp(SwarmscopeApp):
         except SwarmscopeError as error:
             if NOT_IN_BROWSER not in str(error):
                 raise
-            command = play_command(session.scenario, session.params)
+            command = play_command_for(session.scenario, find(session.scenario), session.params)
             raise SwarmscopeError(f"{error}. In a terminal, run: {command}") from None
 
     def on_ready(self) -> None:

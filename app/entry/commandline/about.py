@@ -97,7 +97,7 @@ def check(
     for entry, problem in run_checks(subject):
         reports.append(check_result_data(entry, problem))
         if not as_json and (problem is not None or entry.applies_to(subject)):
-            print_text(format_check_result(reports[-1]))
+            print_text(format_check_result(reports[-1], scenario_class))
     print_warnings(list(subject.warnings.values()))
     has_passed = all(entry["passed"] for entry in reports)
     evidence = subject.evidence

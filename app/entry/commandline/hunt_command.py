@@ -9,6 +9,7 @@ from typing import Any
 from app.base.reports import output
 from app.base.reports.plaintext import print_error, print_text
 from app.base.reports.progress import ProgressLine
+from app.base.reports.run_options import parameter_options
 from app.base.storage.files import FileError, shell_quote, unused_file_name
 from app.base.system.interrupts import defer_signals
 from app.base.system.platforms import program_command, quote_word
@@ -28,7 +29,6 @@ from app.runs.hunts.report import (
     format_no_violation,
     format_progress,
     format_run_options,
-    parameter_options,
 )
 from app.runs.hunts.runner import Hunt, HuntSpec
 from engine.tools.hunt.search_space import SearchSpace

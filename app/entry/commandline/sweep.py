@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Mapping
 from contextlib import ExitStack
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -111,8 +110,8 @@ def sweep(
     from app.runs.sweeps.spec import SPEC_FILE, SweepSpec
     from scenarios.registry import SCENARIOS, find
 
-    overrides: Mapping[str, str] = {}
-    has_options = any([settings, preset, seeds, seed, latin, until, script, experiment, out])
+    named: tuple[str, ...] = ()  # the parameters that the command line sets
+    has_options = any([settings, preset, seeds, latin, script, experiment, out, seed is not None, until is not None])
     if scenario not in SCENARIOS:
         SweepFolder(Path(scenario)).check_was_started()
     if not (Path(scenario) / SPEC_FILE).is_file():
@@ -128,6 +127,7 @@ def sweep(
         typed = settings
         scenario, settings = expand_definition(scenario, typed)
         overrides = parse_param_options(typed, find(scenario), warn=False)
+        named = tuple(parse_param_options(settings, find(scenario), warn=False))
         values, commands = resolve_run_options(find(scenario), settings, script, experiment, preset)
         spec = SweepSpec(
             scenario,
@@ -160,9 +160,10 @@ def sweep(
         if as_json:
             _print_json(outcome, report)
         else:
-            file = str(folder.script) if out is not None and results.spec.script else script
-            override_names = () if experiment is None else tuple(overrides)
-            _print_report(report, PlayCommand(results.spec.scenario, file, experiment, override_names, preset))
+            is_script_stored = out is not None and results.spec.script and (script or not experiment)
+            file = str(folder.script) if is_script_stored else script
+            kind = results.scenario_class
+            _print_report(report, PlayCommand(results.spec.scenario, kind, file, experiment, named, preset))
         try:
             if out is not None and outcome.is_writable:
                 _write_outputs(results, None if as_json else report, parquet=parquet)

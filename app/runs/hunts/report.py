@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import textwrap
-from collections.abc import Mapping
 from typing import Any
 
-from app.base.system.platforms import program_command, quote_word
+from app.base.reports.run_options import repeat_options
+from app.base.system.platforms import program_command
 from app.runs.hunts import coverage
 from app.runs.hunts.counterexample import time_to_repeat
 from app.runs.hunts.exhaustive import ExhaustiveHunt
 from app.runs.hunts.runner import Hunt, HuntSpec
 from engine.base.duration import seconds
 from engine.base.plural import plural
-from engine.declarations.params import parameter_text
+from engine.declarations.scenario import Scenario
 from engine.runtime.liveness.endings import until_option
 from engine.runtime.observers.evidence import RepeatableRun
 from engine.tools.explanation.violations.builder import ViolationReport
@@ -51,30 +51,24 @@ def format_no_violation(search: Hunt | ExhaustiveHunt, options: str) -> str:
 
 def _error_run_lines(search: Hunt | ExhaustiveHunt) -> list[str]:
     """Return the options and the scripts with which `run` repeats an evaluation error and an undecided run."""
-    evidence = search.evidence
+    evidence, kind = search.evidence, search.space.scenario
     lines = []
     if error := evidence.evaluation_error:
-        lines += _run_lines(f"The error occurs in: {program_command()} run {search.space.scenario.name}", error)
+        lines += _run_lines(f"The error occurs in: {program_command()} run {kind.name}", kind, error)
     if evidence.search and (undecided := evidence.search.undecided_run):
-        lines += _run_lines("An undecided run:", undecided)
+        lines += _run_lines("An undecided run:", kind, undecided)
     return lines
 
 
-def _run_lines(heading: str, run: RepeatableRun) -> list[str]:
-    settings = "".join([f" -p {name}={quote_word(value)}" for name, value in run.params.items()])
+def _run_lines(heading: str, kind: type[Scenario], run: RepeatableRun) -> list[str]:
     script = [f"    {line}" for line in run.script or ("(no faults needed)",)]
-    return [f"{heading} --seed {run.seed}{settings}", *script]
-
-
-def parameter_options(params: Mapping[str, Any]) -> list[str]:
-    """Return the options that set `params`, quoted for the shell."""
-    return [f"-p {name}={quote_word(parameter_text(value))}" for name, value in params.items()]
+    return [f"{heading} {repeat_options(kind, run.seed, run.params)}", *script]
 
 
 def format_run_options(counterexample: TrialResult, spec: HuntSpec) -> str:
-    """Return the line of options with which `run` repeats the script of `counterexample`."""
+    """Return the line of options with which `run` and `play` repeat the script of `counterexample`."""
     schedule = counterexample.schedule
-    options = [f"Options: --seed {schedule.seed}", *parameter_options(schedule.params)]
+    options = ["Options:", repeat_options(spec.load_scenario(), schedule.seed, schedule.params)]
     if until := time_to_repeat(counterexample, spec):
         options.append(until_option(until))
     return " ".join(options)

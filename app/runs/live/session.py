@@ -125,8 +125,6 @@ class Session(Struct, frozen=True):
     """The program that the user has named, if the agents are real programs in virtual time."""
     notice: str = ""
     """A notification to show when the run opens."""
-    hint: str = ""
-    """A sentence that the status line shows until the first key, unless it has a fault to report."""
 
     @property
     def differences(self) -> ReplayReport | None:
@@ -178,14 +176,23 @@ def play_command(
     experiment: Experiment | None = None,
     preset: str | None = None,
 ) -> str:
-    """Return the shell command that plays this run."""
+    """Return the `play` command with these options. Without `experiment` and `preset`, it starts from the demo."""
     words = [program_command(), "play", shell_quote(scenario)]
     if experiment is not None:
         words += ["--tutorial" if experiment.steps else "--experiment", experiment.name]
-    if preset is not None:
+    if preset:
         words += ["--preset", preset]
     if seed is not None:
         words += ["--seed", str(seed)]
     for name, value in params.items():
         words += ["-p", quote_word(f"{name}={value}")]
     return " ".join(words)
+
+
+def play_command_for(scenario: str, kind: type[Scenario], params: Mapping[str, Any], seed: int | None = None) -> str:
+    """Return the `play` command for the run that has `params`, and the defaults of all other parameters."""
+    from engine.declarations.params import parameter_text  # imported late, so that the menu opens without the engine
+    from scenarios.changed_params import changes_from_demo_or_defaults
+
+    preset, changes = changes_from_demo_or_defaults(kind, params)
+    return play_command(scenario, {name: parameter_text(value) for name, value in changes.items()}, seed, preset=preset)

@@ -21,11 +21,14 @@ from engine.base.errors import ParameterError
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import NO_VALUE, format_metric
 from engine.base.viewdata.sweep import SweepChart
+from engine.declarations.scenario import Scenario
 from engine.tools.sweep.charts import build_chart
 from engine.tools.sweep.plan import Job
 from engine.tools.sweep.ranges import format_value
 from engine.tools.sweep.samples import Comparison, PointSummary, Samples, SweepMetric, find_metric
 from engine.tools.sweep.statistics import Estimate
+from scenarios.changed_params import ChangedParams, changes_from_defaults
+from scenarios.presets import DEFAULTS
 from widgets.sweep.chart import draw
 
 CHART_SIZE = 110, 26  # columns and rows of a saved chart
@@ -36,10 +39,12 @@ MAX_TABLE_POINTS = 30  # a longer table is omitted
 class PlayCommand(NamedTuple):
     """The `play` command for the runs of a sweep.
 
-    It names a `script` file or an `experiment`. The experiment and `preset` supply all parameters but `overrides`.
+    It names a `script` file, an `experiment` or both. The experiment and `preset` supply all parameters but
+    `overrides`. `kind` is the class of `scenario`, or None if it is not loaded.
     """
 
     scenario: str
+    kind: type[Scenario] | None
     script: str | None = None
     experiment: str | None = None
     overrides: tuple[str, ...] = ()
@@ -48,16 +53,23 @@ class PlayCommand(NamedTuple):
     def command(self, job: Job) -> str:
         """Return the command line that opens the run `job`."""
         words = [program_command(), "play", shell_quote(self.scenario)]
-        if self.experiment is not None:
-            words += ["--experiment", shell_quote(self.experiment)]
-            if self.preset is not None:
-                words += ["--preset", shell_quote(self.preset)]
-        elif self.script is not None:
-            words += ["--script", shell_quote(self.script)]
-        for name, value in job.params.items():
-            if self.experiment is None or name in self.overrides:
-                words += ["-p", shell_quote(f"{name}={format_value(value)}")]
+        preset, params = self._parameter_arguments(job)
+        for option, value in (("--experiment", self.experiment), ("--script", self.script), ("--preset", preset)):
+            if value:
+                words += [option, shell_quote(value)]
+        for name, value in params.items():
+            words += ["-p", shell_quote(f"{name}={format_value(value)}")]
         return " ".join([*words, "--seed", str(job.seed)])
+
+    def _parameter_arguments(self, job: Job) -> ChangedParams:
+        if self.experiment is not None:
+            overrides = {name: value for name, value in job.params.items() if name in self.overrides}
+            return ChangedParams(self.preset or "", overrides)
+        if self.script is not None:  # With a script, `play` starts from the default parameters.
+            return ChangedParams("", job.params)
+        if self.kind is None:
+            return ChangedParams(DEFAULTS, job.params)
+        return changes_from_defaults(self.kind, job.params)
 
 
 class SweepReport:

@@ -8,12 +8,11 @@ from app.base.storage.files import shell_quote
 from app.base.system.platforms import program_command
 from app.runs.live.pacing.runs import Runs
 from app.runs.live.saving.autosave import Autosave
-from app.runs.live.session import Session, play_command
+from app.runs.live.session import Session, play_command_for
 from app.runs.recordings.source import hash_source
 from engine.base.commands.vocabulary import Stop
-from engine.declarations.params import all_file_parameters, parameter_text
+from engine.declarations.params import all_file_parameters
 from engine.declarations.scenario import Scenario
-from scenarios.presets import DEMO, presets_of
 from scenarios.registry import is_file_name
 
 
@@ -30,7 +29,7 @@ def repeat_command(runs: Runs, session: Session, autosave: Autosave) -> str:
     has_commands = any(history.branch.given for history in runs.histories)
     reads_files = any(getattr(params, name) for name in all_file_parameters(params))
     if session.replay is None and not (has_branches or has_script or has_commands or reads_files):
-        command = _play_command(session, kind)
+        command = play_command_for(session.scenario, kind, session.params, session.seed)
         if command.isprintable():  # a value with a tab or a line break cannot be copied from a terminal
             return command
     opened = "" if autosave.is_changed else _opened_file(session, kind)
@@ -39,18 +38,6 @@ def repeat_command(runs: Runs, session: Session, autosave: Autosave) -> str:
     if is_file_name(session.scenario):
         words += ["--scenario", shell_quote(session.scenario)]
     return " ".join(words)
-
-
-def _play_command(session: Session, kind: type[Scenario]) -> str:
-    """Return the command that plays `session`, with `--preset demo` in place of the values that it stands for."""
-    demo = presets_of(kind)[DEMO]
-    base = demo if demo.keys() <= session.params.keys() else {}
-    changes = {
-        name: parameter_text(value)
-        for name, value in session.params.items()
-        if name not in base or str(value) != str(base[name])
-    }
-    return play_command(session.scenario, changes, session.seed, preset=DEMO if base else None)
 
 
 def _opened_file(session: Session, kind: type[Scenario]) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from app.runs.live.session import play_command
+from app.runs.live.session import play_command_for
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.live.controls.commands import CommandController
 from app.ui.screens.live.controls.selection import SelectionController, summarize_event
@@ -66,7 +66,7 @@ class ClipboardController:
     def _describe_run(self) -> str:
         """Return the shell command that starts this run, and the current time and event."""
         session, sim = self._run.session, self._run.sim
-        command = play_command(session.scenario, session.params, sim.seed)
+        command = play_command_for(session.scenario, type(self._run.scenario), session.params, sim.seed)
         if sim.user_commands:
             command += f", with {plural(len(sim.user_commands), 'command')} given"
         if len(self._run.history.tree.branches) > 1:

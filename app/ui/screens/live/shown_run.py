@@ -6,7 +6,6 @@ from functools import cached_property
 from pathlib import PurePath
 
 from app.runs.control_run.comparison import ControlFramer
-from app.runs.live.changed_params import ChangedParams, find_changed_params
 from app.runs.live.pacing.driver import Driver
 from app.runs.live.session import Session
 from app.runs.rewinding.history import History
@@ -18,6 +17,7 @@ from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
 from engine.views.frame_inputs import DEFAULT_INPUTS
 from engine.views.framing import Framer
+from scenarios.changed_params import ChangedParams, find_changed_params
 from scenarios.presets import DEMO, presets_of
 from scenarios.registry import REAL_TIME_SCENARIOS
 

@@ -353,6 +353,7 @@ def test_describe_text_has_sections_and_fits_the_terminal(
     assert headings == [
         "Relay race (relay)",
         "Parameters and defaults",
+        "Presets",
         "Scenario commands",
         "Byzantine modes",
         "Metrics",

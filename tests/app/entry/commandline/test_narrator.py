@@ -15,7 +15,7 @@ from engine.base.duration import SECOND, parse_duration
 from tests.support.demos import recorded_demo
 from tests.support.paths import ROOT
 
-GOSSIP = ("gossip", "-p", "agents=8", "--seed", "7", "--narrate")
+GOSSIP = ("gossip", "--preset", "defaults", "-p", "agents=8", "--seed", "7", "--narrate")
 
 
 @pytest.fixture
@@ -66,7 +66,7 @@ def test_play_prints_help_and_each_rejection_once(capsys: pytest.CaptureFixture[
 @pytest.mark.integration
 def test_play_narrates_every_side(capsys: pytest.CaptureFixture[str], typing: int) -> None:
     os.close(typing)
-    few_events = ["-p", "f=1", "-p", "interval=60", "-p", "transactions=0.02"]
+    few_events = ["--preset", "defaults", "-p", "f=1", "-p", "interval=60", "-p", "transactions=0.02"]
     assert main(["play", "finality", *few_events, "--narrate", "--speed", "max", "--seed", "7"]) == 0
     output = [line.split("  ", 1)[1].split(": ")[0] for line in capsys.readouterr().out.splitlines()]
     assert {"PoW", "PBFT", "Hybrid"} == set(output)

@@ -204,4 +204,4 @@ class Terminal:
 
 
 Open = Callable[..., Terminal]
-GOSSIP = ("play", "gossip", "-p", "agents=8", "--seed", "7")
+GOSSIP = ("play", "gossip", "--preset", "defaults", "-p", "agents=8", "--seed", "7")

@@ -12,7 +12,7 @@ from tests.app.ui.terminal.support import Open
 
 pytestmark = [pytest.mark.posix, pytest.mark.terminal]
 
-GOSSIP = ("play", "gossip", "-p", "agents=8", "--seed", "7", "--paused")
+GOSSIP = ("play", "gossip", "--preset", "defaults", "-p", "agents=8", "--seed", "7", "--paused")
 COLOUR = re.compile(rb"\x1b\[[0-9;]*(?:[34]8;2;|[34]8;5;)")
 """Matches a colour outside the 16 ANSI colours."""
 

@@ -38,7 +38,7 @@ def test_the_selection_and_marked_text_are_copied(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused", TMUX="")
     here.wait_for("PAUSED", "publishes")
     here.press("y")
-    here.wait_for("Copied", "(swarmscope play gossip --seed 7 -p agents=8")
+    here.wait_for("Copied", "(swarmscope play gossip --preset defaults --seed 7 -p agents=8")
     assert copied(here)[-1].startswith("a-01: informed")
     drag(here, "publishes")
     here.wait_until(lambda: copied(here)[-1] == "publishes", "the marked text in the clipboard")
@@ -109,7 +109,7 @@ def test_a_read_only_run_refuses_changes(terminal: Open) -> None:
 def test_ctrl_z_suspends_and_fg_resumes_at_the_same_virtual_time(terminal: Open) -> None:
     here = terminal("--norc", "--noprofile", "-i", program=("bash",), PS1="shell> ")
     here.wait_for("shell>")
-    here.press(f"{sys.executable} -m app play gossip -p agents=8 --seed 7\r")
+    here.press(f"{sys.executable} -m app play gossip --preset defaults -p agents=8 --seed 7\r")
     here.wait_for("3 Messages", "Events", gone="shell>")
     assert here.modes()["mouse"]
     here.press(CTRL_Z)

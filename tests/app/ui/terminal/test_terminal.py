@@ -71,7 +71,7 @@ def test_a_run_is_stepped_rewound_and_resumed(terminal: Open) -> None:
 
 
 def test_two_branches_of_a_partition_are_compared_saved_killed_and_replayed(terminal: Open, tmp_path: Path) -> None:
-    here = terminal("play", "pow", "--seed", "5", "--paused")
+    here = terminal("play", "pow", "--preset", "defaults", "--seed", "5", "--paused")
 
     def go_to(moment: str) -> None:
         here.press("g")
@@ -364,7 +364,7 @@ def test_a_narrated_run_takes_commands_and_writes_only_plain_lines(terminal: Ope
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
 def test_the_screen_is_never_cleared_and_nothing_is_written_while_paused(terminal: Open, scenario: str) -> None:
-    one = terminal("play", scenario, "--seed", "7", "--paused")
+    one = terminal("play", scenario, "--preset", "defaults", "--seed", "7", "--paused")
     one.wait_for("PAUSED")
     start = len(one.written)
     one.press("space")

@@ -153,9 +153,7 @@ class LifecycleController:
 
     def _session_at_speed(self) -> Session:
         speed = self._run.driver.speed
-        return replace(
-            self._run.session, speed=math.inf if speed is None else speed, ignores_bookmark=True, notice="", hint=""
-        )
+        return replace(self._run.session, speed=math.inf if speed is None else speed, ignores_bookmark=True, notice="")
 
     def reload(self) -> None:
         """Repeat the run up to this moment with the edited scenario file, and report the verdicts that changed."""

@@ -40,7 +40,7 @@ class CompareScreen(MultiRunScreen):
 
     def __init__(self, driver: Driver, branches: TwoBranches, session: Session, selected: int = 0) -> None:
         self.branches = branches
-        session = replace(session, tutorial="", hint="")  # both stay with their own run
+        session = replace(session, tutorial="")  # it stays with its own run
         framer = ControlFramer(branches) if isinstance(branches, RunAndControl) else BranchesFramer(branches, selected)
         super().__init__(driver, session, framer)
         driver.idle_tasks.insert(0, self.playback.search_for_divergence)

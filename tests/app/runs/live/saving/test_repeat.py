@@ -72,9 +72,11 @@ def repeated(start, run):
     ("typed", "printed"),
     [
         ("gossip", "gossip --preset demo --seed 1"),
-        ("gossip --seed 5 --until 9", "gossip --seed 5"),
+        ("gossip --seed 5 --until 9", "gossip --preset demo --seed 5"),
+        ("gossip --preset defaults -p agents=6", "gossip --preset defaults --seed 1 -p agents=6"),
+        ("gossip --preset defaults", "gossip --preset defaults --seed 1"),
         ("scaling -p policy=budget --preset demo", "scaling --preset demo --seed 1 -p policy=budget"),
-        ("auction -p 'stated_costs=3, 4'", "auction --seed 1 -p 'stated_costs=3, 4'"),
+        ("auction -p 'stated_costs=3, 4'", "auction --preset defaults --seed 1 -p 'stated_costs=3, 4'"),
     ],
 )
 def test_a_run_without_commands_is_played_again(start, typed, printed):
@@ -157,20 +159,3 @@ def test_a_scenario_file_is_named_so_that_it_runs_without_a_question(start, rela
 
     Path(file).write_text(Path(file).read_text(encoding="utf-8") + "# edited\n", encoding="utf-8")
     assert repeated(start, start(f"{command} --allow-changed")) != command
-
-
-@pytest.mark.parametrize(
-    ("options", "has_hint"),
-    [
-        ("gossip --seed 3", True),
-        ("gossip -p agents=6", True),
-        ("gossip --script faults.txt", True),
-        ("gossip", False),
-        ("gossip --preset demo -p agents=6", False),
-        ("negotiation --preset banker", False),
-        ("raft -p rate=6", False),  # which is the demo
-    ],
-)
-def test_options_that_leave_the_demo_give_a_hint(start, options, has_hint):
-    Path("faults.txt").write_text("at 1s loss 5%", encoding="utf-8")
-    assert ("add --preset demo" in start(f"play {options}").session.hint) == has_hint

@@ -30,7 +30,8 @@ async def test_key_copy() -> None:
         await press(pilot, "y")
         agent, run = screen.app.clipboard.splitlines()
         assert agent.startswith("a-01: ")
-        assert run == "(swarmscope play gossip --seed 7 -p agents=6 -p topology=ring, at 0.000s, after event 5)"
+        command = "swarmscope play gossip --preset defaults --seed 7 -p agents=6 -p topology=ring"
+        assert run == f"({command}, at 0.000s, after event 5)"
         assert toasts(pilot.app)[0].startswith("a-01: ")
 
 

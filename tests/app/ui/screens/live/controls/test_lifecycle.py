@@ -7,31 +7,8 @@ import pytest
 from textual.widgets import Input
 
 from app.ui.application import print_repeat_command
-from scenarios.launch import read_script
-from scenarios.registry import find
-from tests.support.app import forward, live, open_live_screen, play_to, press, screen_text, toasts
+from tests.support.app import forward, live, open_live_screen, press, screen_text, toasts
 from widgets.kit.pane import Pane
-
-HINT = "For the demo, add --preset demo."
-
-
-@pytest.mark.integration
-async def test_the_hint_stays_until_the_first_key():
-    async with open_live_screen(hint=HINT) as (screen, pilot):
-        await play_to(screen, pilot, 30, everything=True)
-        assert HINT in screen_text(pilot.app)
-        for key in ("down", "R"):
-            await press(pilot, key)
-            assert HINT not in screen_text(pilot.app)
-
-
-@pytest.mark.integration
-async def test_the_hint_gives_way_to_a_fault():
-    script = tuple(read_script("at 1s crash a-02", find("gossip")))
-    async with open_live_screen(hint=HINT, script=script) as (screen, pilot):
-        assert HINT in screen_text(pilot.app)
-        await play_to(screen, pilot, 2, everything=True)
-        assert HINT not in screen_text(pilot.app)
 
 
 @pytest.mark.integration
@@ -42,7 +19,10 @@ async def test_the_command_for_the_last_run_is_printed_only_to_a_terminal(capsys
     assert capsys.readouterr() == ("", "")
     monkeypatch.setattr("app.ui.application.is_terminal", lambda stream: True)
     print_repeat_command(pilot.app)
-    assert capsys.readouterr() == ("", "To repeat the last run:\n    swarmscope play gossip --seed 1 -p agents=6\n")
+    assert capsys.readouterr() == (
+        "",
+        "To repeat the last run:\n    swarmscope play gossip --preset defaults --seed 1 -p agents=6\n",
+    )
 
 
 @pytest.mark.integration

@@ -11,14 +11,36 @@ from typing import Any, NamedTuple
 from engine.base.errors import SwarmscopeError
 from engine.declarations.params import NetworkParams, named_values, read_params, specs
 from engine.declarations.scenario import Scenario
-from scenarios.presets import presets_of, with_preset
+from scenarios.presets import DEFAULTS, DEMO, presets_of, with_preset
 
 
 class ChangedParams(NamedTuple):
-    """The arguments of `--preset` and `-p` that give a run its parameters. `preset` is empty for the defaults."""
+    """The arguments of `--preset` and `-p` that give a run its parameters. `preset` is empty if it has none."""
 
     preset: str
     changes: Mapping[str, Any]
+
+
+def changes_from_defaults(kind: type[Scenario], params: Mapping[str, Any]) -> ChangedParams:
+    """Return the arguments with which both `play` and `run` set `params`, and leave the others at their defaults.
+
+    They name a preset only if `play` would otherwise start from a demo.
+    """
+    presets = presets_of(kind)
+    if not presets[DEMO]:
+        return ChangedParams("", params)
+    restored = [name for name in presets[DEFAULTS] if name not in params]  # if the scenario declares this preset
+    values = _read(kind, "", params) if restored else {}
+    return ChangedParams(DEFAULTS, {**{name: values[name] for name in restored if name in values}, **params})
+
+
+def changes_from_demo_or_defaults(kind: type[Scenario], params: Mapping[str, Any]) -> ChangedParams:
+    """Return arguments as `changes_from_defaults` does, but name the demo if `params` set all that it sets."""
+    demo = presets_of(kind)[DEMO]
+    if not (demo and demo.keys() <= params.keys()):
+        return changes_from_defaults(kind, params)
+    changes = {name: value for name, value in params.items() if name not in demo or str(value) != str(demo[name])}
+    return ChangedParams(DEMO, changes)
 
 
 def find_changed_params(kind: type[Scenario], params: NetworkParams) -> ChangedParams:

@@ -2,11 +2,11 @@
 
 import pytest
 
-from app.runs.live.changed_params import find_changed_params
 from app.ui.screens.menu.launchers import DemoLauncher, Overrides
 from app.ui.screens.parameter_rules import FormParameters
 from engine.base.errors import ParameterError
 from engine.declarations.params import read_params
+from scenarios.changed_params import find_changed_params
 from scenarios.launch import launch
 from scenarios.presets import with_preset
 from scenarios.registry import SCENARIOS, find
