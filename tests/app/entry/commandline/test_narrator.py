@@ -53,6 +53,14 @@ def test_play_runs_commands_and_reports_invalid_ones(capsys: pytest.CaptureFixtu
     assert any("The run is over; " in line for line in lines)
 
 
+def test_a_read_only_narration_refuses_commands(capsys: pytest.CaptureFixture[str], typing: int) -> None:
+    os.write(typing, b"crash a-03\n")
+    os.close(typing)
+    assert main(["play", *GOSSIP, "--speed", "max", "--read-only"]) == 0
+    output = capsys.readouterr().out
+    assert "Command failed: the run is read-only" in output and "crashed" not in output
+
+
 def test_play_prints_help_and_each_rejection_once(capsys: pytest.CaptureFixture[str], typing: int) -> None:
     os.write(typing, b"help\ncrash zz\ncrash zz\n")
     os.close(typing)
