@@ -8,14 +8,16 @@ import os
 import stat
 import time
 import weakref
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from functools import partial
 from io import FileIO
 from pathlib import Path
 
-from app.base.system.platforms import IS_BROWSER, IS_WINDOWS
+from app.base.system.platforms import IS_WINDOWS
 
-OPEN_FILES = Path("/proc/self/fd")
-"""On Linux, a file without a name can be linked through its entry in this folder."""
+PRIVATE_MODE = 0o600
+DEFAULT_MODE = 0o666  # before the umask
 MAX_STEM_CHARACTERS = 40  # leaves room for a suffix within the 255 bytes of a file name
 RETRY_DELAYS_S = (0.01, 0.02, 0.05, 0.1, 0.3)
 
@@ -23,21 +25,22 @@ RETRY_DELAYS_S = (0.01, 0.02, 0.05, 0.1, 0.3)
 class Draft:
     """A new file in the folder of `target`, which takes that name in one step. All methods raise OSError.
 
-    Where the file system allows it, the draft has no name until then, so even a killed process leaves nothing behind.
-    It has the owner and the permissions of the file that it will replace.
+    Until then, it has a hidden name. It has the owner and the permissions of the file that it will replace, but only
+    the owner can open a `private` one.
     """
 
-    def __init__(self, target: Path) -> None:
+    def __init__(self, target: Path, *, private: bool = False) -> None:
         self.target = target
         self._temporary = _hidden_sibling(target, f"{os.urandom(4).hex()}.tmp")
         self._backup: Path | None = None
         self._remove_temporary = weakref.finalize(self, _remove, self._temporary)
-        unnamed = _open_unnamed(target.parent)
-        self._is_unnamed = unnamed is not None
-        self.file = FileIO(self._temporary, "x") if unnamed is None else FileIO(unnamed, "w")
+        mode = PRIVATE_MODE if private or target.exists() else DEFAULT_MODE  # The old file may be private.
+        self.file = FileIO(self._temporary, "x", opener=partial(os.open, mode=mode))
         self._identity = os.fstat(self.file.fileno())
         with suppress(OSError, AttributeError):  # a new file, or a system without owners and permissions
-            _copy_access_rights(target.stat(), self.file.fileno())
+            old = target.stat()
+            _copy_owner(old, self.file.fileno())
+            os.fchmod(self.file.fileno(), PRIVATE_MODE if private else stat.S_IMODE(old.st_mode))
 
     @property
     def is_in_place(self) -> bool:
@@ -54,29 +57,32 @@ class Draft:
 
     def create_target(self) -> None:
         """Take the name `target`. Raises FileExistsError if it is in use."""
-        if self._is_unnamed:
-            self._link_unnamed(self.target)
-            return
-        self.file.close()  # Windows cannot rename an open file.
-        _add_name(self._temporary, self.target)
-        self._remove_temporary()
-        self.file = FileIO(self.target, "r+")
+        with self._closed():
+            _add_name(self._temporary, self.target)
+            self._remove_temporary()
 
     def replace_target(self, *, keep_backup: bool = False) -> None:
         """Take the name `target`, even if it is in use."""
-        if self._is_unnamed:
-            self._link_unnamed(self._temporary)
-        else:
-            self.file.close()
         if keep_backup:
             backup = _hidden_sibling(self.target, "replaced")
             backup.unlink(missing_ok=True)  # left by a killed process
             with suppress(FileNotFoundError):
                 _add_name(self.target, backup)
                 self._backup = backup
-        _replace(self._temporary, self.target)
-        if not self._is_unnamed:
-            self.file = FileIO(self.target, "r+")
+        with self._closed():
+            _replace(self._temporary, self.target)
+
+    @contextmanager
+    def _closed(self) -> Iterator[None]:
+        """Close the file while the block renames it, as Windows requires. It is open again even if that fails."""
+        self.file.close()
+        try:
+            yield
+        except BaseException:
+            with suppress(OSError):
+                self.file = FileIO(self._temporary, "r+")
+            raise
+        self.file = FileIO(self.target, "r+")
 
     def add_name(self, name: Path) -> None:
         """Give `target` a second name, or else rename it. Raises FileExistsError if `name` is in use."""
@@ -106,14 +112,9 @@ class Draft:
             self.file.close()
         self._remove_temporary()
 
-    def _link_unnamed(self, name: Path) -> None:
-        descriptor = self.file.fileno()
-        # Without `src_dir_fd`, which an absolute path ignores, Python would link the entry instead of the file.
-        os.link(OPEN_FILES / str(descriptor), name, src_dir_fd=descriptor, follow_symlinks=True)
-
 
 def remove_drafts(target: Path) -> None:
-    """Remove the drafts of `target` that a killed process left on a file system without unnamed files."""
+    """Remove the drafts of `target` that a killed process has left."""
     for draft in target.parent.glob(f"{glob.escape(_hidden_sibling(target, '').name)}{'[0-9a-f]' * 8}.tmp"):
         _remove(draft)
 
@@ -127,19 +128,10 @@ def _hidden_sibling(target: Path, suffix: str) -> Path:
     return target.with_name(f".{name}.{suffix}")
 
 
-def _open_unnamed(folder: Path) -> int | None:
-    """Return the descriptor of a new file without a name, or None if `folder` cannot hold one."""
-    if hasattr(os, "O_TMPFILE") and not IS_BROWSER and os.path.isdir(OPEN_FILES):  # noqa: PTH112 - never raises
-        with suppress(OSError):
-            return os.open(folder, os.O_TMPFILE | os.O_WRONLY, 0o666)
-    return None
-
-
-def _copy_access_rights(old: os.stat_result, descriptor: int) -> None:
+def _copy_owner(old: os.stat_result, descriptor: int) -> None:
     for owner, group in ((-1, old.st_gid), (old.st_uid, -1)):
         with suppress(OSError):  # Only root can change the owner.
             os.fchown(descriptor, owner, group)
-    os.fchmod(descriptor, stat.S_IMODE(old.st_mode))
 
 
 def _add_name(file: Path, name: Path) -> None:

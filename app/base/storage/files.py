@@ -40,16 +40,18 @@ class OutputFile:
 
     The file takes its name in `commit`, or earlier in `publish`. Until `commit` succeeds, `close` leaves an older file
     of that name as it was. As a context manager, it commits unless the block raises. Symbolic links are followed.
+    Only the owner can open a `private` file, from its first byte on.
 
     Standard output (`-`), an open descriptor such as /dev/stdout, a pipe and a device are streams: they are written
     directly. A BrokenPipeError on standard output is not translated, so that `| head` ends the command quietly.
     """
 
-    def __init__(self, path: str | Path, *, force: bool = False) -> None:
+    def __init__(self, path: str | Path, *, force: bool = False, private: bool = False) -> None:
         self.path = str(path)
         self.saved_as = ""
         """Where `close` moved a published file, to give the older one its name back."""
         self._force = force
+        self._private = private
         self._is_stdout = False
         self._is_published = False
         self._length = 0  # without the tail
@@ -80,7 +82,7 @@ class OutputFile:
             raise FileError(f"{self.path} cannot be written: it is read-only")
         if mode and not os.access(target.parent, os.W_OK):
             raise FileError(f"{self.path} cannot be replaced: its folder is read-only; name a file in another folder")
-        return Draft(target)
+        return Draft(target, private=self._private)
 
     @property
     def is_stream(self) -> bool:
@@ -278,9 +280,9 @@ def _named_descriptor(path: str) -> int | None:
 
 
 @contextmanager
-def open_output(path: str, *, force: bool = False) -> Iterator[TextIO]:
+def open_output(path: str, *, force: bool = False, private: bool = False) -> Iterator[TextIO]:
     """Yield a text file that becomes `path` if the block succeeds, as `OutputFile` describes. Raises FileError."""
-    with OutputFile(path, force=force) as output, output.buffered() as buffer:
+    with OutputFile(path, force=force, private=private) as output, output.buffered() as buffer:
         text = io.TextIOWrapper(buffer, encoding="utf-8", newline="")
         yield text
         text.flush()

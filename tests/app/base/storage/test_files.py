@@ -8,22 +8,19 @@ import sys
 
 import pytest
 
-from app.base.storage import draft
 from app.base.storage.files import FileError, NameTakenError, OutputFile, open_output, remove_unfinished, replace_file
 from app.base.system.platforms import IS_WINDOWS
 from tests.support.disk import contents, failing_disks, file_size_limit
 from tests.support.paths import ROOT
 
 
-@pytest.fixture(params=["unnamed files", "named drafts", "no hard links"])
+@pytest.fixture(params=["hard links", "no hard links"])
 def folder(request, tmp_path, monkeypatch):
     """An empty folder on each kind of file system."""
 
     def refuse(*args, **options):
         raise OSError(errno.EPERM, os.strerror(errno.EPERM))
 
-    if request.param != "unnamed files":
-        monkeypatch.setattr(draft, "_open_unnamed", lambda folder: None)
     if request.param == "no hard links":
         monkeypatch.setattr(os, "link", refuse)
     return tmp_path
@@ -227,10 +224,7 @@ def test_a_failed_update_leaves_the_previous_content_whatever_the_size_limit(tmp
 
 KILLED_WRITER = """
 import os, signal, sys
-from app.base.storage import draft
 from app.base.storage import files
-if sys.argv[2] == "named":
-    draft._open_unnamed = lambda folder: None
 file = files.OutputFile(sys.argv[1], force=True)
 file.append(b"new")
 os.kill(os.getpid(), signal.SIGKILL)
@@ -238,16 +232,22 @@ os.kill(os.getpid(), signal.SIGKILL)
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("kind", ["unnamed", "named"])
 @pytest.mark.posix
-def test_a_killed_process_leaves_the_old_file(tmp_path, kind):
+def test_a_killed_process_leaves_the_old_file(tmp_path):
     path = tmp_path / "out[1].txt"
     path.write_bytes(b"old\n")
-    done = subprocess.run([sys.executable, "-c", KILLED_WRITER, path, kind], cwd=ROOT, check=False)
+    done = subprocess.run([sys.executable, "-c", KILLED_WRITER, path], cwd=ROOT, check=False)
     assert done.returncode == -signal.SIGKILL
-    has_unnamed_files = (probe := draft._open_unnamed(tmp_path)) is not None
-    if has_unnamed_files:
-        os.close(probe)
-    assert len(contents(tmp_path)) == (1 if kind == "unnamed" and has_unnamed_files else 2)
+    assert len(contents(tmp_path)) == 2
     remove_unfinished(str(path))
     assert contents(tmp_path) == {path.name: b"old\n"}
+
+
+@pytest.mark.posix
+@pytest.mark.parametrize("name", ["out.txt", "other.txt"])
+def test_only_the_owner_can_open_a_private_file_or_its_draft(old, name):
+    old.chmod(0o666)
+    with open_output(str(old.with_name(name)), force=True, private=True):
+        [unfinished] = old.parent.glob(".*.tmp")
+        assert unfinished.stat().st_mode & 0o777 == 0o600
+    assert old.with_name(name).stat().st_mode & 0o777 == 0o600
