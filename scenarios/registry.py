@@ -26,13 +26,18 @@ if TYPE_CHECKING:
 SCENARIOS = {item.name: f"scenarios.{item.name}.scenario:{item.class_name}" for item in CATALOG}
 """The location of each built-in scenario, as `module:Class`. Modules are imported on demand."""
 
-REAL_TIME_SCENARIOS: dict[str, str] = {
-    "node": "scenarios.real_programs.node.scenario:RealNodes",
-    "node-virtual-time": "scenarios.real_programs.node.virtual_time.scenario:VirtualTimeNodes",
+WATCH_SCENARIOS: dict[str, str] = {
     "watch-mcp": "scenarios.real_programs.proxy.scenario:McpRelay",
     "watch-http": "scenarios.real_programs.proxy.scenario:HttpProxy",
     "watch-redis": "scenarios.real_programs.redis_streams.scenario:WatchRedis",
     "watch-otlp": "scenarios.real_programs.otlp.scenario:WatchOtlp",
+}
+"""The scenarios whose runs hold the user's real traffic. It is written only on request, and only to private files."""
+
+REAL_TIME_SCENARIOS: dict[str, str] = {
+    "node": "scenarios.real_programs.node.scenario:RealNodes",
+    "node-virtual-time": "scenarios.real_programs.node.virtual_time.scenario:VirtualTimeNodes",
+    **WATCH_SCENARIOS,
 }
 """The scenarios whose agents are real programs. Recordings use them, but menus and lists omit them.
 

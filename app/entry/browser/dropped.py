@@ -18,7 +18,7 @@ from app.runs.recordings.loader import open_recording
 from app.runs.recordings.recording import RecordingError
 from app.runs.recordings.source import is_same_source
 from app.runs.recordings.trust import Trust
-from scenarios.registry import find, is_file_name, read_file
+from scenarios.registry import WATCH_SCENARIOS, find, is_file_name, read_file
 
 if TYPE_CHECKING:
     from engine.declarations.scenario import Scenario
@@ -46,7 +46,8 @@ class _SiteTrust(Trust):
 def open_dropped_recording(file: str, scenario_files: Collection[str]) -> Session:
     """Return the session that plays `file`. `scenario_files` are the site's own. Raises SwarmscopeError."""
     recording, branch = open_recording(file, _SiteTrust(scenario_files))
-    return replace(replay_session(recording, branch, file), file=_copy_to_saved_runs(Path(file)))
+    saved = "" if recording.kind.name in WATCH_SCENARIOS else _copy_to_saved_runs(Path(file))
+    return replace(replay_session(recording, branch, file), file=saved)
 
 
 def _copy_to_saved_runs(file: Path) -> str:

@@ -11,6 +11,7 @@ from app.runs.recordings.replay import start_replay
 from app.runs.rewinding.branches import DigestMark
 from app.runs.rewinding.history import History
 from engine.simulation import Simulation
+from scenarios.registry import WATCH_SCENARIOS
 
 
 def last_digest(recording: Recording, number: int, side: int = 0) -> DigestMark:
@@ -35,7 +36,7 @@ def export(
     """
     request.check(end)
     span = TimeSpan(run if isinstance(run, Runs) else Runs(run, lambda: 0.0), end)
-    with open_output(request.out, force=force) as file:
+    with open_output(request.out, force=force, private=span.sim.scenario.name in WATCH_SCENARIOS) as file:
         match request.format:
             case diagram if diagram in DIAGRAM_FORMATS:
                 from app.runs.export.sequence_diagram import build_diagram
@@ -92,5 +93,5 @@ def export_branches(
     spans = {
         number: TimeSpan(Runs(start_replay(recording, number, side), lambda: 0.0), end) for number, end in ends.items()
     }
-    with open_output(request.out, force=force) as file:
+    with open_output(request.out, force=force, private=recording.kind.name in WATCH_SCENARIOS) as file:
         return write_executions(file, spans, request, progress)

@@ -74,7 +74,7 @@ class ScreenView(Struct, frozen=True):
 
     def write(self, path: Path) -> None:
         """Write the view to a new file. Raises FileError."""
-        with open_output(str(path)) as file:
+        with open_output(str(path), private=True) as file:
             file.write(msgspec.json.encode(self).decode())
 
 

@@ -11,6 +11,7 @@ from collections.abc import Callable
 from app.runs.live.pacing.driver import Clock, Driver
 from app.runs.live.pacing.runs import Runs
 from app.runs.real_programs.realtime.run import RealTimeRun
+from app.runs.rewinding.branches import Branch, DigestMark
 from app.runs.rewinding.history import CHUNK, History
 from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import NEVER
@@ -26,7 +27,7 @@ class _FollowerHistory(History):
     def __init__(self, live: RealTimeRun, clock: Clock) -> None:
         super().__init__(live.history.clone().sim, clock, live.history.tree)
         self._live = live
-        self._followed = live.sim
+        self._followed = live.history
         for condition in live.sim.stops.conditions:  # the script's breakpoints
             self.sim.apply(Stop(condition))
         if live.start_commands:
@@ -38,9 +39,14 @@ class _FollowerHistory(History):
     def advance_clock(self, now: int, given: int = NEVER) -> None:
         super().advance_clock(self._limited(now), given)
 
+    def end_mark(self, branch: Branch) -> DigestMark | None:
+        """Return the digest at the furthest point of `branch`, which only the live run has reached during a pause."""
+        self._followed.end_mark(branch)
+        return super().end_mark(branch)
+
     def _limited(self, moment: int) -> int:
         has_end = self._live.is_live or (self._live.source.ended_label and not self.branch.parent)
-        return min(moment, self._followed.now) if has_end else moment
+        return min(moment, self._followed.sim.now) if has_end else moment
 
 
 class _FollowerRuns(Runs):

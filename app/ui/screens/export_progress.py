@@ -108,6 +108,7 @@ class Exports:
 class QuitDialog(Dialog):
     """Asks whether to wait for the running exports before quitting."""
 
+    DEFAULT_CLASSES = "-quitting"
     HEADING = "An export is still running"
     ACCEPT = "Wait, then quit"
     DESCRIPTION = "Quitting now cancels the export and deletes its unfinished file."

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Any, Protocol, cast, runtime_checkable
 
 from widgets.kit.clickable import KeySource
@@ -89,6 +90,13 @@ class RunViewer(Protocol):
 
     def save_after_error(self) -> str:
         """Save the run after an internal error. Return the file, or "" if there is none to tell the user about."""
+
+    @property
+    def has_unsaved_traffic(self) -> bool:
+        """Whether closing the screen would lose traffic of `watch`, which is never saved automatically."""
+
+    def offer_to_save(self, leave: Callable[[], None]) -> None:
+        """Ask whether to save the traffic, and then call `leave`, unless the user cancels."""
 
     def search_actions(self) -> None:
         """Open the list of actions, in which the user can search for everything that the screen offers."""

@@ -29,7 +29,8 @@ OPEN_RUN_SUMMARY = "autosaved"
 class Autosave:
     """Records a run in the autosave folder, from the user's first change or when the run is closed.
 
-    A run with a `label` was made on purpose, and is saved even if the user does not change it.
+    A run with a `label` was made on purpose, and is saved even if the user does not change it. A run of `watch` is
+    saved only by `save_as`.
     """
 
     def __init__(self, driver: Driver, session: Session, recording: LiveRecording, *, label: str = "") -> None:
@@ -95,7 +96,7 @@ class Autosave:
         The recording then keeps itself up to date. Raises FileError, but only once; `close` tries again.
         """
         runs = self._driver.runs
-        if self._has_tried_to_start or self._is_closed or self._recording.file:
+        if self._has_tried_to_start or self._is_closed or self._recording.file or self._recording.holds_traffic:
             return
         if runs.can_advance and runs.can_be_recorded:
             self._has_tried_to_start = True
@@ -118,6 +119,8 @@ class Autosave:
         if self._is_closed or not driver.runs.can_advance:  # compared branches belong to a run that is still open
             return
         self._is_closed = True
+        if recording.holds_traffic and not recording.is_active:
+            return
         if session.experiment and not session.tutorial and _has_finished_script(driver.sim, session):
             mark_completed(session.scenario, session.experiment)
         if not driver.runs.can_be_recorded:  # the menu starts such a run again from its parameters

@@ -16,8 +16,10 @@ from app.runs.live.saving.recent import autosave_folder
 from app.runs.live.session import Session
 from app.runs.recordings.header import RecordingHeader
 from app.runs.recordings.recorder import Recorder
+from app.runs.rewinding.history import History
 from engine.base.errors import SwarmscopeError
 from engine.base.printable import clean
+from scenarios.registry import WATCH_SCENARIOS
 
 
 class LiveRecording:
@@ -51,6 +53,11 @@ class LiveRecording:
         return self._recorder is not None and not self._recorder.file.is_in_place
 
     @property
+    def holds_traffic(self) -> bool:
+        """Whether the run is one of `watch`, which only the user may save."""
+        return self._session.scenario in WATCH_SCENARIOS
+
+    @property
     def is_complete(self) -> bool:
         """Whether the recording has ended without a write error, and its file has not changed since."""
         return not self.is_active and self._is_finished and self._is_file_unchanged()
@@ -66,6 +73,10 @@ class LiveRecording:
     def open_recorder(self, file: str, *, force: bool = False) -> Recorder:
         """Write the run so far to `file`, and return the recorder for the caller to end. Raises FileError."""
         return Recorder.create_file(file, self._driver.runs.histories, self._header, force=force)
+
+    def save_history(self, history: History, file: str) -> None:
+        """Write a whole recording of `history`, which continues the run after its history limit. Raises FileError."""
+        Recorder.create_file(file, [history], self._header).finish()
 
     def start(self, file: str, *, force: bool = False) -> None:
         """Write the run so far to `file` and continue there, ending any earlier recording. Raises FileError."""
@@ -113,9 +124,14 @@ class LiveRecording:
     def start_after_error(self) -> str:
         """Start a recording after the first internal error, and return its file.
 
-        Return "" if the run is being recorded already, or if no folder is writable.
+        Return "" if the run is being recorded already or holds traffic, or if no folder is writable.
         """
-        if self.is_active or self._has_had_internal_error or not self._driver.runs.can_be_recorded:
+        if (
+            self.is_active
+            or self.holds_traffic
+            or self._has_had_internal_error
+            or not self._driver.runs.can_be_recorded
+        ):
             return ""
         self._has_had_internal_error = True
         for get_folder in (state_directory, gettempdir):

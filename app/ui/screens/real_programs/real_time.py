@@ -56,6 +56,7 @@ async def _serve(app: App[Any], live: RealTimeRun) -> None:
     """Serve `live`. The application owns this task, because the screen is replaced when the run starts over."""
     await live.serve()
     if live.error is not None:
+        app.notify(str(live.error), title="Run ended", severity="error", markup=False)  # seen if the user is asked
         app.exit()
         return
     for screen in app.screen_stack:
@@ -216,6 +217,6 @@ class RealTimeScreen(LiveScreen):
     def action_new_seed(self) -> None:
         self.refuse(NO_RESET)
 
-    def action_menu(self) -> None:
+    def _leave_run(self) -> None:
         self._live.finish()
-        super().action_menu()
+        super()._leave_run()

@@ -52,6 +52,7 @@ DIALOGS = {
     "ReplayReportDialog": lambda screen, pilot: screen.open_dialog(ReplayReportDialog(ReplayReport("0.1.0", 3))),
     "StandardErrorDialog": lambda screen, pilot: screen.open_dialog(StandardErrorDialog({"n1": ["x"]}, "n1")),
     "QuitDialog": lambda screen, pilot: screen.open_dialog(QuitDialog(pilot.app.exports)),
+    "UnsavedTrafficDialog": lambda screen, pilot: screen.offer_to_save(lambda: None),
     "OpenDialog": lambda screen, pilot: screen.open_dialog(OpenDialog([], lambda *_: True)),
 }
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Callable
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -14,6 +15,7 @@ from app.runs.live.saving.autosave import Autosave
 from app.runs.live.saving.recording import LiveRecording
 from app.runs.live.saving.repeat import repeat_command
 from app.runs.live.session import Session
+from app.runs.rewinding.history import History
 from app.ui.screens.downloads import send_download
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.live.dialogs.save import SaveDialog
@@ -42,8 +44,44 @@ class LifecycleController:
         self._host.app.notify(message, title="Recording stopped", severity="warning", timeout=10)
 
     def open_save_dialog(self) -> None:
-        save = self._download if is_visitor() else self.save
-        self._host.open_dialog(SaveDialog(self.recording.unused_file_name(), save))
+        self._host.open_dialog(SaveDialog(self.recording.unused_file_name(), self._save_or_download))
+
+    def _save_or_download(self, file: str) -> None:
+        if is_visitor():
+            self._download(file)
+        else:
+            self.save(file)
+
+    @property
+    def has_unsaved_traffic(self) -> bool:
+        """Whether the run is one of `watch`, and has traffic or the user's changes that no file has."""
+        live = self._run.session.real_time
+        if not (self.recording.holds_traffic and self._run.driver.runs.can_be_recorded):
+            return False
+        if live is None:  # a replay
+            return self.autosave.is_changed and not self.recording.is_active
+        is_saved = live.is_recorded or (self.recording.is_active and self._newer_history is None)
+        return not is_saved and bool(len(live.sim.calls) or live.sim.messages["sent"])
+
+    @property
+    def _newer_history(self) -> History | None:
+        """The history in which real programs have continued since the one on the screen reached its limit."""
+        live = self._run.session.real_time
+        return None if live is None or live.history.tree is self._run.driver.history.tree else live.history
+
+    def offer_to_save(self, leave: Callable[[], None]) -> None:
+        """Ask whether to save the traffic, and then call `leave`, unless the user cancels."""
+        from app.ui.screens.live.dialogs.unsaved_traffic import UnsavedTrafficDialog  # imported late: few runs need it
+
+        if not any(isinstance(screen, UnsavedTrafficDialog) for screen in self._host.app.screen_stack):
+            self._host.open_dialog(UnsavedTrafficDialog(self.recording.unused_file_name(), self._save_traffic, leave))
+
+    def _save_traffic(self, file: str) -> None:
+        """Save the traffic up to the present in `file`. Raises FileError."""
+        if (history := self._newer_history) is None:
+            self._save_or_download(file)
+        else:
+            self.recording.save_history(history, file)
 
     def _download(self, file: str) -> None:
         """Send the run so far to the browser, as a recording named `file`. Raises FileError."""
