@@ -38,8 +38,9 @@ def test_the_selection_and_marked_text_are_copied(terminal: Open) -> None:
     here = terminal(*GOSSIP, "--paused", TMUX="")
     here.wait_for("PAUSED", "publishes")
     here.press("y")
-    here.wait_for("Copied", "(swarmscope play gossip --preset defaults --seed 7 -p agents=8")
+    here.wait_for("Copied", "(swarmscope play gossip --preset defaults")
     assert copied(here)[-1].startswith("a-01: informed")
+    assert "(swarmscope play gossip --preset defaults --seed 7 -p agents=8" in copied(here)[-1]
     drag(here, "publishes")
     here.wait_until(lambda: copied(here)[-1] == "publishes", "the marked text in the clipboard")
     here.press("2")
