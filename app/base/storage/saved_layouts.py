@@ -15,7 +15,7 @@ MAX_LENGTH_CELLS = 100_000
 
 Length = Annotated[int, Meta(ge=1, le=MAX_LENGTH_CELLS)]
 Sizes = dict[str, tuple[Length, ...]]
-"""The lengths of the parts of each division, by the path of that division."""
+"""The lengths of the parts of each division, by a key that names that division."""
 
 
 class SavedLayout(Struct, frozen=True):

@@ -21,6 +21,7 @@ from app.ui.screens.live.layout.layout_presets import (
     OVERVIEW,
     PRESET_ALIASES,
     PRESETS,
+    SMALL_PANES_PATH,
     Division,
     RowNeeds,
     SizeClass,
@@ -31,7 +32,7 @@ from app.ui.screens.live.layout.layout_presets import (
     size_class,
     widen_messages,
 )
-from app.ui.screens.live.layout.pane_geometry import lay_out
+from app.ui.screens.live.layout.pane_geometry import chosen_lengths, lay_out
 from app.ui.screens.live.layout.panes import LivePanes
 from app.ui.screens.timers import call_after
 from engine.base.viewdata.main_view import StageView
@@ -169,9 +170,16 @@ class LayoutController:
             current=self.current,
             substitute=self._substitute,
             needs=self._row_needs or RowNeeds(),
+            widths=self._inherited_widths(),
         )
         is_narrow = self._panes.messages.view_name == "pending" and area.width < BROAD_COLUMNS
         return widen_messages(division) if is_narrow and self.current == MESSAGES else division
+
+    def _inherited_widths(self) -> Sequence[int]:
+        """Return the widths of the three small panes in one row, unless the wide arrangement has its own."""
+        sizes = self._saved_layout.sizes.get(OVERVIEW, {})
+        has_own_widths = bool(chosen_lengths(sizes, SMALL_PANES_PATH, parts=2))
+        return () if has_own_widths else chosen_lengths(sizes, SMALL_PANES_PATH, parts=3)
 
     # Focus and zoom
 

@@ -12,7 +12,7 @@ from textual.message import Message
 from textual.widget import Widget
 
 from app.ui.screens.live.layout.layout_presets import Division, pane_numbers, path_to_pane
-from app.ui.screens.live.layout.pane_geometry import Border, Sizes, lay_out, lengths_after_move
+from app.ui.screens.live.layout.pane_geometry import Border, Sizes, lay_out, lengths_after_move, size_key
 
 LEFT_BUTTON = 1
 
@@ -90,8 +90,11 @@ class PaneContainer(Container):
         return False
 
     def _move(self, border: Border, cells: int) -> bool:
+        """Move `border`. A vertical one also fixes the other widths, whose defaults follow another arrangement."""
         lengths = lengths_after_move(border, cells)
-        self.sizes = {**self.sizes, border.path: lengths}
+        vertical = [other for other in self._borders() if border.is_vertical and other.is_vertical]
+        widths = {size_key(other.path, len(other.lengths)): other.lengths for other in vertical}
+        self.sizes = {**self.sizes, **widths, size_key(border.path, len(lengths)): lengths}
         self._invalidate_layout()
         return lengths != border.lengths
 

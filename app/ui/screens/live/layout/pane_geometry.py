@@ -14,7 +14,7 @@ MIN_PANE_SIZE = Size(20, 3)  # without the rows of the frame
 MIN_MAIN_VIEW_SIZE = Size(40, 6)
 
 Sizes = Mapping[str, Sequence[int]]
-"""The lengths that the user gave to the parts of each division, by the path of that division."""
+"""The lengths that the user gave to the parts of each division, by the `size_key` of that division."""
 
 
 class Border(NamedTuple):
@@ -35,6 +35,17 @@ class PaneLayout(NamedTuple):
     borders: list[Border]
 
 
+def size_key(path: str, parts: int) -> str:
+    """Return the key of a division's lengths. The panes that share a path differ in number between arrangements."""
+    return f"{path}/{parts}"
+
+
+def chosen_lengths(sizes: Sizes, path: str, parts: int) -> Sequence[int]:
+    """Return the lengths that the user gave to a division, if any. Releases before 2.0.0 stored them by path alone."""
+    lengths = sizes.get(size_key(path, parts)) or sizes.get(path, ())
+    return lengths if len(lengths) == parts else ()
+
+
 def lay_out(
     division: Division, region: Region, sizes: Sizes, frame: int, path: str = "", *, is_row: bool = False
 ) -> PaneLayout:
@@ -42,8 +53,7 @@ def lay_out(
 
     `is_row` is whether its parts lie side by side.
     """
-    chosen = sizes.get(path, ())
-    shares = chosen if len(chosen) == len(division) else [share for share, _ in division]
+    shares = chosen_lengths(sizes, path, len(division)) or [share for share, _ in division]
     min_sizes = [_min_size(part, frame, is_row=not is_row) for _, part in division]
     min_lengths = tuple([size.width if is_row else size.height for size in min_sizes])
     lengths = divide(region.width if is_row else region.height, shares, min_lengths)

@@ -143,6 +143,45 @@ async def test_a_click_in_the_title_bar_selects_a_view(keys, text) -> None:
         assert screen.panes.messages.view_name == "exchanges"
 
 
+def small_widths(screen) -> list[int]:
+    return [regions(screen)[pane].width for pane in (AGENTS, MESSAGES, METRICS)]
+
+
+WIDE, NARROW = (130, 40), (110, 40)  # In a wide terminal, Metrics extends beside Events.
+
+
+async def test_each_arrangement_of_the_small_panes_keeps_its_widths() -> None:
+    async with open_live_screen(size=WIDE) as (screen, pilot):
+        assert regions(screen)[METRICS].bottom == regions(screen)[EVENTS].bottom
+        chosen = {}
+        for size, keys in ((WIDE, "2LL"), (NARROW, "2HH3HH")):
+            await resize(pilot, *size)
+            before = small_widths(screen)
+            await press(pilot, *keys)
+            chosen[size] = small_widths(screen)
+            assert chosen[size] != before
+        await resize(pilot, *WIDE)
+        assert small_widths(screen) == chosen[WIDE]
+        await press(pilot, "L")
+        await resize(pilot, *NARROW)
+        assert small_widths(screen) == chosen[NARROW]
+
+
+@pytest.mark.parametrize(
+    "stored",
+    [{"100": (52, 26, 52)}, {"1": (78, 52), "100": (52, 26)}],
+    ids=["one row, as in 1.6.0", "wide, as in 1.7.0"],
+)
+async def test_widths_of_earlier_releases_apply_in_a_wide_terminal_and_outlast_a_narrow_one(stored) -> None:
+    SavedLayouts().save("gossip", "medium", SavedLayout("overview", {"overview": stored}))
+    async with open_live_screen(size=WIDE) as (screen, pilot):
+        assert small_widths(screen) == [52, 26, 52]
+        await resize(pilot, *NARROW)
+        await press(pilot, "2", "H")
+    saved = SavedLayouts().get("gossip", "medium")
+    assert saved is not None and stored.items() < saved.sizes["overview"].items()
+
+
 async def test_layout_and_sizes_survive_a_restart_for_this_scenario_and_size() -> None:
     async with open_live_screen(scenario="pbft") as (screen, pilot):
         await press(pilot, "f2", "f2", "f2", "J")
