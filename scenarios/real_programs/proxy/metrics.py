@@ -49,7 +49,9 @@ class ProxyMetrics(Scenario):
     repeated_executions = counter(RepeatedExecution, "duplicates and retries of work that the server had received")
     incomplete_streams = counter(StreamEndedEarly, "streams that ended before their last message")
     stray_lines = counter("stray lines", "lines on a stdio server's standard output that were not MCP messages")
-    invalid_replies = counter("invalid replies", "replies that were not valid JSON, or lacked the id of their request")
+    invalid_replies = counter(
+        "invalid replies", "replies that were not valid JSON, lacked the id of their request, or came after its reply"
+    )
     faults = counter(FaultApplied, "messages to which a fault applied")
     latency_p50 = percentile("latency", 0.5, "median time from a request to its last reply")
     latency_p95 = percentile("latency", 0.95, "95th percentile of that time")

@@ -41,6 +41,7 @@ class Transit:
 
     def __init__(self, size: int, deliver: Deliver | None) -> None:
         self.size = size
+        self.is_delivered = False
         self._outcomes: asyncio.Queue[Failure | Literal["settled"] | None] = asyncio.Queue()
         self.deliver = deliver or self._outcomes.put_nowait
 
@@ -94,6 +95,9 @@ class Gateway(WatchSource):
     def on_note(self, note: Noted) -> None:
         super().on_note(note)
         if isinstance(note.data, Forward) and (transit := self._transits.get(note.data.packet.message.number)):
+            if transit.is_delivered:  # A fault has duplicated it, so the program may answer twice.
+                self.observer.requests.expect_another_reply(note.data.packet.message.number)
+            transit.is_delivered = True
             transit.deliver(note.data.packet.failure)
 
     def on_tick(self) -> None:
@@ -163,6 +167,7 @@ class Gateway(WatchSource):
 
     def report_resumption(self, request: Observed) -> None:
         """Record that the server has accepted a request that resumes the stream of `request`."""
+        self.observer.requests.expect_another_reply(request.message.number)  # The server may replay its reply.
         self._submit("resumes", request.message.number)
 
     def report_standard_error(self, omitted: int, text: str) -> None:

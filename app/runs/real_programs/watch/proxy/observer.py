@@ -270,6 +270,9 @@ class Observer:
             self.requests.add(session, observed)
         elif ended := message.cancels or (message.is_last and message.answers):
             self.requests.close(ended)
+        is_answer = summary.kind in ("response", "error") and request is not None and is_json_rpc(value)
+        if is_answer and not self.requests.count_reply(message.answers):
+            return observed.changed(violation=outcomes.second_reply(message))
         return observed
 
     def _remember_hints(self, reply: Any) -> None:

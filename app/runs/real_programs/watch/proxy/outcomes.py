@@ -1,4 +1,4 @@
-"""Reads what a message says about the work of its call, and checks the id of a reply."""
+"""Reads what a message says about the work of its call, and checks that a reply matches a request."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from engine.base.errors import abbreviate
 from engine.base.viewdata.short_forms import short_form
 from engine.protocols.wire import WireSummary
 from engine.protocols.wire.fields import JsonObject, as_id, as_object
+from scenarios.real_programs.proxy.messages import Message
 from scenarios.real_programs.proxy.summaries import first_text
 from scenarios.real_programs.proxy.tasks import FAILED_STATES
 
@@ -86,6 +87,12 @@ def id_violation(reply: Any, request: WireSummary | None) -> str:
     if request.kind == "notification":
         return f"answered the notification {request.method}, {sent}. A notification gets no reply"
     return f"answered the request {_quoted(request.id)} {sent}. {rule}, of the same type"
+
+
+def second_reply(reply: Message) -> str:
+    """Return how `reply` breaks the rule that a request gets one result or one error (JSON-RPC 2.0, section 5)."""
+    content = "an error" if reply.kind == "error" else "a result"
+    return f"answered {reply.subject} again, with {content}. A request gets only one reply"
 
 
 def _payload(value: Any) -> JsonObject:

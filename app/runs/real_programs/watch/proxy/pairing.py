@@ -29,12 +29,15 @@ class RequestTable:
         self._open: Recent[int, tuple[str, str]] = Recent(MAX_REQUESTS)  # a client's request → session, fingerprint
         self._open_fingerprints: Recent[str, int] = Recent(MAX_REQUESTS)
         self._sessionless: Recent[Hashable, list[int]] = Recent(MAX_REQUESTS)  # overlapping requests, by headers and id
+        self._replies_due: Recent[int, int] = Recent(MAX_REQUESTS)  # by request number
 
     def add(self, session: str, request: Observed) -> None:
         message, summary = request.message, request.summary
         if summary.id is None:
             return
         request = request.with_content("")
+        earlier = self._by_id.get((session, request.sender, summary.id))  # Its reply will seem to answer this request.
+        self._replies_due.put(message.number, 1 + (self._replies_due.get(earlier.message.number, 0) if earlier else 0))
         self._by_id.put((session, request.sender, summary.id), request)
         if summary.progress_token is not None:
             self._by_progress_token.put((session, request.sender, summary.progress_token), request)
@@ -52,6 +55,19 @@ class RequestTable:
         _, fingerprint = self._open.pop(number, ("", ""))
         if self._open_fingerprints.get(fingerprint) == number:
             del self._open_fingerprints[fingerprint]
+
+    def expect_another_reply(self, number: int) -> None:
+        """Record that the request `number` may be answered once more, because it was repeated or resumed."""
+        if number in self._replies_due:
+            self._replies_due[number] += 1
+
+    def count_reply(self, number: int) -> bool:
+        """Record a result or an error for the request `number`, and return whether one was still due."""
+        if self._replies_due.get(number) == 0:
+            return False
+        if number in self._replies_due:
+            self._replies_due[number] -= 1
+        return True
 
     def with_id(self, session: str, sender: Side, call_id: int | str) -> Observed | None:
         """Return the latest request with `call_id`. Like the official clients, accept `"1"` for 1, and the reverse."""

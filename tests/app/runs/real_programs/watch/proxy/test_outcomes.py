@@ -245,6 +245,59 @@ async def test_over_http_a_reply_to_a_notification_or_with_another_id_is_named()
     assert anomalies(sim) == ["invalid-reply"] * 3 and "A notification gets no reply" in sim.findings()[0].message
 
 
+ERROR = {"jsonrpc": "2.0", "id": 1, "error": {"code": -32603, "message": "broken"}}
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "phrase", "status"),
+    [
+        (result(1), ERROR, "an error", "ok"),
+        (ERROR, result(1), "a result", "error"),
+        (result(1), result(1), "a result", "ok"),
+    ],
+)
+async def test_a_second_reply_to_one_call_is_invalid(first, second, phrase, status):
+    async with Conversation() as talk:
+        talk.say("client", tool_call(1))
+        talk.say("server", first)
+        talk.say("server", second)
+    [finding] = talk.sim.findings()
+    assert finding.evidence["type"] == "invalid-reply" and f"tools/call charge again, with {phrase}" in finding.message
+    assert talk.sim.metrics()["invalid_replies"] == 1 and rows(talk.sim)[0][2] == status
+
+
+async def test_a_second_reply_of_the_client_is_invalid():
+    async with Conversation() as talk:
+        talk.say("server", request(1, "roots/list"))
+        talk.say("client", result(1, roots=[]))
+        talk.say("client", ERROR)
+    assert anomalies(talk.sim) == ["invalid-reply"]
+
+
+async def test_over_http_a_second_reply_in_a_stream_is_invalid():
+    async with scripted() as (post, sim):
+        await post(tool_call(1), [result(1), ERROR])
+        await post(send(2, "SendStreamingMessage"), [task(2, "WORKING"), task(2, "COMPLETED")])
+    assert anomalies(sim) == ["invalid-reply"]
+
+
+@pytest.mark.parametrize(
+    ("script", "requests", "replies", "invalid"),
+    [
+        ("fault duplicate requests", 1, 2, 0),
+        ("fault duplicate requests", 1, 3, 1),
+        ("fault duplicate replies", 1, 1, 0),
+        ("", 2, 2, 0),
+    ],
+)
+async def test_each_copy_of_a_request_may_get_a_reply(script, requests, replies, invalid):
+    async with Conversation(script, has_manual_clock=True) as talk:
+        for side, message in [("client", tool_call(1))] * requests + [("server", result(1))] * replies:
+            talk.wait(1)
+            talk.say(side, message)
+    assert talk.sim.metrics()["invalid_replies"] == invalid
+
+
 def repetitions(sim):
     texts = [finding.message for finding in sim.findings() if "ran twice" in finding.message]
     return ["certainly" if "certainly" in text else "possibly" for text in texts]
