@@ -61,7 +61,8 @@ def check(
 
     If SCENARIO is an exercise file, it is played to its end. Each step must complete with one correct answer.
 
-    Exit status: 0 if all checks pass, 1 if a check of a scenario fails, 2 for an invalid definition or exercise.
+    Exit status: 0 if all checks pass, 1 if a check of a scenario fails or a definition has an evaluation error, 2 for
+    an invalid definition or exercise.
     """
     from scenarios.registry import find
 
@@ -105,7 +106,9 @@ def check(
         print_text(output.as_json({"scenario": scenario_class.name, "checks": reports, "evidence": evidence.as_data()}))
     elif has_passed:
         print_text("\n" + evidence.report("✓ All checks passed."))
-    return strict_status(evidence.strict_problem, strict=strict) if has_passed else EXIT_FAILED
+    if not has_passed or evidence.evaluation_error:
+        return EXIT_FAILED
+    return strict_status(evidence.strict_problem, strict=strict)
 
 
 @click.command(name="list")

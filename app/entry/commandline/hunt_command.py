@@ -76,7 +76,9 @@ class HuntCommand:
             replay_command = self.replay_command(file) if file else ""
             how_to_repeat = "\n".join([*self.advice(search.space, counterexample), self.how_to_repeat(counterexample)])
             print_text(format_counterexample(search, counterexample, explanation, how_to_repeat, replay_command))
-        return strict_status(search.strict_problem, strict=options.strict) if counterexample is None else EXIT_FAILED
+        if counterexample is not None or search.evidence.evaluation_error:
+            return EXIT_FAILED
+        return strict_status(search.strict_problem, strict=options.strict)
 
     def new_search(self, options: SearchOptions, on_progress: Callable[[Any], bool]) -> Hunt | ExhaustiveHunt:
         """Return the search, which has not run yet."""

@@ -10,7 +10,7 @@ from app.program import EXIT_FAILED
 strict_option = click.option(
     "--strict",
     is_flag=True,
-    help="For CI: also fail on an inconclusive or incomplete result, or a workflow's evaluation error.",
+    help="For CI: also fail on an inconclusive or incomplete result.",
 )
 
 

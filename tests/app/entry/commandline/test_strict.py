@@ -1,7 +1,6 @@
 """`run`, `check` and `hunt` state the evidence of a pass in one form, and `--strict` fails a result without any."""
 
 import json
-import shlex
 
 import pytest
 
@@ -82,14 +81,14 @@ def test_each_side_of_a_comparison_has_its_own_evidence(capsys):
     )
 
 
-def test_an_evaluation_error_of_a_workflow_fails_but_a_fail_state_does_not(capsys, tmp_path):
+def test_an_evaluation_error_of_a_workflow_fails_but_a_fail_state_does_not(capsys, run_cli, tmp_path):
     def define(**state):
         (tmp_path / "flow.json").write_text(json.dumps({"StartAt": "A", "States": {"A": state}}))
 
     define(Type="Fail", Error="Declined")
     assert "Operations completed: 1;" in command_output(capsys, "run", "flow.json", "--strict", "-p", "executions=1")
     define(Type="Pass", Parameters={"sum.$": "States.StringToJson('[')"}, End=True)
-    assert "! Evaluation error in e-1: States.IntrinsicFailure" in rejected(capsys, "run", "flow.json").out
-    out = rejected(capsys, "hunt", "flow.json", "--budget", "5", "--jobs", "1").out
+    assert "✗ Evaluation error in e-1: States.IntrinsicFailure" in run_cli("run flow.json", 1).out
+    out = run_cli("hunt flow.json --budget 5 --jobs 1", 1).out
     command = out.partition("The error occurs in: swarmscope ")[2].splitlines()[0]
-    assert "States.IntrinsicFailure" in rejected(capsys, *shlex.split(command)).err
+    assert "States.IntrinsicFailure" in run_cli(command, 1).out
