@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from scenarios.workflow.asl.values import MAX_PAYLOAD_BYTES, from_text, is_placeholder, to_text
+from scenarios.workflow.asl.values import MAX_DEPTH, MAX_PAYLOAD_BYTES, PLACEHOLDER, is_placeholder, to_text
 
 MAX_TEXT_LENGTH = 8 * MAX_PAYLOAD_BYTES  # characters that the functions of one state machine may produce
 
@@ -19,27 +19,36 @@ _PSEUDO_PARAMETERS = {
     "AWS::URLSuffix": "amazonaws.com",
 }
 _VARIABLE = re.compile(r"\$\{(!?)([^{}\n]+)\}")
-# The fields of a definition that take a number or a truth value, although a parameter is always text.
-_TYPED_FIELD = re.compile(r"(\w*Seconds|Max\w+|BackoffRate|Tolerated\w+|Numeric\w+|BooleanEquals)(?<!Path)")
+_LOOKUPS = ("FindInMap", "ImportValue", "Select")  # their placeholders include the arguments, so that they differ
 
 
-class TextLimitError(ValueError):
-    """Functions that produce too much text."""
+class ResolutionError(ValueError):
+    """Functions or substitutions that refer to themselves, or that produce too much text."""
 
 
 class Resolver:
-    """Replaces functions by their values. A parameter has its Default, and an unknown value is a placeholder."""
+    """Replaces functions by their values. A parameter has its Default, and an unknown value is a placeholder.
+
+    Its methods raise ResolutionError.
+    """
 
     def __init__(self, template: Mapping[str, Any]) -> None:
-        parameters = template.get("Parameters")
         self._values = dict(_PSEUDO_PARAMETERS)
-        for name, parameter in parameters.items() if isinstance(parameters, dict) else ():
-            if isinstance(parameter, dict) and parameter.get("Default", "") != "":
-                self._values[name] = _as_text(parameter["Default"])
+        for name, parameter in as_object(template.get("Parameters")).items():
+            if (default := _default_of(as_object(parameter))) is not None:
+                self._values[name] = default
+        self._mappings = template.get("Mappings")
+        self._conditions = as_object(template.get("Conditions"))
+        self._truths: dict[str, bool | None] = {}
+        self._open_conditions: list[str] = []  # those that are being evaluated
+        self._unknown_names: set[str] = set()  # the placeholders that functions have produced
+        self._depth = 0
         self._length = 0
+        self.unknown_conditions: dict[str, None] = {}
+        """The conditions that depend on an unknown value, and have counted as true."""
 
     def resolve(self, value: Any) -> Any:
-        """Return `value` without functions. Raises TextLimitError."""
+        """Return `value` without functions."""
         if isinstance(value, list):
             return [item for item in map(self.resolve, value) if item is not _NO_VALUE]
         if not isinstance(value, dict):
@@ -47,57 +56,144 @@ class Resolver:
         if is_function(value):
             ((name, argument),) = value.items()
             return self._call(name.removeprefix("Fn::"), argument)
-        members = {key: _typed(key, member, self.resolve(member)) for key, member in value.items()}
+        members = {key: self.resolve(member) for key, member in value.items()}
         return {key: member for key, member in members.items() if member is not _NO_VALUE}
 
     def _call(self, name: str, argument: Any) -> Any:
-        match name, argument if name == "If" else self.resolve(argument):
+        if name != "If":  # which evaluates only one of its branches
+            argument = self.resolve(argument)
+        match name, argument:
             case "Ref", str(target):
-                return self._counted(self._values.get(target, f"${{{target}}}"))
+                return self._counted(self._values[target]) if target in self._values else self._placeholder(target)
             case "GetAtt", str(target):
-                return f"${{{target}}}"
+                return self._placeholder(target)
             case "GetAtt", [str(resource), str(attribute)]:
-                return f"${{{resource}.{attribute}}}"
+                return self._placeholder(f"{resource}.{attribute}")
             case "Sub", str(text):
-                return self._fill(text, self._values)
+                return self._sub(text, self._values)
             case "Sub", [str(text), dict(variables)]:
-                return self._fill(text, self._values | variables)
+                return self._sub(text, self._values | variables)
             case "Join", [str(separator), list(parts)]:
                 self._counted(separator, times=len(parts))
-                return separator.join(map(_as_text, parts))
-            case "If", [_, chosen, _]:  # conditions count as true
-                return self.resolve(chosen)
+                return separator.join(map(as_text, parts))
+            case "Split", [str(separator), str(text)] if separator and _is_known(text):
+                return text.split(separator)
+            case "Select", [index, list(items)] if as_text(index) in map(str, range(len(items))):
+                return items[int(index)]
+            case "If", [condition, if_true, if_false]:
+                return self.resolve(if_true if self._counts_as_true(as_text(condition)) else if_false)
+            case "FindInMap", [mapping, key, field, *options]:
+                if (found := self._find_in_map([mapping, key, field], options)) is not None:
+                    return self._counted(found)
             case "ToJsonString", value if value is not _NO_VALUE:
                 return self._counted(to_text(value))
+        words = re.findall(r"\w[\w:/-]*", to_text(argument)) if name in _LOOKUPS and argument is not _NO_VALUE else []
+        return self._placeholder(".".join([name, *words]))
+
+    def _placeholder(self, name: str) -> str:
+        self._unknown_names.add(name)
         return f"${{{name}}}"
 
-    def substitute(self, value: Any, substitutions: Mapping[str, Any]) -> Any:
-        """Return a definition with its DefinitionSubstitutions applied. Raises TextLimitError."""
-        if isinstance(value, str):
-            return self._fill(value, substitutions, has_escapes=False)
-        if isinstance(value, list):
-            return [self.substitute(item, substitutions) for item in value]
-        if not isinstance(value, dict):
-            return value
-        return {
-            self.substitute(key, substitutions): _typed(key, member, self.substitute(member, substitutions))
-            for key, member in value.items()
-        }
+    def _find_in_map(self, keys: list[Any], options: list[Any]) -> Any:
+        """Return a value of Mappings, or None if it is unknown."""
+        if not _is_known(keys):
+            return None
+        value = self._mappings
+        for key in keys:
+            value = as_object(value).get(as_text(key))
+        return as_object(options[0]).get("DefaultValue") if value is None and options else value
 
-    def _fill(self, text: str, variables: Mapping[str, Any], *, has_escapes: bool = True) -> str:
+    def _sub(self, text: str, variables: Mapping[str, Any]) -> str:
         def replacement(match: re.Match[str]) -> str:
             if match[1]:
-                return f"${{{match[2]}}}" if has_escapes else match[0]
+                return f"${{{match[2]}}}"
             value = variables.get(match[2], _NO_VALUE)
-            return match[0] if value is _NO_VALUE or is_placeholder(value) else str(self._counted(_as_text(value)))
+            if value is _NO_VALUE or is_placeholder(value):
+                return self._placeholder(match[2])
+            return str(self._counted(as_text(value)))
 
         return _VARIABLE.sub(replacement, text)
 
+    # Conditions
+
+    def _counts_as_true(self, condition: str) -> bool:
+        truth = self._condition(condition)
+        if truth is None:
+            self.unknown_conditions[condition] = None
+        return truth is not False
+
+    def _condition(self, name: str) -> bool | None:
+        """Return the value of the condition `name`, or None if it is unknown."""
+        if name not in self._truths:
+            if name in self._open_conditions:
+                raise ResolutionError(f"the condition {name} depends on itself")
+            self._open_conditions.append(name)
+            self._truths[name] = self._truth(self._conditions.get(name))
+            self._open_conditions.pop()
+        return self._truths[name]
+
+    def _truth(self, expression: Any) -> bool | None:
+        self._depth += 1
+        if self._depth > MAX_DEPTH // 2:
+            raise ResolutionError(f"its conditions are nested too deeply: the limit is {MAX_DEPTH // 2} levels")
+        truth = None
+        match expression:
+            case bool():
+                truth = expression
+            case {"Condition": str(name)} | {"Fn::Condition": str(name)}:
+                truth = self._condition(name)
+            case {"Fn::Equals": [_, _] as operands}:
+                values = self.resolve(operands)
+                if len(values) == 2 and _is_known(values):
+                    truth = as_text(values[0]) == as_text(values[1])
+            case {"Fn::Not": [operand]}:
+                truth = None if (inner := self._truth(operand)) is None else not inner
+            case {"Fn::And": list(operands)} | {"Fn::Or": list(operands)}:
+                decisive = "Fn::Or" in expression
+                truths = [self._truth(operand) for operand in operands]
+                truth = decisive if decisive in truths else None if None in truths else not decisive
+        self._depth -= 1
+        return truth
+
+    # DefinitionSubstitutions
+
+    def substitute(self, text: str, substitutions: Mapping[str, Any]) -> str:
+        """Return the text of a definition with its DefinitionSubstitutions applied.
+
+        AWS replaces them before it parses the text, and also within each other's values.
+        """
+        expanded: dict[str, str] = {}
+
+        def replacement(match: re.Match[str]) -> str:
+            name = match[2]
+            if match[1] or name not in substitutions:
+                return match[0]
+            if name not in expanded:
+                expanded[name] = self._expand(name, substitutions)
+            return match[0] if is_placeholder(expanded[name]) else str(self._counted(expanded[name]))
+
+        return _VARIABLE.sub(replacement, text)
+
+    def _expand(self, name: str, substitutions: Mapping[str, Any]) -> str:
+        """Return the value of the substitution `name`, with the other substitutions applied to it."""
+
+        def replacement(match: re.Match[str]) -> str:
+            if match[1] or match[2] not in substitutions or match[2] in self._unknown_names:
+                return match[0]
+            return str(self._counted(as_text(substitutions[match[2]])))
+
+        text = as_text(substitutions[name])
+        for _ in range(MAX_DEPTH):
+            previous, text = text, _VARIABLE.sub(replacement, text)
+            if text == previous:
+                return text
+        raise ResolutionError(f"the substitution {name} leads to one that contains itself")
+
     def _counted(self, value: Any, times: int = 1) -> Any:
-        """Count the length of a text that a function produces, because nested functions multiply it."""
-        self._length += times * len(value) if isinstance(value, str) else 0
+        """Count the length of a value that a function produces, because nested functions multiply it."""
+        self._length += 0 if value is _NO_VALUE else times * len(as_text(value))
         if self._length > MAX_TEXT_LENGTH:
-            raise TextLimitError(f"its functions produce too much text: the limit is {MAX_TEXT_LENGTH:,} characters")
+            raise ResolutionError(f"its functions produce too much text: the limit is {MAX_TEXT_LENGTH:,} characters")
         return value
 
 
@@ -106,15 +202,25 @@ def is_function(value: Any) -> bool:
     return isinstance(value, dict) and len(value) == 1 and any(key == "Ref" or key.startswith("Fn::") for key in value)
 
 
-def _as_text(value: Any) -> str:
+def as_object(value: Any) -> dict[str, Any]:
+    """Return `value` if it is an object, and otherwise an empty one."""
+    return value if isinstance(value, dict) else {}
+
+
+def as_text(value: Any) -> str:
+    """Return `value` as a parameter or a substitution holds it."""
     return value if isinstance(value, str) else to_text(value)
 
 
-def _typed(key: str, original: Any, value: Any) -> Any:
-    """Convert the text that has replaced `original` to the number or the truth value that the field `key` needs."""
-    if isinstance(value, str) and value != original and _TYPED_FIELD.fullmatch(key):
-        try:
-            return from_text(value)
-        except ValueError:
-            return value
-    return value
+def _default_of(parameter: Mapping[str, Any]) -> str | list[str] | None:
+    """Return the value that `parameter` has by default, or None if that is unknown."""
+    kind, default = as_text(parameter.get("Type")), parameter.get("Default")
+    if default is None or kind.startswith("AWS::SSM::Parameter::Value"):  # its Default is a key of Parameter Store
+        return None
+    if kind == "CommaDelimitedList" or kind.startswith("List<"):
+        return [item.strip() for item in as_text(default).split(",")]
+    return as_text(default)
+
+
+def _is_known(value: Any) -> bool:
+    return not any(map(PLACEHOLDER.search, map(as_text, value if isinstance(value, list) else [value])))

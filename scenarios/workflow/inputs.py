@@ -13,8 +13,8 @@ from engine.base.errors import FileError
 from scenarios.inputs.text import MEGABYTE, FileType, user_path
 from scenarios.workflow import stacks
 from scenarios.workflow.asl.compiler import Definition, definition_from_text
-from scenarios.workflow.asl.documents import is_inline_object, read_document
-from scenarios.workflow.asl.errors import StatesError
+from scenarios.workflow.asl.documents import is_inline_object, parse_document, read_document, read_document_text
+from scenarios.workflow.asl.errors import DocumentError, StatesError, Unsupported
 from scenarios.workflow.asl.json_reader import parse_json
 from scenarios.workflow.asl.source import Document
 from scenarios.workflow.asl.values import check_payload
@@ -42,11 +42,24 @@ def load_definition(source: str, state_machine: str = "", definition_uri: str = 
         if state_machine or definition_uri:
             name = "state_machine" if state_machine else "definition_uri"
             raise FileError(f"{name} applies to a CloudFormation template, and {document.label} is a definition")
-        return _compile(document, INLINE_NAME if is_inline_object(source) else machine_name(source))
+        return _supported(_compile(document, definition_name(source)))
     name = stacks.choose_machine(document, state_machine)
     resource = stacks.StateMachineResource(document, name)
     file = None if resource.is_embedded else resource.read_file(definition_uri, DEFINITION_FILE)
-    return _compile_resource(document, name, file)
+    definition = _compile_resource(document, name, file)
+    return definition if stacks.is_from_older_recording(document) else _supported(definition)
+
+
+def _supported(definition: Definition) -> Definition:
+    """Return `definition`. Raises DocumentError if it can run here, but AWS rejects it."""
+    if problems := [problem for problem in definition.warnings if isinstance(problem, Unsupported)]:
+        raise DocumentError(problems)
+    return definition
+
+
+def definition_name(source: str) -> str:
+    """Return the name of the state machine in a file or a JSON text that is not a template."""
+    return INLINE_NAME if is_inline_object(source) else machine_name(source)
 
 
 def read_definition(source: str) -> Document:
@@ -56,7 +69,7 @@ def read_definition(source: str) -> Document:
     if re.fullmatch(r"[\w-]{0,40}", source) and not user_path(source).is_file():
         hint = suggest(source.lower(), BUILT_IN) or f"; name a file, or one of {', '.join(BUILT_IN)}"
         raise FileError(f"there is no definition {source!r}{hint}")
-    return read_document(source, DEFINITION_FILE)
+    return parse_document(read_document_text(source, DEFINITION_FILE), source, detects_cloudformation=True)
 
 
 def referenced_file(source: str, state_machine: str) -> str:
@@ -74,7 +87,7 @@ def _compile(document: Document, name: str) -> Definition:
 
 
 @lru_cache(maxsize=16)
-def _compile_resource(template: Document, name: str, file: Document | None) -> Definition:
+def _compile_resource(template: Document, name: str, file: stacks.DefinitionFile | None) -> Definition:
     return Definition(stacks.StateMachineResource(template, name).definition(file), name)
 
 

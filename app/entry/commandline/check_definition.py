@@ -17,14 +17,14 @@ from app.base.storage.files import STDOUT, open_output, shell_quote
 from app.base.system.platforms import program_command
 from app.entry.commandline.options import check_outputs
 from app.entry.commandline.strict import strict_status
-from app.program import EXIT_USAGE
+from app.program import EXIT_FAILED, EXIT_USAGE
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.params import read_params
 from engine.runtime.observers.evidence import Evidence, RepeatableRun
 from scenarios.definition_files import SCENARIO, definition_params
 from scenarios.inputs.parameters import input_files
 from scenarios.workflow import stacks
-from scenarios.workflow.asl.errors import DocumentError, Problem, Unsupported
+from scenarios.workflow.asl.errors import DocumentError, Problem
 from scenarios.workflow.data import RunData
 from scenarios.workflow.generation.mock_file import mock_file_of
 from scenarios.workflow.generation.review import Review, review
@@ -80,7 +80,9 @@ def check_definition(
             print_text(evidence.report("✓ No evaluation error found."))
         if mocks and test_cases:
             _print_test_cases(file, params, mocks, test_cases)
-    return EXIT_USAGE if errors else strict_status(evidence.strict_problem, strict=strict)
+    if errors:
+        return EXIT_USAGE
+    return EXIT_FAILED if evidence.evaluation_error else strict_status(evidence.strict_problem, strict=strict)
 
 
 def _validate(file: str, params: Mapping[str, str], seed: int) -> list[_Verdict]:
@@ -101,8 +103,6 @@ def _validate_machine(file: str, params: Mapping[str, str], seed: int) -> _Verdi
         definition = load_definition(file, machine, params.get("definition_uri", ""))
     except DocumentError as error:
         return _Verdict(machine, errors=error.problems)
-    if unsupported := [problem for problem in definition.warnings if isinstance(problem, Unsupported)]:
-        return _Verdict(machine, errors=unsupported)
     values = {**definition_params(file), **params}
     data = _load_data(values)
     cases = review(data)
@@ -166,7 +166,10 @@ def _print_verdicts(file: str, verdicts: Sequence[_Verdict]) -> None:
             for problem in verdict.warnings:
                 print_error(f"warning: {problem}")
             subject = f"{verdict.machine} in {file}" if verdict.machine else file
-            print_text(f"✓ {subject} is a valid definition with {plural(verdict.states, 'state')}")
+            if errors := verdict.cases.errors:
+                print_text(f"✗ {subject} has {plural(len(errors), 'evaluation error')}")
+            else:
+                print_text(f"✓ {subject} is a valid definition with {plural(verdict.states, 'state')}")
             _print_cases(verdict.cases)
 
 

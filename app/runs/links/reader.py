@@ -62,6 +62,7 @@ def scenario_in_link(link: str) -> str:
 
 def _read_run(scenario: str, kind: type[Scenario], name: str, text: str) -> Session:
     """Return the session for `VERSION/DATA`, which holds a recording of the scenario that links call `name`."""
+    from app.runs.recordings.old_definitions import migrate_definition
     from app.runs.recordings.reader import parse_recording
 
     def find_scenario(_file: str, recorded_name: str, _source: str) -> tuple[type[Scenario], str]:
@@ -78,6 +79,7 @@ def _read_run(scenario: str, kind: type[Scenario], name: str, text: str) -> Sess
     if not recording.whole or len(recording.branches) > 1 or recording.inputs or recording.attachments:
         raise LinkError("the link is invalid: it must hold one complete branch and no file; ask for a new link")
     recording = recording._replace(source="", found="", tutorial="")  # Without a source, the run is always checked.
+    recording = migrate_definition(recording)
     return Session(scenario, recording.params, recording.seed, paused=True, replay=Replay(recording, opens_at_end=True))
 
 

@@ -35,7 +35,7 @@ class Definition:
         self.name = name
         self.start, self.timeout = compiler.compile()
         self.states: Mapping[str, model.State] = compiler.states
-        self.warnings: tuple[Problem, ...] = tuple(sorted(compiler.report.warnings))
+        self.warnings: tuple[Problem, ...] = (*document.warnings, *sorted(compiler.report.warnings))
         self.text = to_text(document.value)
         self._document = document
         self._locations = {location[-1]: location for location in compiler.report.states}
@@ -182,7 +182,8 @@ class _Branch:
         fields.noun = f"a {kind.__name__} state"
         fields.language = fields.word("QueryLanguage", JSONPATH, JSONATA) or compiler.language
         if compiler.language == JSONATA and not fields.is_jsonata:
-            compiler.report.warn(fields.at("QueryLanguage"), "AWS rejects a JSONPath state in a JSONata state machine")
+            message = "AWS rejects a JSONPath state in a JSONata state machine; write the state in JSONata"
+            compiler.report.warn_unsupported(fields.at("QueryLanguage"), message)
         members = _READERS[kind](fields, self)
         fields.finish()
         compiler.states[name] = kind(name=name, parent=self.parent, branch=self.index, source=values, **members)

@@ -60,7 +60,8 @@ class Problem(NamedTuple):
 class Unsupported(Problem):
     """Something that AWS rejects, and that an earlier release ran.
 
-    It is an error in `check`, and only a warning in a run, so that the recordings of that release still open.
+    It compiles with a warning, so that the recordings of that release still open. Any other definition with it is
+    refused when it is loaded.
     """
 
     __slots__ = ()

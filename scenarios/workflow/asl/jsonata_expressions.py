@@ -24,6 +24,11 @@ _STATES_MEMBER = re.compile(r"\$states\s*\.\s*`?(\w+)")
 _READ_VARIABLE = re.compile(r"\$\w+")
 _OWN_EVAL = re.compile(r"\$eval\s*:=|function\s*\([^)]*\$eval\b")
 _NO_EVAL = "the JSONata function $eval is not supported; use $parse to read JSON"
+# The operators of JSONata 2.1, and what replaces them. In a function's signature, such as <s?:s>, `?:` is no operator.
+_NEWER_OPERATORS = {
+    "??": (re.compile(r"\?\?"), "$exists(a) ? a : b"),
+    "?:": (re.compile(r"\?:(?![a-z<>()]*>\s*\{)"), "a ? a : b"),
+}
 _OUTCOME_OWNERS = {RESULT: "a Task, Parallel or Map state", ERROR_OUTPUT: "a Catch"}
 
 
@@ -38,8 +43,6 @@ class JsonataExpression:
         code = _STRING_OR_COMMENT.sub(" ", text)
         if re.search(r"\$eval\s*\(", code):
             raise ExpressionError(_NO_EVAL)
-        self.unsupported = _NO_EVAL if "$eval" in _READ_VARIABLE.findall(code) and not _OWN_EVAL.search(code) else ""
-        """Why AWS rejects the expression although it can run here, or an empty string."""
         for member in _STATES_MEMBER.findall(code):
             _check_states_member(member, outcome)
         self.field = field
@@ -47,6 +50,9 @@ class JsonataExpression:
             self.source, self._program = _parse(text.strip())
         except JsonataError as error:
             raise ExpressionError(f"invalid JSONata in {abbreviate(text.strip())!r}: {error}") from None
+        reads_eval = "$eval" in _READ_VARIABLE.findall(code) and not _OWN_EVAL.search(code)
+        self.unsupported = _NO_EVAL if reads_eval else _newer_operator_problem(self.source)
+        """Why AWS rejects the expression although it can run here, or an empty string."""
 
     def __call__(self, scope: Scope) -> Any:
         variables = self._variables(scope)
@@ -121,6 +127,18 @@ def _check_states_member(member: str, outcome: str) -> None:
             f"$states.{member} exists only in the Output and Assign of {_OUTCOME_OWNERS[member]}; here, use {choices}"
         )
     raise ExpressionError(f"$states has no field {abbreviate(member)!r}; use {choices}")
+
+
+def _newer_operator_problem(source: str) -> str:
+    """Return a message if the valid expression `source` has an operator that AWS lacks, or an empty string."""
+    for operator, (pattern, replacement) in _NEWER_OPERATORS.items():
+        masked, count = pattern.subn("@@", source)
+        try:
+            if count:
+                Program(masked)  # The mask is valid only in a string, a comment, a name or a regular expression.
+        except JsonataError:
+            return f"AWS has JSONata 2.0.6, without the operator {operator}; for a {operator} b, write {replacement}"
+    return ""
 
 
 def _parse(source: str) -> tuple[str, Program]:

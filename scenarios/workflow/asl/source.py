@@ -20,6 +20,7 @@ class Document:
         self.label = label
         self.value: Any = None
         self.duplicates: list[Location] = []  # keys that occur twice in one object; the last one counts
+        self.warnings: list[Problem] = []  # about the template that it comes from
         self._positions: dict[Location, Position] = {}
 
     def place(self, location: Location, position: Position) -> None:

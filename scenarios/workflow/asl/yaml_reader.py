@@ -1,13 +1,14 @@
 """Builds JSON values from the events of ruamel.yaml's parser, so that limits apply while the file is read.
 
-Scalars follow YAML 1.2, so timestamps and words such as `no` stay text. In a definition, CloudFormation's `!Ref`,
-`!GetAtt` and `!Sub` become placeholders. In a template, every tag becomes the long form of its function.
+Scalars follow YAML 1.2, so timestamps and words such as `no` stay text. In a CloudFormation template, they follow
+YAML 1.1, as on AWS. In a definition, CloudFormation's `!Ref`, `!GetAtt` and `!Sub` become placeholders. In a template,
+every tag becomes the long form of its function.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple
 
 from ruamel.yaml import YAML, events
@@ -16,18 +17,14 @@ from ruamel.yaml.reader import ReaderError
 
 from scenarios.workflow.asl.errors import DocumentError
 from scenarios.workflow.asl.source import Document, Location, Position
-from scenarios.workflow.asl.values import MAX_DEPTH, parse_number
+from scenarios.workflow.asl.values import MAX_DEPTH
+from scenarios.workflow.asl.yaml_scalars import read_yaml_1_1, read_yaml_1_2
 
 MAX_EXPANDED_SIZE = 2_000_000  # characters and values, after aliases are expanded
 
 _STANDARD_TAG = "tag:yaml.org,2002:"
 _TEMPLATE = re.compile(r"""^["']?(?:Resources|stepFunctions|provider)["']? *:""", re.MULTILINE)
-_NUMBER = re.compile(r"[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?")
-_CONSTANTS = {
-    **dict.fromkeys(("", "~", "null", "Null", "NULL")),
-    **dict.fromkeys(("true", "True", "TRUE"), True),
-    **dict.fromkeys(("false", "False", "FALSE"), False),
-}
+_CLOUDFORMATION = re.compile(r"""^["']?Resources["']? *:""", re.MULTILINE)
 
 
 class _Anchor(NamedTuple):
@@ -36,11 +33,15 @@ class _Anchor(NamedTuple):
     depth: int
 
 
-def parse_yaml(text: str, label: str) -> Document:
-    """Parse `text`, which messages call `label`. Raises DocumentError."""
+def parse_yaml(text: str, label: str, *, detects_cloudformation: bool = False) -> Document:
+    """Parse `text`, which messages call `label`. Raises DocumentError.
+
+    With `detects_cloudformation`, a CloudFormation template is read as YAML 1.1.
+    """
     document = Document(label)
+    read_scalar = read_yaml_1_1 if detects_cloudformation and _CLOUDFORMATION.search(text) else read_yaml_1_2
     try:
-        _Builder(document, YAML(typ="safe", pure=True).parse(text), bool(_TEMPLATE.search(text))).build()
+        _Builder(document, YAML(typ="safe", pure=True).parse(text), bool(_TEMPLATE.search(text)), read_scalar).build()
     except MarkedYAMLError as error:
         mark = error.problem_mark or error.context_mark
         reason = ", ".join(filter(None, (error.context, error.problem)))
@@ -62,7 +63,10 @@ def _position(event: Any) -> Position:
 
 
 class _Builder:
-    def __init__(self, document: Document, stream: Iterator[Any], is_template: bool) -> None:
+    def __init__(
+        self, document: Document, stream: Iterator[Any], is_template: bool, read_scalar: Callable[[str], Any]
+    ) -> None:
+        self.read_scalar = read_scalar
         self.is_template = is_template
         self.document = document
         self.stream = stream
@@ -141,7 +145,7 @@ class _Builder:
         if event.tag and not event.tag.startswith(_STANDARD_TAG):
             raise self.error(event, f"the YAML tag {event.tag} is not supported; use a ${{placeholder}}")
         try:
-            return parse_number(text) if _NUMBER.fullmatch(text) else _CONSTANTS.get(text, text)
+            return self.read_scalar(text)
         except ValueError as error:
             raise self.error(event, str(error)) from None
 

@@ -13,6 +13,7 @@ from scenarios.workflow.asl.compiler import Definition
 from scenarios.workflow.asl.errors import DATA_LIMIT_EXCEEDED, NO_CHOICE_MATCHED, RUNTIME, StatesError
 from scenarios.workflow.asl.execution import RUNNING, SUCCEEDED, TIMED_OUT, Execution, TaskRequest
 from scenarios.workflow.asl.model import Transition
+from scenarios.workflow.asl.rewriting import without_comments
 from scenarios.workflow.asl.values import to_text
 from scenarios.workflow.dry_run import DryRun
 from scenarios.workflow.generation.cases import Case
@@ -94,7 +95,8 @@ def _weights_of(definition: Definition) -> dict[str, int]:
     """Return the work that the expressions of each state take."""
     weights = {}
     for name, state in definition.states.items():
-        text = to_text({field: value for field, value in state.source.items() if field not in model.BRANCH_FIELDS})
+        fields = {field: value for field, value in state.source.items() if field not in model.BRANCH_FIELDS}
+        text = to_text(without_comments(fields))  # as in a recording
         weights[name] = text.count('"{%') + text.count('"$') // PATHS_PER_WORK
     return weights
 

@@ -94,7 +94,13 @@ def doubling(depth):
         (template(M={"DefinitionUri": "gone.json"}), "the definition of M is missing"),
         (template(M={"Definition": {"Fn::Transform": {}}}), "not known until the template is deployed"),
         (template(M={"DefinitionString": "{"}), "DefinitionString of M, line 1, column 2: invalid JSON"),
-        (template(M={"DefinitionString": doubling(28)}), "M is too large"),
+        (template(M={"DefinitionString": doubling(28)}), "M cannot be evaluated: its functions produce too much"),
+        (template(M={"DefinitionString": TEXT, "DefinitionSubstitutions": {"Work": "a${Work}"}}), "contains itself"),
+        (template(M={"Definition": json.loads(TEXT), "DefinitionSubstitutions": {"Work": '"'}}), "escape the quotes"),
+        (
+            {"Conditions": {"C": {"Condition": "C"}}, **template(M={"Definition": {"Fn::If": ["C", {}, {}]}})},
+            "the condition C depends on itself",
+        ),
     ],
 )
 def test_a_template_that_cannot_run_is_refused_with_the_cause(tmp_path, content, message):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from functools import lru_cache
 
@@ -9,6 +10,8 @@ from scenarios.workflow.asl.aws.integrations import ARN_PREFIX
 from scenarios.workflow.asl.compiler import Definition
 from scenarios.workflow.asl.execution import Execution
 from scenarios.workflow.asl.resources import WAITING_SUFFIXES
+from scenarios.workflow.asl.rewriting import without_comments
+from scenarios.workflow.asl.values import to_text
 
 # The end of States.ArrayGetItem(States.StringSplit(ID, ':'), 8) or of $split(ID, ':')[8], in JSON text.
 _NINTH_PART = re.compile(r"""\.Execution\.Id *, *(?:':'|\\":\\") *\) *[,\[] *8 *[)\]]""")
@@ -26,4 +29,4 @@ def execution_arn(execution: Execution) -> str:
 def _is_express(definition: Definition) -> bool:
     """Return whether `definition` reads the part that only an Express ARN has, and waits for no job or callback."""
     waits = any(state.task_resource.endswith(WAITING_SUFFIXES) for state in definition.states.values())
-    return not waits and bool(_NINTH_PART.search(definition.text))
+    return not waits and bool(_NINTH_PART.search(to_text(without_comments(json.loads(definition.text)))))

@@ -53,8 +53,8 @@ def test_the_report_marks_generated_data_and_lists_what_was_never_reached(capsys
     assert results(capsys, "order.asl.json", "-p", "executions=20")["unreached"] == []
 
 
-def test_the_old_form_generates_nothing_by_default(capsys):
-    (execution,) = results(capsys, "workflow", "-p", "definition=order.asl.json")["executions"]
+def test_the_old_form_generates_nothing_by_default(run_cli):
+    (execution,) = json.loads(run_cli("run workflow -p definition=order.asl.json --json", 1).out)["executions"]
     assert execution["error"] == "States.Runtime" and "generated_input" not in execution
 
 
@@ -68,7 +68,8 @@ def test_the_old_form_generates_nothing_by_default(capsys):
     ],
 )
 def test_a_recording_replays_without_its_files(capsys, source):
-    results(capsys, *source, "-p", "executions=6", "--record", "run.swarm")
+    status = main(["run", *source, "-p", "executions=6", "--record", "run.swarm"])
+    assert status == ("input={}" in source)  # an empty input gives an evaluation error
     for file in ("order.asl.json", "template.json"):
         Path(file).unlink()
     assert "was not changed" in command_output(capsys, "replay", "run.swarm", "--verify")
@@ -115,9 +116,10 @@ def lost_in_catch(**fields):
     )
 
 
-def test_check_reports_an_evaluation_error_and_a_run_that_repeats_it(capsys, tmp_path):
+def test_check_reports_an_evaluation_error_and_a_run_that_repeats_it(run_cli, tmp_path):
     save(tmp_path, "catch.json", lost_in_catch())
-    report = json.loads(command_output(capsys, "check", "catch.json", "--json"))
+    assert run_cli("check catch.json", 1).out.startswith("✗ catch.json has 1 evaluation error\n")
+    report = json.loads(run_cli("check catch.json --json", 1).out)
     [error] = report["evaluation_errors"]
     assert report["valid"] and error["message"].startswith("States.Runtime: the state Finish failed in InputPath")
     assert (report["evidence"]["runs"], report["evidence"]["faults"]) == (2, ["task error"])
@@ -130,7 +132,9 @@ def catching_jsonata(error):
     return machine({"QueryLanguage": "JSONata"}, A=task, B=state("Succeed"))
 
 
-@pytest.mark.parametrize("command", [["check"], ["run", "-p", "executions=2"]])
+@pytest.mark.parametrize(
+    "command", [["check"], ["run", "-p", "executions=2"], ["hunt", "--budget", "5", "--jobs", "1"]]
+)
 @pytest.mark.parametrize(
     ("definition", "status"),
     [
@@ -140,9 +144,9 @@ def catching_jsonata(error):
         (catching_jsonata("States.QueryEvaluationError"), 0),
     ],
 )
-def test_strict_fails_an_evaluation_error_that_the_definition_does_not_expect(tmp_path, command, definition, status):
+def test_an_evaluation_error_fails_unless_the_definition_expects_it(tmp_path, command, definition, status):
     file = save(tmp_path, "mine.json", definition)
-    assert (main([*command, file]), main([*command, file, "--strict"])) == (0, status)
+    assert main([*command, file]) == status
 
 
 @pytest.mark.parametrize("is_nested", [False, True])
@@ -201,12 +205,40 @@ def test_a_mistake_is_refused(capsys, args, message):
     assert message in command_error(capsys, *args)
 
 
+@pytest.mark.parametrize("command", ["check", "run", "hunt --budget 1 --jobs 1"])
 @pytest.mark.parametrize(
-    ("expression", "status"),
-    [("'1 + 2' ~> $eval", 2), ("$map(['1', '2'], $eval)", 2), ("'$eval'", 0), ("($eval := 3; $eval)", 0)],
+    ("expression", "message"),
+    [
+        ("'1 + 2' ~> $eval", "$eval is not supported"),
+        ("$map(['1', '2'], $eval)", "$eval is not supported"),
+        ("$states.input.x ?? 5", "without the operator ??"),
+        ("$states.input.x?:(5)", "without the operator ?:"),
+        ("${Limit} ?? 5", "without the operator ??"),
+    ],
 )
-def test_check_rejects_an_indirect_call_of_eval(run_cli, write, expression, status):
-    state = {"Type": "Pass", "Output": f"{{% {expression} %}}", "End": True}
-    path = write("eval.asl.json", json.dumps({"QueryLanguage": "JSONata", "StartAt": "A", "States": {"A": state}}))
-    result = run_cli(f"check {path} --strict", status)
-    assert ("$eval is not supported" in result.out + result.err) == bool(status)
+def test_jsonata_that_aws_lacks_is_refused(run_cli, write, command, expression, message):
+    assert message in run_cli(f"{command} {write('a.asl.json', passing(expression))}", 2).err
+
+
+@pytest.mark.parametrize(
+    "expression",
+    [
+        "'$eval'",
+        "($eval := 3; $eval)",
+        "'a ?? b ?: c' /* ?? */",
+        "$contains('ab', /(?:a)b??/)",
+        "{'a??': 1}.`a??`",
+        "function($a)<s?:s>{ $a }('a')",
+    ],
+)
+def test_jsonata_that_only_resembles_what_aws_lacks_runs(run_cli, write, expression):
+    assert not run_cli(f"run {write('a.asl.json', passing(expression))}").err
+
+
+def passing(expression):
+    return json.dumps(machine({"QueryLanguage": "JSONata"}, A=state("Pass", Output=f"{{% {expression} %}}")))
+
+
+def test_a_jsonpath_state_in_a_jsonata_state_machine_is_refused(run_cli, tmp_path):
+    file = save(tmp_path, "a.json", machine({"QueryLanguage": "JSONata"}, A=state("Pass", QueryLanguage="JSONPath")))
+    assert "AWS rejects a JSONPath state" in run_cli(f"run {file}", 2).err
