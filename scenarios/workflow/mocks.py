@@ -70,11 +70,7 @@ class Mocks(Struct, frozen=True):
 
 def load_mocks(source: str, machine: str, test_case: str) -> Mocks:
     """Read a test case of the file's only state machine, or of the one named `machine`. Raises FileError."""
-    document = parse_json(source, "mocks") if is_inline_object(source) else read_document(source, MOCK_FILE)
-    path = document.label
-    machines = _object(document, ("StateMachines",))
-    cases_at = ("StateMachines", _choose_machine(path, list(machines), machine), "TestCases")
-    case_at = (*cases_at, _choose_case(path, list(_object(document, cases_at)), test_case))
+    document, case_at = _find_case(source, machine, test_case)
     responses = {}
     for state, name in _object(document, case_at, may_be_empty=True).items():
         known = _object(document, ("MockedResponses",))
@@ -83,6 +79,32 @@ def load_mocks(source: str, machine: str, test_case: str) -> Mocks:
             raise document.error((*case_at, state), f"{describe(name)} is not a name in MockedResponses{hint}")
         responses[state] = _read_responses(document, ("MockedResponses", name))
     return Mocks(responses)
+
+
+def mocks_excerpt(source: str, machine: str, test_case: str) -> dict[str, Any]:
+    """Return a mock file that has only the test case that `load_mocks` reads, and its responses. Raises FileError."""
+    _, case_at = _find_case(source, machine, test_case)
+    responses = load_mocks(source, machine, test_case).responses
+    return {
+        "StateMachines": {case_at[1]: {"TestCases": {case_at[-1]: {state: state for state in responses}}}},
+        "MockedResponses": {
+            state: {f"{one.first}-{one.last}": _outcome_fields(one.outcome) for one in responses[state]}
+            for state in responses
+        },
+    }
+
+
+def _outcome_fields(outcome: Outcome) -> dict[str, Any]:
+    return {"Throw": {"Error": outcome.error, "Cause": outcome.cause}} if outcome.error else {"Return": outcome.result}
+
+
+def _find_case(source: str, machine: str, test_case: str) -> tuple[Document, Location]:
+    """Return the mock file, and the location of the test case in it."""
+    document = parse_json(source, "mocks") if is_inline_object(source) else read_document(source, MOCK_FILE)
+    path = document.label
+    machines = _object(document, ("StateMachines",))
+    cases_at = ("StateMachines", _choose_machine(path, list(machines), machine), "TestCases")
+    return document, (*cases_at, _choose_case(path, list(_object(document, cases_at)), test_case))
 
 
 def _object(document: Document, location: Location, *, may_be_empty: bool = False) -> dict[str, Any]:

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import NetworkParams, param
 from scenarios.workflow.asl.documents import is_inline_object
+from scenarios.workflow.excerpts import excerpts_of
 from scenarios.workflow.inputs import BUILT_IN, GENERATED, is_inline, referenced_file
 from scenarios.workflow.setup import Setup, load_setup
 
@@ -84,7 +85,7 @@ class WorkflowParams(NetworkParams, frozen=True, kw_only=True):
         return load_setup(self)
 
     def with_derived_defaults(self, explicit: Collection[str]) -> Self:
-        """Name the file that a template refers to, so that recordings store it, and mark an input that is not set."""
+        """Name the file that a template refers to, so that sweeps check it, and mark an input that is not set."""
         input = GENERATED if self.data == GENERATED and "input" not in explicit else self.input
         definition_uri = self.definition_uri or referenced_file(self.definition, self.state_machine)
         return replace(self, definition_uri=definition_uri, input=input)
@@ -97,6 +98,10 @@ class WorkflowParams(NetworkParams, frozen=True, kw_only=True):
             "mocks": self.mocks and not is_inline_object(self.mocks),
         }
         return tuple([name for name in is_file if is_file[name]])
+
+    def input_excerpts(self) -> dict[str, str]:
+        """Return what the run uses of each input. See `scenarios.inputs.excerpts`."""
+        return excerpts_of(self)
 
     def input_warnings(self) -> tuple[str, ...]:
         return tuple(self.load().warnings([f"w-{number}" for number in range(1, self.workers + 1)]))

@@ -11,37 +11,60 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from tempfile import TemporaryDirectory
+from typing import NamedTuple
 
 from platformdirs import user_cache_path
 
 from app.base.storage.files import FileError, replace_file
-from app.base.system.platforms import IS_WINDOWS, spellings_of_stored_path
+from app.base.system.platforms import IS_WINDOWS, portable_path, spellings_of_stored_path
 from app.runs.recordings.recording import Recording, RecordingError, StoredInput
-from engine.declarations.params import NetworkParams, all_file_parameters
+from engine.base.errors import ParameterError
+from engine.declarations.params import all_file_parameters
+from engine.declarations.scenario import Scenario
+from scenarios.inputs.excerpts import input_excerpts
 from scenarios.inputs.text import MEGABYTE, user_path
 
 MAX_EMBEDDED_BYTES = 5 * MEGABYTE
 
 
-def snapshot_inputs(params: NetworkParams) -> dict[str, StoredInput]:
-    """Read the files that `params` names, and return them by parameter name. Pipes and devices are left out."""
-    inputs = {}
-    for name in all_file_parameters(params):
-        path = user_path(getattr(params, name))
-        try:
-            if path.is_file():
-                inputs[name] = _snapshot_file(path)
-        except OSError:  # The scenario reports an unreadable file when it needs it.
+class InputSnapshot(NamedTuple):
+    """The input files that a recording stores, and the values that it stores for the parameters of all inputs."""
+
+    files: dict[str, StoredInput]
+    values: dict[str, str]
+
+
+def snapshot_inputs(scenario: Scenario) -> InputSnapshot:
+    """Return what the run of `scenario` uses of its inputs, by parameter name. Pipes and devices are left out."""
+    given = {name: str(getattr(scenario.params, name)) for name in all_file_parameters(scenario.params)}
+    paths = {name: path for name in given if os.path.isfile(path := user_path(given[name]))}  # noqa: PTH113 - never raises
+    values = {name: portable_path(value) for name, value in given.items()}
+    try:
+        large = [name for name, path in paths.items() if path.stat().st_size > MAX_EMBEDDED_BYTES]
+        excerpts = input_excerpts(scenario, large)
+    except (FileError, OSError, ParameterError):  # A file has changed since the run read it.
+        return InputSnapshot({}, values)
+    values |= {name: text for name, text in excerpts.items() if name not in given or not text}
+    files = {}
+    for name, path in paths.items():
+        if excerpts.get(name) == "":
             continue
-    return inputs
+        with suppress(OSError):  # The scenario reports an unreadable file when it needs it.
+            files[name] = _snapshot_file(path, excerpts.get(name))
+            if files[name].data and Path(given[name]).anchor:  # A replay needs only the name of an embedded file.
+                values[name] = f"./{path.name}"
+    return InputSnapshot(files, values)
 
 
-def _snapshot_file(path: Path) -> StoredInput:
+def _snapshot_file(path: Path, excerpt: str | None) -> StoredInput:
+    """Embed the `excerpt` of the file, or all of it if there is none. Refer to a file that is too large."""
     size = path.stat().st_size
-    if size > MAX_EMBEDDED_BYTES:
-        return StoredInput(_sha256(path), size, path=str(path.absolute()))
-    content = path.read_bytes()
-    return StoredInput(hashlib.sha256(content).hexdigest(), len(content), b64encode(zlib.compress(content)).decode())
+    if size <= MAX_EMBEDDED_BYTES:
+        content = path.read_bytes() if excerpt is None else excerpt.encode()
+        if len(content) <= MAX_EMBEDDED_BYTES:
+            data = b64encode(zlib.compress(content)).decode()
+            return StoredInput(hashlib.sha256(content).hexdigest(), len(content), data)
+    return StoredInput(_sha256(path), size, path=str(path.absolute()))
 
 
 def restore_inputs(recording: Recording, file: str) -> Recording:
