@@ -81,12 +81,12 @@ def test_each_side_of_a_comparison_has_its_own_evidence(capsys):
     )
 
 
-def test_an_evaluation_error_of_a_workflow_fails_but_a_fail_state_does_not(capsys, run_cli, tmp_path):
+def test_an_evaluation_error_of_a_workflow_fails_but_a_fail_state_does_not(run_cli, tmp_path):
     def define(**state):
         (tmp_path / "flow.json").write_text(json.dumps({"StartAt": "A", "States": {"A": state}}))
 
     define(Type="Fail", Error="Declined")
-    assert "Operations completed: 1;" in command_output(capsys, "run", "flow.json", "--strict", "-p", "executions=1")
+    assert "Operations completed: 1;" in run_cli("run flow.json --strict -p executions=1").out
     define(Type="Pass", Parameters={"sum.$": "States.StringToJson('[')"}, End=True)
     assert "✗ Evaluation error in e-1: States.IntrinsicFailure" in run_cli("run flow.json", 1).out
     out = run_cli("hunt flow.json --budget 5 --jobs 1", 1).out
