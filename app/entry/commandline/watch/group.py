@@ -17,5 +17,6 @@ SUBCOMMANDS: tuple[click.Command, ...] = (mcp, attach, http, redis, otlp)
 def watch() -> None:
     """Watch a running agent system, and inject faults into it.
 
-    Credentials are redacted before anything is shown or recorded. A recording replays without the programs.
+    Traffic is saved only with --record or from the screen, in files that only you can read. Known forms of credentials
+    are redacted first, but a password in free text can remain. A recording replays without the programs.
     """

@@ -12,6 +12,7 @@ names.py        decides which names are secret, in text and in parsed JSON
 named.py        finds the values of secret names in text; values.py finds where a value ends
 assignments.py  finds them in subscripts, declarations, setters and multiple assignments
 tables.py       finds the cells of secret columns
+sql.py          finds passwords in SQL; programs.py finds them in command lines, and form_fields.py in web forms
 encoded.py      finds Base64 that holds a credential
 source_code.py  recognizes code after a secret name; code_lines.py reads its line, and expressions.py its value
 prose.py        recognizes an error message or a description after a secret name

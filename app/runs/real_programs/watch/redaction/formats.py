@@ -31,6 +31,10 @@ def _word_starting_with(prefix: str, rest: str) -> re.Pattern[str]:
 
 
 _AFTER_SCHEME = r" +(?!(?:[a-z]{1,15}|Auth[a-z]+|Tokens)\b(?![.~+/=-]\w))([\w.~+/=-]{6,})"
+_LOGIN_CALL = re.compile(  # with a user and a password
+    r"(?:login|(?:Basic|Digest)Auth|(?:Network|Password)Credentials?)\([^,()\n]{1,100}+, ?"
+    r"([\"'])((?:(?!\1).){1,200})\1\)"
+)
 _FORMATS = (  # a text that must occur, and a pattern whose last group is the credential
     ("PRIVATE KEY", re.compile(r"(-----BEGIN [A-Z ]{0,30}PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]{0,30}-----|$))")),
     ("eyJ", _word_starting_with("eyJ", r"[\w-]{8,}\.[\w.-]{8,}")),  # JSON Web Token
@@ -40,6 +44,11 @@ _FORMATS = (  # a text that must occur, and a pattern whose last group is the cr
     *((f"{scheme} ", re.compile(scheme + _AFTER_SCHEME)) for scheme in ("Bearer", "bearer", "BEARER", "Basic")),
     ("grant_type", re.compile(rf"(?<!\w)(?:{'|'.join(GRANT_PARAMETERS)})[\"']?(?:=|: ?)[\"']?([^\s&\"'\\]+)")),
     ("@", USER_INFO),
+    ("jdbc:oracle", re.compile(r"jdbc:oracle:\w++:\w++/([^\s@]{1,200}+)@")),
+    ("@tcp(", re.compile(r"(?<![\w.-])[\w.-]{1,100}+:([^\s\"']{1,200}?)@tcp\(")),  # Go's driver for MySQL
+    ("machine ", re.compile(r"\bmachine \S{1,200}+\s++(?:login \S{1,200}+\s++)?password ([^\s\\]++)")),  # .netrc
+    *((word, re.compile(rf"{word} ++[\"']?([^\s\"'\\]++)")) for word in ("requirepass", "masterauth")),  # Redis
+    ("(", _LOGIN_CALL),
     *((option, _word_starting_with(option, rf"(?:[ =]+|[\"'],\s*)[\"']?{LOGIN}")) for option in USER_OPTIONS),
 )
 

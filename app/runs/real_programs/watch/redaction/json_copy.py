@@ -14,6 +14,7 @@ from app.runs.real_programs.watch.redaction.known import KnownSecrets
 from app.runs.real_programs.watch.redaction.long_words import MIN_LONG_WORD_CHARS
 from app.runs.real_programs.watch.redaction.names import NAME_LISTS, match_login
 from app.runs.real_programs.watch.redaction.parts import SearchedPart
+from app.runs.real_programs.watch.redaction.programs import hide_command_passwords
 from app.runs.real_programs.watch.redaction.schemas import SCHEMA_MAPS, holds_value, is_schema
 from app.runs.real_programs.watch.redaction.spans import REDACTED
 from app.runs.real_programs.watch.redaction.tables import (
@@ -123,6 +124,8 @@ class JsonCopy:
     def _of_array(self, items: list[Any], name: str, depth: int, is_secret_schema: bool) -> list[Any]:
         if len(items) > 1 and (columns := columns_of_first_row(items[0], self._names)):
             items = [items[0], *self._without_columns(items[1:], columns)]
+        if len(items) > 1 and isinstance(items[0], str):
+            items = self._without_passwords(items)
         copy: list[Any] = []
         for previous, item in pairwise(chain([None], items)):
             if self._is_full:
@@ -147,6 +150,8 @@ class JsonCopy:
             for name in secret_names:
                 self._remember(members[name])
         replacements = binary_members(members) | self._table_members(members) | self._parts.get(id(members), {})
+        if isinstance(members.get("command"), str) and isinstance(members.get("args"), list):
+            replacements["args"] = self._without_passwords([members["command"], *members["args"]])[1:]
         errors = error_members(members, parent, is_top=depth == 1)
         was_in_error = self._is_in_error
         copy: dict[str, Any] = {}
@@ -169,6 +174,11 @@ class JsonCopy:
             self._chars_left -= len(shown_name) + 3
             copy[shown_name] = shown
         return copy
+
+    def _without_passwords(self, command: list[Any]) -> list[Any]:
+        shown, passwords = hide_command_passwords(command)
+        self._known.add_parts(passwords)
+        return shown
 
     def _table_members(self, members: dict[str, Any]) -> dict[str, Any]:
         """Return the rows of an object such as `{"columns": …, "rows": …}` without the secret columns, by name."""

@@ -10,6 +10,13 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 from itertools import islice
 
+from app.runs.real_programs.watch.redaction.form_fields import (
+    FIELD_LABELS,
+    SELECTORS,
+    TYPED_MEMBERS,
+    mentions_password,
+    typed_members,
+)
 from app.runs.real_programs.watch.redaction.names import (
     LABEL_WORDS,
     MAX_NAME_CHARS,
@@ -61,6 +68,9 @@ _LABELS = [  # `re` searches for several literals much faster than for one patte
     for spelling in (word, word.title(), word.upper())
 ]
 _VALUE_MEMBER = re.compile(r"(values?|Values?|VALUE)([\"']?)\s*+[:=]\s*+")
+_DESCRIPTION = r"\"(?:[^\"\\\n]|\\.){1,200}\"|'(?:[^'\\\n]|\\.){1,200}'"
+_FIELD_MEMBER = re.compile(rf"\b({'|'.join(SELECTORS + FIELD_LABELS)})([\"']?)\s*+[:=]\s*+({_DESCRIPTION})")
+_TYPED_MEMBER = re.compile(rf"\b({'|'.join(TYPED_MEMBERS)})([\"']?)\s*+[:=]\s*+")
 _NEXT_MEMBER = re.compile(r"[\s,]*+[\"']?([\w.]++)([\"']?)\s*+[:=]\s*+")
 
 
@@ -73,6 +83,8 @@ def find_named_values(text: str, names: SecretNames, code: SourceCode) -> Iterat
         yield from search.bare_names()
         if "alue" in text or "ALUE" in text:
             yield from search.pairs()
+        if mentions_password(text):
+            yield from search.form_fields()
     if "-" in text:
         yield from search.options()
     if "<" in text:
@@ -136,6 +148,21 @@ class _Search:
         for member in _VALUE_MEMBER.finditer(self._text):
             value = self._read(member.end(), member.start(2) if member[2] else None)
             if any(later.after in label_ends for _, later in self._members_after(value.after)):
+                yield from self._member_value(member, value)
+
+    def form_fields(self) -> Iterator[Span]:
+        """Find the value in `{"selector": "#password", "value": …}`, whatever the order of its members."""
+        fields: dict[int, tuple[str, ...]] = {}  # the end of a description → the members that hold the content
+        for member in _FIELD_MEMBER.finditer(self._text):
+            if self._names.is_password_field(member[1], member[3][1:-1]):
+                fields[member.end()] = typed_members(member[1])
+        for end, typed in fields.items():
+            for member, value in self._members_after(end):
+                if member[1] in typed:
+                    yield from self._member_value(member, value)
+        for member in _TYPED_MEMBER.finditer(self._text) if fields else ():
+            value = self._read(member.end(), member.start(2) if member[2] else None)
+            if any(member[1] in fields.get(later.after, ()) for _, later in self._members_after(value.after)):
                 yield from self._member_value(member, value)
 
     def unfinished_pairs(self) -> Iterator[Span]:

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import Any
 
+from app.runs.real_programs.watch.redaction.form_fields import TYPED_MEMBERS, is_password_field, typed_members
 from app.runs.real_programs.watch.redaction.words import looks_generated, split_words
 
 MAX_NAME_CHARS = 100  # of a longer name, only the end is read
@@ -113,6 +114,7 @@ class SecretNames:
         """Return the names of the credentials among the `members` of an object.
 
         These include the value of a pair: `Value` beside `"Name": "token"`, or `env.0.value` beside `env.0.name`.
+        They also include what is typed into a password field.
         """
         names = {name for name, value in members.items() if self.is_secret(name, value)}
         if "grant_type" in members:
@@ -128,7 +130,15 @@ class SecretNames:
         )
         if prefixes:
             names.update(name for name in members if "value" in name.lower() and name.lower().startswith(prefixes))
+        if not members.keys().isdisjoint(TYPED_MEMBERS):
+            for name, description in members.items():
+                if isinstance(description, str) and self.is_password_field(name, description):
+                    names.update(members.keys() & typed_members(name))
         return names
+
+    def is_password_field(self, member: str, description: str) -> bool:
+        """Return whether an object whose `member` has this `description` is a password field that is not exempt."""
+        return is_password_field(member, description) and not self.is_exempt(description)
 
     def _is_secret_path(self, path: str) -> bool:
         if _SOURCE_FILE.search(path) or _EXCEPTION.search(path):

@@ -21,6 +21,7 @@ from app.runs.real_programs.watch.redaction.contexts import (
 )
 from app.runs.real_programs.watch.redaction.encoded import find_encoded
 from app.runs.real_programs.watch.redaction.escapes import search_all_levels
+from app.runs.real_programs.watch.redaction.form_fields import find_typed_passwords
 from app.runs.real_programs.watch.redaction.formats import QUERY_VALUE, USER_INFO, find_formats
 from app.runs.real_programs.watch.redaction.generated import find_generated_words
 from app.runs.real_programs.watch.redaction.headers import (
@@ -42,8 +43,10 @@ from app.runs.real_programs.watch.redaction.parts import (
     find_sequences,
     starts_of,
 )
+from app.runs.real_programs.watch.redaction.programs import find_command_passwords, hide_command_passwords
 from app.runs.real_programs.watch.redaction.source_code import SourceCode
 from app.runs.real_programs.watch.redaction.spans import REDACTED, Span, replace_spans
+from app.runs.real_programs.watch.redaction.sql import find_sql_passwords
 from app.runs.real_programs.watch.redaction.tables import find_columns
 from engine.base.partial_json import CUT
 
@@ -172,6 +175,9 @@ class Redactor:
 
     def arguments(self, arguments: Sequence[str]) -> list[str]:
         """Return a command line without credentials, such as the value of `--api-key`."""
+        arguments, passwords = hide_command_passwords(arguments)
+        for password in passwords:
+            self.remember(password, permanently=True)
         shown = []
         for previous, argument in zip(["", *arguments], arguments, strict=False):
             name, separator, value = [*re.split(r"(=|: )", argument, maxsplit=1), "", ""][:3]
@@ -306,6 +312,9 @@ class Redactor:
         yield from find_named_values(text, self.names, code)
         yield from find_assignments(text, self.names, code)
         yield from find_columns(text, self.names, code)
+        yield from find_sql_passwords(text, self.names)
+        yield from find_command_passwords(text)
+        yield from find_typed_passwords(text)
         yield from find_formats(text, code)
         yield from self._known.find(text)
 

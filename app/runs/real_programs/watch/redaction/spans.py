@@ -30,6 +30,11 @@ class Span(NamedTuple):
     """A hash that is equal for equal words. Only a long generated word has one."""
 
 
+def password_span(text: str, start: int, end: int) -> Span:
+    """Return the span of a password that its syntax marks. It has its value, so that later texts lose that too."""
+    return Span(start, end, value=text[start:end])
+
+
 def replace_spans(text: str, spans: Iterable[Span], start: int, end: int) -> str:
     """Return `text[start:end]` with one `REDACTED` in place of each group of overlapping `spans`.
 
