@@ -51,7 +51,7 @@ def load_definition(source: str, state_machine: str = "", definition_uri: str = 
 
 
 def _supported(definition: Definition) -> Definition:
-    """Return `definition`. Raises DocumentError if it can run here, but AWS rejects it."""
+    """Return `definition`. Raises DocumentError if it has something `Unsupported`."""
     if problems := [problem for problem in definition.warnings if isinstance(problem, Unsupported)]:
         raise DocumentError(problems)
     return definition

@@ -176,12 +176,15 @@ class StateMachineResource:
     def _parse(self, text: str, label: str, parse: Callable[[str, str], Document]) -> Document:
         """Apply the substitutions to `text`, and parse the result."""
         substituted = self._substitute(text)
-        document = parse(substituted, label)
-        written = document.value
-        if substituted != text:
-            written = None
-            with suppress(DocumentError):
-                written = parse(text, label).value
+        written = None
+        with suppress(DocumentError):
+            written = parse(text, label).value
+        try:
+            document = parse(substituted, label)
+        except DocumentError as error:
+            if written is None:
+                raise
+            raise self._substitution_error(error) from None
         return document.part((), with_typed_settings(document.value, written))
 
     def _substitute_in_object(self, value: dict[str, Any]) -> Document:
@@ -190,11 +193,8 @@ class StateMachineResource:
         if (substituted := self._substitute(text)) != text:
             try:
                 value = parse_json(substituted, self._name).value
-            except DocumentError:
-                raise self._error(
-                    f"the DefinitionSubstitutions of {self._name} make its definition invalid JSON; "
-                    "escape the quotes, backslashes and line breaks in their values"
-                ) from None
+            except DocumentError as error:
+                raise self._substitution_error(error) from None
         typed = with_typed_settings(value, self.properties[self.field])
         return self._template.part((*self._location, self.field), typed)
 
@@ -213,6 +213,13 @@ class StateMachineResource:
             yield
         except ResolutionError as error:
             raise self._error(f"{self._name} cannot be evaluated: {error}") from None
+
+    def _substitution_error(self, error: DocumentError) -> DocumentError:
+        return self._template.error(
+            (*self._location, "DefinitionSubstitutions"),
+            f"the substitutions of {self._name} break its definition ({error.problems[0].message}); "
+            "they are inserted as text, so check their quotes, backslashes and line breaks",
+        )
 
     def _error(self, message: str) -> DocumentError:
         return self._template.error((*self._location, self.field), message)

@@ -15,7 +15,12 @@ from tests.support.paths import RELEASES
 pytestmark = pytest.mark.integration
 
 FOLDER = RELEASES / "2678727d" / "recordings"
-REFUSED = ["workflow-newer-jsonata", "workflow-newer-jsonata-inline", "workflow-template-invalid"]
+REFUSED = [
+    "workflow-map-metadata",
+    "workflow-newer-jsonata",
+    "workflow-newer-jsonata-inline",
+    "workflow-template-invalid",
+]
 
 
 @pytest.mark.parametrize("name", REFUSED)

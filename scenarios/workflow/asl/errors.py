@@ -58,7 +58,7 @@ class Problem(NamedTuple):
 
 
 class Unsupported(Problem):
-    """Something that AWS rejects, and that an earlier release ran.
+    """Something that AWS rejects or runs differently, and that an earlier release ran.
 
     It compiles with a warning, so that the recordings of that release still open. Any other definition with it is
     refused when it is loaded.

@@ -118,7 +118,8 @@ def _read_writer(state: Fields) -> model.ResultWriter | None:
     if config := fields.child("WriterConfig"):
         transformation = config.word("Transformation", "NONE", "COMPACT", "FLATTEN")
         if transformation == "NONE" and not resource:
-            config.report.warn(config.at("Transformation"), "the Transformation NONE is not supported; COMPACT is used")
+            message = "the Transformation NONE is supported only with a Resource; use COMPACT or FLATTEN"
+            config.report.warn_unsupported(config.at("Transformation"), message)
         config.word("OutputType", "JSON", "JSONL")
         config.finish()
     writer = model.ResultWriter(_read_arguments(fields), flattens=transformation == "FLATTEN")

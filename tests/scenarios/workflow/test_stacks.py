@@ -96,7 +96,8 @@ def doubling(depth):
         (template(M={"DefinitionString": "{"}), "DefinitionString of M, line 1, column 2: invalid JSON"),
         (template(M={"DefinitionString": doubling(28)}), "M cannot be evaluated: its functions produce too much"),
         (template(M={"DefinitionString": TEXT, "DefinitionSubstitutions": {"Work": "a${Work}"}}), "contains itself"),
-        (template(M={"Definition": json.loads(TEXT), "DefinitionSubstitutions": {"Work": '"'}}), "escape the quotes"),
+        (template(M={"Definition": json.loads(TEXT), "DefinitionSubstitutions": {"Work": '"'}}), "check their quotes"),
+        (template(M={"DefinitionString": TEXT, "DefinitionSubstitutions": {"Work": "\n"}}), "substitutions of M break"),
         (
             {"Conditions": {"C": {"Condition": "C"}}, **template(M={"Definition": {"Fn::If": ["C", {}, {}]}})},
             "the condition C depends on itself",

@@ -242,3 +242,9 @@ def passing(expression):
 def test_a_jsonpath_state_in_a_jsonata_state_machine_is_refused(run_cli, tmp_path):
     file = save(tmp_path, "a.json", machine({"QueryLanguage": "JSONata"}, A=state("Pass", QueryLanguage="JSONPath")))
     assert "AWS rejects a JSONPath state" in run_cli(f"run {file}", 2).err
+
+
+def test_a_map_that_returns_the_metadata_of_its_iterations_is_refused(run_cli, tmp_path):
+    processor = machine({"ProcessorConfig": {"Mode": "DISTRIBUTED"}}, Work=state("Task"))
+    each = state("Map", ItemProcessor=processor, ResultWriter={"WriterConfig": {"Transformation": "NONE"}})
+    assert "use COMPACT or FLATTEN" in run_cli(f"run {save(tmp_path, 'a.json', machine(Each=each))}", 2).err
