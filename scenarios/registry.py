@@ -92,8 +92,8 @@ def load_file(path: Path, source: bytes | None = None) -> type[Scenario]:
 
     If `source` is given, it is executed instead of the file's current contents. Raises ScenarioError.
     """
+    from engine.declarations.authoring.members import is_declared
     from engine.declarations.authoring.validation import check_experiments, check_presets, check_scenario
-    from engine.declarations.decorators import is_declared
 
     check_runnable(path)
     module = _load_module(path, read_file(path) if source is None else source)
@@ -160,6 +160,7 @@ def module_of(path: Path, scenario: type[Scenario]) -> ModuleType | None:
 
 def _load_module(path: Path, source: bytes) -> ModuleType:
     """Execute `source` as a module. It is registered once per path and contents, so that its classes can be pickled."""
+    from engine.declarations.authoring.overrides import DefinitionError
     from engine.declarations.decorators import DECORATED
     from scenarios.user_modules import tracking_imports
 
@@ -181,7 +182,7 @@ def _load_module(path: Path, source: bytes) -> ModuleType:
             exec(compile(source, str(resolved), "exec", dont_inherit=True), vars(module))
     except BaseException as error:  # everything except Ctrl+C is an error in the user's file, even SystemExit
         del sys.modules[name]
-        if isinstance(error, KeyboardInterrupt):
+        if isinstance(error, KeyboardInterrupt) or (isinstance(error, DefinitionError) and error.location):
             raise
         raise ScenarioError(f"{path}{_error_location(error, resolved)}: {_describe_error(error)}") from error
     return module

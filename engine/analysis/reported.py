@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.analysis.detector import Correction, Report, TraceDetector
 from engine.analysis.window import TracePoint, Window
-from engine.declarations.notes import AnomalyNote
+from engine.declarations.notes import AnomalyNote, Note, note_items
 from engine.runtime.events import NOBODY
 
 if TYPE_CHECKING:
@@ -28,10 +28,10 @@ class ReportedAnomalies(TraceDetector):
         self._serial = sim.trace.note_count
         for note in notes:
             if isinstance(note.data, AnomalyNote):
-                message = note.data.sentence(sim.name_of(note.agent), sim.name_of)
+                message = Note.sentence(note.data, sim.name_of(note.agent), sim.name_of)
                 agents = () if note.agent == NOBODY else (note.agent,)
                 moment = TracePoint(note.index, note.time)
-                evidence = {"type": note.kind, **dict(note.data.items())}
+                evidence = {"type": note.kind, **dict(note_items(note.data))}
                 corrected = note.data.corrects()
                 key = Correction(corrected) if corrected else ("reported", note.serial)
                 yield key, window.finding("anomaly", agents, moment, message, **evidence)

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from engine.base.duration import brief_duration
 from engine.base.viewdata.passages import Fate
+from engine.declarations.notes import note_items
 from engine.runtime.events import KIND, MESSAGE, NOBODY, NUMBER, TARGET, Continuation, Kind
 from engine.runtime.trace.trace import Noted, Trace, TraceEvent, event_label
 from engine.views.messages.sequence import describe_fate
@@ -82,7 +83,7 @@ def first_event_about(trace: Trace, key: str) -> int:
             0,
         )
     for note in trace.notes if key else ():
-        for name, value in note.data.items():
+        for name, value in note_items(note.data):
             if (name == field and str(value) == number) if field else refers_to(value, key):
                 return note.index
     return 0

@@ -39,7 +39,7 @@ def agent_details(sim: Simulation, agent: int) -> Words:
     """Return the role and state of `agent`, and its cells in the Agents pane with their explanations."""
     row = shown_row(sim, agent)
     lines: Lines = [(f"{row.role}, {row.state}", row.tone)]
-    for column, cell in zip(sim.scenario.columns, row.cells, strict=False):
+    for column, cell in zip(type(sim.scenario).columns, row.cells, strict=False):
         if cell:
             lines.append(
                 (f"{column.title} {cell}: {column.help}" if column.help else f"{column.title} {cell}", "plain")

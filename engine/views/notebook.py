@@ -24,7 +24,7 @@ def as_html(sim: Simulation) -> str:
     views = listed_metric_views(sim)
     ended = f"; {escape(sim.over)}" if sim.over else ""
     head = (
-        f"<b>{escape(sim.scenario.title)}</b>, seed {sim.seed}: {spaced_duration(sim.now)} of virtual time, "
+        f"<b>{escape(type(sim.scenario).title)}</b>, seed {sim.seed}: {spaced_duration(sim.now)} of virtual time, "
         f"{sim.events:,} events{ended}"
     )
     charts = "".join([_svg_chart(view) for view in views if len(set(filter(isfinite, view.series))) > 1][:MAX_CHARTS])

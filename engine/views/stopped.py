@@ -90,7 +90,7 @@ def without_activity(sim: Simulation, row: AgentRow) -> AgentRow:
     state = stopped_state(sim, row.id)
     if state is None:
         return row
-    cleared = {index for index, column in enumerate(sim.scenario.columns) if column.is_activity}
+    cleared = {index for index, column in enumerate(type(sim.scenario).columns) if column.is_activity}
     cells = tuple(["" if index in cleared else cell for index, cell in enumerate(row.cells)])
     return replace(row, state=state.text, tone=state.tone, cells=cells, load=None, category="")
 

@@ -96,7 +96,7 @@ def _fallback_status(framer: Framer, previous: StatusView | None) -> StatusView:
     sim = framer.sim
     return StatusView(
         scenario=sim.scenario.name,
-        title=str(sim.scenario.title),
+        title=str(type(sim.scenario).title),
         about="",
         seed=sim.seed,
         now=sim.now,

@@ -40,7 +40,7 @@ class Narrator:
         """Print the scenario's title, its number of agents and the seed."""
         sim = self.sim
         agents = plural(len(sim.present()), "agent")
-        self._print(sim.now, f"{sim.scenario.title} begins, with {agents} and seed {sim.seed}.")
+        self._print(sim.now, f"{type(sim.scenario).title} begins, with {agents} and seed {sim.seed}.")
 
     def advance(self, events: int) -> bool:
         """Run up to `events` events and print each line right after its event. Return False if the run has ended."""

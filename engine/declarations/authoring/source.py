@@ -11,6 +11,7 @@ import sys
 import warnings
 from collections.abc import Iterator
 from functools import lru_cache
+from pathlib import Path
 from types import FunctionType, ModuleType
 
 from msgspec import Struct
@@ -28,6 +29,24 @@ def definition_of(function: FunctionType) -> ast.FunctionDef | None:
             if first_line == function.__code__.co_firstlineno:
                 return node
     return None
+
+
+def location_of(kind: type, name: str) -> str:
+    """Return the file and line at which the class `kind` defines `name`; empty if they are unknown.
+
+    The class may be under construction, so it is found by its name.
+    """
+    module = sys.modules.get(kind.__module__)
+    classes = [one for one in syntax_nodes(module) or () if isinstance(one, ast.ClassDef) and one.name == kind.__name__]
+    lines = [statement.lineno for one in classes for statement in one.body if _defines(statement, name)]
+    return f"{Path(getattr(module, '__file__', '')).name}, line {lines[0]}" if lines else ""
+
+
+def _defines(statement: ast.stmt, name: str) -> bool:
+    if isinstance(statement, (ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef)):
+        return statement.name == name
+    names = [node for node in ast.walk(statement) if isinstance(node, ast.Name)]
+    return any(node.id == name and isinstance(node.ctx, ast.Store) for node in names)
 
 
 def may_mention(function: FunctionType, name: str) -> bool:

@@ -15,7 +15,7 @@ from typing_extensions import TypeVar
 from engine.declarations.describe import kind_of, summary_of
 from engine.declarations.envelope import Envelope
 from engine.declarations.labels import note_display_of
-from engine.declarations.notes import Note, agent_id_fields
+from engine.declarations.notes import Note, agent_id_fields, note_items
 from engine.runtime.events import KIND, MESSAGE, NOBODY, TARGET, Event, Kind
 from engine.runtime.trace.ring import CAPACITY, MASK, Page, RingBuffer
 
@@ -276,7 +276,7 @@ class Trace:
         agents = agent_id_fields(type(note.data)) if isinstance(note.data, Note) else ()
         shown = {
             key: self._names[value] if key in agents and value in range(len(self._names)) else value
-            for key, value in note.data.items()
+            for key, value in note_items(note.data)
             if key != "traceback"
         }
         words = " ".join(str(value) if key == "text" else f"{key}={value}" for key, value in shown.items())

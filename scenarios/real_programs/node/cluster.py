@@ -50,7 +50,7 @@ class Cluster(NodeInvariants, NodeMetrics, Dispatch, RequestLogging, NodeEvidenc
     def __init__(self, params: NodeParams | None = None) -> None:
         super().__init__(params)
         workload = workload_of(self.params)
-        self.invariants = (workload_invariant(workload), *type(self).invariants)  # type: ignore[misc]
+        self.invariants = (workload_invariant(workload), *type(self).invariants)
         if not isinstance(workload, GrowOnlySet):
             self.metrics = tuple([spec for spec in self.metrics if not spec.name.startswith("stable_")])
 

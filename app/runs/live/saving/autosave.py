@@ -49,7 +49,7 @@ class Autosave:
     @property
     def title(self) -> str:
         """The title of the run's scenario."""
-        return self._driver.runs.scenario.title
+        return type(self._driver.runs.scenario).title
 
     @property
     def is_changed(self) -> bool:

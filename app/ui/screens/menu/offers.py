@@ -49,7 +49,7 @@ class Offers(CachedDrawing):
 
     def _return_offer(self, live: LiveScreen) -> Line:
         keys = ", ".join([displayed_key(self.app, BY_ID["menu.list"])] * self._escapes)
-        label = f"Return to {clean(live.run.scenario.title)}, paused at {brief_duration(live.driver.sim.now)}"
+        label = f"Return to {clean(type(live.run.scenario).title)}, paused at {brief_duration(live.driver.sim.now)}"
         return [(" ", "plain"), *hint_pieces(keys, label), ("  ", "plain")]
 
     def _tutorial_offer(self, width: int) -> Line:

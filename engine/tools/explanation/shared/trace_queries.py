@@ -9,7 +9,7 @@ from operator import attrgetter
 
 from engine.base.viewdata.panes import NarrationLine
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.notes import Note, agent_id_fields
+from engine.declarations.notes import Note, agent_id_fields, note_items
 from engine.runtime.events import TIME
 from engine.runtime.trace.trace import Noted, Notes
 from engine.simulation import Simulation
@@ -49,11 +49,11 @@ def line_of(sim: Simulation, note: Noted) -> NarrationLine | None:
 
 def texts_of(note: Noted) -> frozenset[str]:
     """Return the fields of `note` that are text."""
-    return frozenset([value for _, value in note.data.items() if value and isinstance(value, str)])
+    return frozenset([value for _, value in note_items(note.data) if value and isinstance(value, str)])
 
 
 def named_agents(sim: Simulation, note: Noted) -> frozenset[int]:
     """Return the agents in the fields of `note`."""
     id_fields = agent_id_fields(type(note.data)) if isinstance(note.data, Note) else ()
-    ids = [value for name, value in note.data.items() if name in id_fields]
+    ids = [value for name, value in note_items(note.data) if name in id_fields]
     return frozenset([*ids, *[sim.ids[text] for text in texts_of(note) if text in sim.ids]])

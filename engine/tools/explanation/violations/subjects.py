@@ -6,7 +6,7 @@ from collections import Counter, deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from typing import Any, NamedTuple
 
-from engine.declarations.notes import ENGINE_NOTE_KINDS
+from engine.declarations.notes import ENGINE_NOTE_KINDS, note_items
 from engine.runtime.events import KIND, MESSAGE, NOBODY, TARGET, Event, Kind
 from engine.runtime.trace.timer_labels import split_timer_name
 from engine.runtime.trace.trace import Noted
@@ -141,7 +141,7 @@ def fields_of(log: RunLog, index: int) -> Iterator[tuple[str, Any]]:
         yield from message_fields(log, event[MESSAGE], event[TARGET])
     for note in log.notes_of(index):
         if note.kind not in ENGINE_NOTE_KINDS:
-            yield from note.data.items()
+            yield from note_items(note.data)
 
 
 def changed_keys(change: AttributeChange) -> list[Parts]:
@@ -177,7 +177,7 @@ def violated_subject(log: RunLog) -> TracedSubject | None:
     fields = {name for event in last for name, _ in message_fields(log, event[MESSAGE], event[TARGET])}
     shared = [
         (name, value)
-        for name, value in notes[0].data.items()
+        for name, value in note_items(notes[0].data)
         if type(value) in (int, str) and all(_has_value(note, value) for note in notes)
     ]
     parts = [(name, value) for name, value in shared if any(are_alike(name, field) for field in fields)][:MAX_PARTS]
@@ -187,7 +187,7 @@ def violated_subject(log: RunLog) -> TracedSubject | None:
 
 
 def _has_value(note: Noted, value: object) -> bool:
-    return any(type(one) is type(value) and one == value for _, one in note.data.items())
+    return any(type(one) is type(value) and one == value for _, one in note_items(note.data))
 
 
 def events_about(log: RunLog, subject: TracedSubject) -> list[int]:
@@ -206,6 +206,8 @@ def events_about(log: RunLog, subject: TracedSubject) -> list[int]:
         elif event[KIND] == Kind.TIMER and subject.is_timer(event[MESSAGE]):
             found.add(index)
     found |= {
-        note.index for note in log.notes if note.kind not in ENGINE_NOTE_KINDS and subject.is_in([*note.data.items()])
+        note.index
+        for note in log.notes
+        if note.kind not in ENGINE_NOTE_KINDS and subject.is_in([*note_items(note.data)])
     }
     return sorted(index for index in found if index in log and log[index][KIND] != Kind.COMMAND)

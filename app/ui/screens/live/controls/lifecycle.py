@@ -93,7 +93,7 @@ class LifecycleController:
     def save(self, file: str) -> None:
         """Record the run so far in `file`, and keep the file up to date. Raises FileError."""
         self.autosave.save_as(file)
-        app_services(self._host.app).add_recent_run(self._run.session, self._run.scenario.title, file)
+        app_services(self._host.app).add_recent_run(self._run.session, type(self._run.scenario).title, file)
         command = self._replay_command(file)
         self._host.inform(f"Saved as {file}. The file is updated as the run continues. Replay it with: {command}")
 
