@@ -11,6 +11,7 @@ EXIT_SIGNAL_BASE = 128  # The number of the signal is added.
 EXIT_INTERRUPTED = 130
 EXIT_BROKEN_PIPE = 141
 
+OUT_OF_MEMORY_MESSAGE = "out of memory; use a smaller input file or fewer agents, or allow more memory"
 INTERNAL_ERROR_MESSAGE = "this is a bug in Swarmscope, or in your custom scenario; see the traceback above"
 
 GC_THRESHOLDS = 100_000, 2, 3

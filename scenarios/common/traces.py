@@ -5,6 +5,7 @@ docs/reference/input-files.md has the format.
 
 from __future__ import annotations
 
+from array import array
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
@@ -108,7 +109,12 @@ def _load(path: str) -> _TraceFile:
 
 @lru_cache(maxsize=2)  # by contents: every rewind and every run of a sweep sets up the scenario again
 def _parse(data: bytes, label: str) -> _TraceFile:
-    table = _read_table(data, label)
+    tasks, warnings = _read_tasks(_read_table(data, label), label)
+    return _TraceFile(_sort(tasks), tuple(warnings))
+
+
+def _read_tasks(table: Table, label: str) -> tuple[Iterator[Task], list[str]]:
+    """Return the tasks in file order, and the warnings. Neither keeps the table in memory."""
     if not table.lines:
         raise FileError(f"{label} has no tasks; write one time in seconds per line, such as 1.5")
     warnings = table.warnings
@@ -116,7 +122,7 @@ def _parse(data: bytes, label: str) -> _TraceFile:
         warnings.append(f"{label}: ignored column {table.columns['date'].header!r}, because time is not a time of day")
     columns = TimeColumns(table, ("time", "service"), label)
     tasks = map(Task, columns.read_times("time"), columns.read_durations("service"), _priorities(table, columns))
-    return _TraceFile(_sort(tasks), tuple(warnings))
+    return tasks, warnings
 
 
 def _read_table(data: bytes, label: str) -> Table:
@@ -143,11 +149,11 @@ def _prepend_dates(table: Table) -> bool:
     return True
 
 
-def _priorities(table: Table, columns: TimeColumns) -> list[int]:
+def _priorities(table: Table, columns: TimeColumns) -> Sequence[int]:
     if "priority" not in table.columns:
-        return [NO_PRIORITY] * len(table.lines)
+        return array("b", [NO_PRIORITY]) * len(table.lines)
     levels = {"": NO_PRIORITY} | {name: level for level, name in enumerate(PRIORITIES)}
-    priorities = []
+    priorities = array("b")
     for row, cell in enumerate(table.columns["priority"].cells):
         if cell.lower() not in levels:
             raise columns.error("priority", row, "it must be low, normal or high")

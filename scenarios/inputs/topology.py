@@ -113,6 +113,8 @@ def _parse_graphml(text: str, label: str, warnings: list[str]) -> Any:
         with catch_warnings(action="ignore"):  # about ports and missing attribute types
             graph = nx.parse_graphml(text.lstrip(), force_multigraph=True)
         root = ElementTree.fromstring(text.lstrip())
+    except MemoryError:
+        raise
     except Exception as error:  # networkx passes on whatever malformed input causes
         raise FileError(f"{label} is not valid GraphML: {_describe(error)}") from None
     warnings += [f"{label}: {problem}" for problem in _graphml_problems(root, graph)]
@@ -143,6 +145,8 @@ def _parse_gml(text: str, label: str) -> Any:
     text = _GML_NUMBER_WITH_LETTERS.sub(_as_gml_value, text)
     try:
         return nx.parse_gml(text, label=None)
+    except MemoryError:
+        raise
     except Exception as error:  # networkx passes on whatever malformed input causes
         raise FileError(f"{label} is not valid GML: {_describe(error)}") from None
 

@@ -63,6 +63,8 @@ def parse_turtle(text: str, label: str) -> tuple[Fact, ...]:
             parser.loadBuf(text + "\n")
     except FileError:
         raise
+    except MemoryError:
+        raise
     except Exception as error:  # on truncated input, the parser also raises IndexError, AssertionError and others
         line = text.rstrip().count("\n", 0, parser.startOfLine) + 1
         raise FileError(f"{label}, line {line} is not valid Turtle: {_reason(error)}") from None

@@ -14,13 +14,16 @@ The current format and the format before September 2022:
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
+from itertools import islice
 from typing import NamedTuple
 
 from engine.base.errors import FileError, ParameterError, abbreviate
 from engine.base.numbers import read_integer
 from engine.base.printable import clean
 from engine.base.separators import normalize_number
+from scenarios.inputs.header_search import iterate_lines
 from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, read_bytes
 from scenarios.voting.ballots import MAX_CANDIDATES, MAX_VOTERS, Ballots
 from scenarios.voting.choice.profiles import Ranking
@@ -75,12 +78,14 @@ def _parse(data: bytes, label: str) -> Ballots:
     for count in _VOTER_COUNT.finditer(contents):  # refuse an oversized election before any order is parsed
         voters += int(count[1])
         _check_voter_limit(voters, label)
-    lines = [_Line(number, text) for number, line in enumerate(contents.splitlines(), 1) if (text := line.strip())]
-    orders = [line for line in lines if not line.text.startswith("#")]
-    if orders and orders[0].text.rstrip(",;").isdecimal():
-        header, orders = _read_old_header(orders, label)
+    orders = (line for line in _lines(contents) if not line.text.startswith("#"))
+    first = next(orders, None)
+    if first and first.text.rstrip(",;").isdecimal():
+        header = _read_old_header(first, orders, label)
+        orders = (line._replace(text=line.text.replace(",", ":", 1)) for line in orders)
     else:
-        header = _read_metadata(lines, label)
+        header = _read_metadata(_lines(contents), label)
+        orders = (line for line in _lines(contents) if not line.text.startswith("#"))
     _check_names(header, label)
     parser = _OrderParser(header.names, label)
     votes = [parser.parse(line) for line in orders]
@@ -92,8 +97,14 @@ def _parse(data: bytes, label: str) -> Ballots:
             "the file is truncated or was edited. Restore it, or correct the declared number"
         )
     candidates = tuple(header.names.values()) or parser.named_candidates
-    warnings = _inconsistencies(header, len(candidates), orders, votes, label)
+    warnings = _inconsistencies(header, len(candidates), parser.last_line, votes, label)
     return Ballots(candidates, tuple(votes), tuple(warnings))
+
+
+def _lines(contents: str) -> Iterator[_Line]:
+    """Yield the lines that are not blank, one at a time, so that a large file is in memory only once."""
+    for number, line in enumerate(iterate_lines(contents), 1):
+        yield from (_Line(number, text) for part in line.splitlines() if (text := part.strip()))
 
 
 def _check_voter_limit(voters: int, label: str) -> None:
@@ -108,7 +119,7 @@ def _check_names(header: _Header, label: str) -> None:
         raise FileError(f"{label}: two alternatives have the same name; give each its own")
 
 
-def _read_metadata(lines: list[_Line], label: str) -> _Header:
+def _read_metadata(lines: Iterable[_Line], label: str) -> _Header:
     """Read the `# KEY: value` lines of the current format."""
     values: dict[str, str] = {}
     names = {}
@@ -129,10 +140,11 @@ def _read_metadata(lines: list[_Line], label: str) -> _Header:
     return _Header(names, totals.get("NUMBER VOTERS"), totals.get("NUMBER ALTERNATIVES"), data_type)
 
 
-def _read_old_header(lines: list[_Line], label: str) -> tuple[_Header, list[_Line]]:
-    """Read the header of the old format. Return it with the orders, rewritten in the current format."""
-    digits = lines[0].text.rstrip(",;")
-    count = int(digits) if len(digits) < 10 else len(lines)
+def _read_old_header(first: _Line, rest: Iterator[_Line], label: str) -> _Header:
+    """Read the header of the old format, which starts with the line `first`. The orders stay in `rest`."""
+    digits = first.text.rstrip(",;")
+    count = int(digits) if len(digits) < 10 else MAX_LINES
+    lines = [first, *islice(rest, count + 1)]
     if len(lines) < count + 2:
         raise FileError(
             f"{label}, line {lines[0].number}: in PrefLib's old format, this line announces {abbreviate(digits)} "
@@ -153,14 +165,14 @@ def _read_old_header(lines: list[_Line], label: str) -> tuple[_Header, list[_Lin
             "distinct orders here, as in 9,9,3"
         )
     _check_voter_limit(int(totals[2]), label)
-    orders = [_Line(line.number, line.text.replace(",", ":", 1)) for line in lines[count + 2 :]]
-    return _Header(names, int(totals[2]), count, label[-3:].lower()), orders
+    return _Header(names, int(totals[2]), count, label[-3:].lower())
 
 
 class _OrderParser:
     """Parses lines such as `17: 3,{1,2}`. Equal tiers share one tuple, which keeps large elections small."""
 
     def __init__(self, names: dict[str, str], label: str) -> None:
+        self.last_line = 0
         self._names = names
         self._label = label
         self._tiers: dict[str, tuple[str, ...]] = {}
@@ -173,6 +185,7 @@ class _OrderParser:
 
     def parse(self, line: _Line) -> tuple[Ranking, int]:
         """Return the ranking on a line, and its number of voters. Raises FileError."""
+        self.last_line = line.number
         text = line.text.partition("#")[0].rstrip(",; \t").replace(": ", ":", 1)
         match = _ORDER.fullmatch(text) or _ORDER.fullmatch(_PUNCTUATION.sub(r"\1", " ".join(text.split())))
         if match is None:
@@ -199,7 +212,7 @@ class _OrderParser:
 
 
 def _inconsistencies(
-    header: _Header, candidates: int, orders: list[_Line], votes: list[tuple[Ranking, int]], label: str
+    header: _Header, candidates: int, last_line: int, votes: list[tuple[Ranking, int]], label: str
 ) -> list[str]:
     """Return warnings about signs of damage that still leave the election countable."""
     warnings = []
@@ -208,7 +221,7 @@ def _inconsistencies(
     sizes = [sum(map(len, ranking)) for ranking, _ in votes] if header.data_type in COMPLETE_TYPES else []
     if len(sizes) > 1 and sizes[-1] < min(sizes[:-1]) == candidates:
         warnings.append(
-            f"{label}, line {orders[-1].number}: the last order ranks only {sizes[-1]} of {candidates} alternatives, "
+            f"{label}, line {last_line}: the last order ranks only {sizes[-1]} of {candidates} alternatives, "
             "unlike all others; the file may be truncated"
         )
     return warnings

@@ -22,6 +22,7 @@ from app.program import (
     EXIT_USAGE,
     GC_THRESHOLDS,
     INTERNAL_ERROR_MESSAGE,
+    OUT_OF_MEMORY_MESSAGE,
 )
 from engine.base.errors import SwarmscopeError
 
@@ -59,6 +60,10 @@ def _run_command(args: Sequence[str] | None) -> int:
         return EXIT_INTERRUPTED
     except SwarmscopeError as error:
         print_error(str(error))
+        return EXIT_USAGE
+    except MemoryError as error:
+        error.__traceback__ = error.__context__ = None  # This frees what the command had allocated.
+        print_error(OUT_OF_MEMORY_MESSAGE)
         return EXIT_USAGE
     except OSError as error:
         if is_broken_pipe(error):
