@@ -64,9 +64,9 @@ def parse_duration(value: str | float | int) -> int:
         number = read_number(digits)
         if number is None:
             raise ParameterError(f"{quoted} is ambiguous: {ambiguity_advice(digits, unit)}")
-        if number.coefficient < 0:
+        if number < 0:
             raise ParameterError(f"{quoted} is not a duration, because it is negative; {_EXAMPLES}")
-        micros = number.rounded(MICROS_PER_UNIT[unit])  # exact, so that 0.1s is 100,000 µs on every machine
+        micros = (2 * number * MICROS_PER_UNIT[unit] + 1) // 2  # exact, and rounded half up
     except OverflowError:
         micros = MAX_DURATION_US + 1
     if micros > MAX_DURATION_US:

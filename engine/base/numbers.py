@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
-from typing import NamedTuple
+from decimal import Context, Inexact
+from fractions import Fraction
 
 from engine.base.errors import ParameterError, abbreviate
 
@@ -12,59 +13,37 @@ _DIGITS = r"[0-9]+(?:_[0-9]+)*"
 NUMBER = rf"[+-]?(?:{_DIGITS}(?:\.(?:{_DIGITS})?)?|\.{_DIGITS})(?:[eE][+-]?[0-9]+)?"
 """The regular expression for a number."""
 
-_PARTS = re.compile(rf"([+-]?)({_DIGITS})?(?:\.({_DIGITS})?)?(?:[eE]([+-]?[0-9]+))?")
 _NUMBER = re.compile(NUMBER)
 MAX_DIGITS = 60
 MAX_EXPONENT = 400  # above that of any float; larger powers of ten are never computed
-
-
-class Number(NamedTuple):
-    """An exact decimal number: `coefficient` × 10^`exponent`."""
-
-    coefficient: int
-    exponent: int
-
-    def scaled(self, digits: int) -> int | None:
-        """Return the number × 10^`digits`, or None if that is not an integer."""
-        power = self.exponent + digits
-        if power >= 0:
-            return int(self.coefficient * 10**power)
-        whole, rest = divmod(self.coefficient, 10**-power)
-        return None if rest else whole
-
-    def rounded(self, scale: int = 1) -> int:
-        """Return the number × `scale`, rounded half up."""
-        power = 10 ** abs(self.exponent)
-        amount = self.coefficient * scale
-        return int(amount * power if self.exponent >= 0 else (2 * amount + power) // (2 * power))
-
-
 MAX_SEED = (1 << 64) - 1
+_LIMITS = Context(prec=MAX_DIGITS, Emin=-MAX_EXPONENT, Emax=MAX_EXPONENT, traps=[Inexact])
 
 
-def read_number(text: str) -> Number | None:
+def read_number(text: str) -> Fraction | None:
     """Parse a number; None if `text` is not one. Raises OverflowError for too many digits or an absurd exponent."""
     text = text.strip()
     if not _NUMBER.fullmatch(text):
         return None
-    match = _PARTS.fullmatch(text)
-    assert match is not None
-    sign, whole, fraction, power = match.groups()
-    digits = (whole or "").replace("_", "").lstrip("0")
-    decimals = (fraction or "").replace("_", "").rstrip("0")
-    if len(digits) + len(decimals) > MAX_DIGITS or len((power or "").lstrip("+-0")) > len(str(MAX_EXPONENT)):
-        raise OverflowError
-    exponent = int(power or 0) - len(decimals)
-    if abs(exponent) > MAX_EXPONENT:
-        raise OverflowError
-    coefficient = int(digits + decimals or "0")
-    return Number(-coefficient if sign == "-" else coefficient, exponent)
+    try:
+        return Fraction(_LIMITS.create_decimal(text.replace("_", "")))
+    except Inexact:
+        raise OverflowError from None
 
 
-def read_integer(text: str) -> int | None:
-    """Parse an integer such as `7`, `5_000` or `1e3`; None if `text` is not one. Raises OverflowError."""
+def read_integer(text: str, scale: int = 1) -> int | None:
+    """Parse a number such as `5_000` or `1e3`, and multiply it by `scale`.
+
+    Return None unless the result is an integer. Raises OverflowError.
+    """
     number = read_number(text)
-    return None if number is None else number.scaled(0)
+    return None if number is None or number * scale % 1 else int(number * scale)
+
+
+def read_percentage(text: str) -> float | None:
+    """Parse the number before `%` as a share, so that `7` is the same float as 0.07. Raises OverflowError."""
+    number = read_number(text)
+    return None if number is None else float(number / 100)
 
 
 def read_seed(text: str) -> int:

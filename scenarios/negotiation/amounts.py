@@ -8,7 +8,7 @@ from contextlib import suppress
 from string import ascii_uppercase
 
 from engine.base.errors import abbreviate
-from engine.base.numbers import read_number
+from engine.base.numbers import read_integer
 from engine.base.plural import abbreviate_list, plural
 
 UNIT = 1000
@@ -61,8 +61,7 @@ def format_vector(amounts: Amounts, resources: Iterable[str]) -> str:
 def parse_amount(text: str) -> int:
     """Read a number of units. Raises ValueError with the cause."""
     with suppress(OverflowError):
-        number = read_number(text)
-        amount = None if number is None else number.scaled(3)
+        amount = read_integer(text, UNIT)
         if amount is not None and 0 <= amount <= MAX_UNITS * UNIT:
             return amount
     raise ValueError(f"{abbreviate(text.strip())!r} is not a number from 0 to {MAX_UNITS} with at most three decimals")

@@ -9,7 +9,7 @@ from engine.base.commands.scanner import STRICT_JSON, Scanner, Token
 from engine.base.commands.values import MILLION, LinkSelector, Selector, SelectorTerm
 from engine.base.duration import is_duration_unit, parse_duration
 from engine.base.errors import AmbiguousNumberError, ParameterError
-from engine.base.numbers import NUMBER, read_float, read_integer, read_number
+from engine.base.numbers import NUMBER, read_float, read_integer, read_number, read_percentage
 from engine.base.separators import ambiguity_advice, is_ambiguous, normalize_number
 
 MAX_SELECTOR_TERMS = 10_000  # terms in one selector
@@ -95,10 +95,9 @@ class ValueParser(Scanner):
     def parse_decimal(self, token: Token, text: str, digits: int, expected: str) -> int:
         """Parse `text` and return it multiplied by 10 ** `digits`, exactly."""
         try:
-            number = read_number(text)
+            value = read_integer(text, 10**digits)
         except OverflowError:
-            number = None
-        value = None if number is None else number.scaled(digits)
+            value = None
         if value is None or not 0 <= value < MAX_INTEGER * 1000:
             raise self.unexpected_token_error(expected, token)
         return value
@@ -117,8 +116,7 @@ class ValueParser(Scanner):
         if not token.text.endswith("%"):
             return self.parse_number(token, expected)
         try:
-            percent = read_number(token.text.removesuffix("%"))
-            share = None if percent is None else read_float(f"{percent.coefficient}e{percent.exponent - 2}")
+            share = read_percentage(token.text.removesuffix("%"))
         except OverflowError:
             share = None
         if share is None:
@@ -180,9 +178,8 @@ class ValueParser(Scanner):
             number = read_number(word)
             if number is None:
                 return word
-            return STRICT_JSON.decode(
-                str(number.scaled(0) if "." not in word and number.exponent >= 0 else read_float(word))
-            )
+            is_integer = "." not in word and "e-" not in word.lower()
+            return STRICT_JSON.decode(str(number if is_integer else read_float(word)))
         except OverflowError:
             raise self.error("expected a number within 64 bits, found a larger one", start) from None
 

@@ -36,7 +36,7 @@ from engine.base.numbers import read_float, read_integer, read_number
 def test_a_number_is_read_exactly(text: str, value: str) -> None:
     number = read_number(text)
     assert number is not None
-    assert Decimal(number.coefficient).scaleb(number.exponent) == Decimal(value)
+    assert number == Decimal(value)
     assert read_float(text) == float(value)
 
 
@@ -83,9 +83,7 @@ def test_enormous_numbers_raise_overflow_error(text: str) -> None:
 @pytest.mark.integration
 @given(st.decimals(allow_nan=False, allow_infinity=False, places=4, min_value=-(10**12), max_value=10**12))
 def test_every_decimal_is_read_exactly(value: Decimal) -> None:
-    number = read_number(str(value))
-    assert number is not None
-    assert number.scaled(4) == int(value * 10_000)
+    assert read_integer(str(value), 10_000) == int(value * 10_000)
 
 
 @pytest.mark.parametrize(
