@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-import shlex
 import sys
 from importlib.util import find_spec
+from pathlib import PurePath
 
 from engine.base.errors import SwarmscopeError
+from engine.base.quoting import join_words
 
 NOT_IN_BROWSER = "is not available in the browser"
 
@@ -35,11 +36,12 @@ def missing_package(feature: str, package: str, extra: str = "") -> str:
     if sys.platform == "emscripten":
         return f"{feature} {NOT_IN_BROWSER}"
     requirements = _requirements(package, extra) or [package]
+    python = PurePath(sys.executable).as_posix()  # Backslashes need quotes, and PowerShell does not run a quoted word.
     if is_installed("pip"):
-        words = [sys.executable, "-m", "pip", "install", *requirements]
+        words = [python, "-m", "pip", "install", *requirements]
     else:  # uv makes environments without pip
-        words = ["uv", "pip", "install", "--python", sys.executable, *requirements]
-    return f"{feature} needs the package {package}; install it with: {' '.join(map(_quote, words))}"
+        words = ["uv", "pip", "install", "--python", python, *requirements]
+    return f"{feature} needs the package {package}; install it with: {join_words(words)}"
 
 
 def _requirements(package: str, extra: str) -> list[str]:
@@ -52,9 +54,3 @@ def _requirements(package: str, extra: str) -> list[str]:
         return []
     wanted = re.compile(rf".*extra == ['\"]{extra}['\"]" if extra else rf"{re.escape(package)}[<>=]")
     return [line.partition(";")[0].strip() for line in lines if wanted.match(line)]
-
-
-def _quote(word: str) -> str:
-    if sys.platform != "win32":
-        return shlex.quote(word)
-    return word if re.fullmatch(r"[\w:\\/.-]+", word) else f'"{word}"'

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from http import HTTPStatus
 
+from rich import filesize
+
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.base.printable import escape_unprintable
-from engine.base.sizes import format_size
 from engine.base.viewdata.main_view import CallMessage, CallRow
 from engine.base.viewdata.short_forms import short_form
 from widgets.call.json_lines import MAX_DEPTH, Folds, JsonLines, OutlineLine, Path
@@ -90,7 +91,7 @@ def _header_lines(lines: JsonLines, name: str, value: str, path: Path) -> Iterat
 
 def cut_notice(message: CallMessage) -> str:
     """Say why the body of `message` is not whole."""
-    size = f" of {format_size(message.full_size)}" if message.full_size else ""
+    size = f" of {filesize.decimal(message.full_size)}" if message.full_size else ""
     if message.attachment:
         kept = "only its start is shown" if has_body(message) else "it is not shown"
         return f"! The body{size} has been dropped from the history, or is still being redacted, so {kept}."

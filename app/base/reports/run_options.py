@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from app.base.system.platforms import quote_word
+from engine.base.quoting import quote_word
 from engine.declarations.params import parameter_text
 from engine.declarations.scenario import Scenario
 from scenarios.changed_params import changes_from_defaults

@@ -20,8 +20,9 @@ from types import TracebackType
 from typing import BinaryIO, Self, TextIO
 
 from app.base.storage.draft import Draft, remove_drafts
-from app.base.system.platforms import is_broken_pipe, quote_word
+from app.base.system.platforms import is_broken_pipe
 from engine.base.errors import FileError as FileError
+from engine.base.quoting import quote_word
 from scenarios.inputs.access import is_visitor
 from scenarios.inputs.text import invalid_name_message, user_path
 

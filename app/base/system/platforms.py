@@ -4,8 +4,6 @@ from __future__ import annotations
 
 import errno
 import os
-import re
-import shlex
 import shutil
 import sys
 import time
@@ -14,6 +12,7 @@ from typing import TextIO
 
 from app.program import PROGRAM
 from engine.base.errors import SwarmscopeError
+from engine.base.quoting import quote_word
 
 IS_WINDOWS = sys.platform == "win32"
 IS_BROWSER = sys.platform == "emscripten"
@@ -21,7 +20,6 @@ IS_BROWSER = sys.platform == "emscripten"
 cpu_time = time.perf_counter if IS_WINDOWS else time.process_time
 """Returns a time in seconds for measuring short computations. Windows counts CPU time only in steps of 16 ms."""
 thread_time = time.perf_counter if IS_BROWSER else time.thread_time
-_PLAIN_WINDOWS_WORD = re.compile(r"[\w+=:./%-]+")
 
 
 class PlatformError(SwarmscopeError):
@@ -37,27 +35,6 @@ def require_posix(feature: str) -> None:
 def needs_terminal(feature: str, command: str) -> str:
     """Return the message that a browser lacks `feature`, with the `command` that provides it in a terminal."""
     return f"{feature} is not available in the browser. In a terminal, run: {command}"
-
-
-def quote_word(word: str) -> str:
-    """Quote one word of a command for this system's shells."""
-    return quote_windows_word(word) if IS_WINDOWS else quote_posix_word(word)
-
-
-def quote_posix_word(word: str) -> str:
-    """Quote `word` for sh and fish. Backslashes stay outside single quotes, in which fish reads them as escapes."""
-    return "\\\\".join([part and shlex.quote(part) for part in word.split("\\")]) or "''"
-
-
-def quote_windows_word(word: str) -> str:
-    """Quote `word` for cmd.exe, PowerShell and Git Bash, which all accept double quotes.
-
-    The shells have no common way to escape a variable, so they still expand `%NAME%` or `$NAME`.
-    """
-    if _PLAIN_WINDOWS_WORD.fullmatch(word):
-        return word
-    escaped = re.sub(r'(\\+)(?="|\Z)', r"\1\1", word)  # backslashes are special only before a quote
-    return '"' + escaped.replace('"', '""') + '"'
 
 
 def program_command() -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 import click
+from rich import filesize
 
 from app.base.reports.plaintext import print_text
 from app.base.system.platforms import cpu_time
@@ -123,14 +124,10 @@ def _format_results(results: dict[str, Any]) -> str:
     )
     peak = results["peak_memory"]
     memory = (
-        f"{_format_size(peak)} peak, {_format_size(peak / max(1, results['agents']))} per agent, "
-        f"{_format_size(results['checkpoint'])} per checkpoint"
+        f"{filesize.decimal(peak)} peak, {filesize.decimal(peak // max(1, results['agents']))} per agent, "
+        f"{filesize.decimal(results['checkpoint'])} per checkpoint"
     )
     layers = ", ".join([f"{share:.0%} in {name}" for name, share in results["parts"].items()])
     summary = format_table([("speed", speed), ("memory", memory), ("CPU", layers)])
     handler_table = format_table([("share", "calls", "per call", ""), *handlers], right=(0, 1, 2))
     return format_page("", ("", summary), ("Handlers and checks (cumulative CPU time)", handler_table))
-
-
-def _format_size(size_bytes: float) -> str:
-    return f"{size_bytes / 1e6:,.1f} MB" if size_bytes >= 1e6 else f"{size_bytes / 1e3:,.1f} kB"

@@ -12,7 +12,7 @@ from app.base.reports.progress import ProgressLine
 from app.base.reports.run_options import parameter_options
 from app.base.storage.files import FileError, shell_quote, unused_file_name
 from app.base.system.interrupts import defer_signals
-from app.base.system.platforms import program_command, quote_word
+from app.base.system.platforms import program_command
 from app.base.system.worker_pool import available_cores
 from app.entry.commandline.options import print_warnings
 from app.entry.commandline.search_options import SearchOptions, given_options
@@ -31,6 +31,7 @@ from app.runs.hunts.report import (
     format_run_options,
 )
 from app.runs.hunts.runner import Hunt, HuntSpec
+from engine.base.quoting import quote_word
 from engine.tools.hunt.search_space import SearchSpace
 from engine.tools.hunt.trial import TrialResult
 from scenarios.registry import is_file_name

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
@@ -20,6 +19,7 @@ from app.runs.real_programs.node.virtual_time import ProgramUnderTest
 from app.runs.real_programs.realtime.processes import ProgramError
 from app.runs.real_programs.virtual.program import recognize_program
 from engine.base.duration import SECOND, format_duration
+from engine.base.quoting import join_words
 from engine.declarations.params import find_spec, read_params, specs
 from engine.tools.hunt.schedule import Schedule
 from engine.tools.hunt.search_space import SearchSpace
@@ -126,7 +126,7 @@ class ClusterHuntCommand(HuntCommand):
             words += ["--bin", program, *(["--", *arguments] if arguments else [])]
         else:
             words += ["--", *self._command]
-        return f"{program_command()} {shlex.join(words)}"
+        return f"{program_command()} {join_words(words)}"
 
 
 class NodeHuntCommand(ClusterHuntCommand):
@@ -151,7 +151,7 @@ class NodeHuntCommand(ClusterHuntCommand):
         return {**data, "nondeterminism": difference and difference.as_record()}
 
     def replay_command(self, file: str) -> str:
-        return f"{program_command()} replay {shell_quote(file)} -- {shlex.join(self._command)}"
+        return f"{program_command()} replay {shell_quote(file)} -- {join_words(self._command)}"
 
 
 def _test_options(schedule: Schedule, *, has_script: bool) -> Iterator[str]:

@@ -10,7 +10,8 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from app.base.storage.files import shell_quote
-from app.base.system.platforms import program_command, quote_word
+from app.base.system.platforms import program_command
+from engine.base.quoting import quote_word
 
 if TYPE_CHECKING:
     from app.runs.real_programs.realtime.run import RealTimeRun

@@ -44,9 +44,9 @@ def test_a_required_package_keeps_its_range_and_loses_its_marker():
 
 def test_windows_gets_double_quotes(monkeypatch):
     monkeypatch.setattr(sys, "platform", "win32")
-    monkeypatch.setattr(sys, "executable", r"C:\venv\python.exe")
+    monkeypatch.setattr(sys, "executable", "C:/venv/python.exe")
     command = command_in(missing_package("Parquet", "pyarrow", "parquet"))
-    assert command == r'C:\venv\python.exe -m pip install "pyarrow>=18"'
+    assert command == 'C:/venv/python.exe -m pip install "pyarrow>=18"'
 
 
 def test_a_feature_names_the_first_module_that_it_lacks():

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from app.base.system.platforms import quote_word
 from app.entry.commandline.options import force_option, print_warnings, script_option
 from app.entry.commandline.types import UserPath
 from app.entry.commandline.watch.options import (
@@ -26,6 +25,7 @@ from app.entry.commandline.watch.options import (
     seed_option,
 )
 from app.entry.commandline.watch.proxy_options import proxy_params, reply_timeout_option
+from engine.base.quoting import quote_word
 
 if TYPE_CHECKING:
     from app.runs.real_programs.watch.attach.sockets import RelaySocket

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import click
+from rich import filesize
 
 from app.base.config.watch_limits import (
     DEFAULT_BODY_CHARS,
@@ -30,8 +31,7 @@ from app.entry.commandline.options import (
 )
 from app.entry.commandline.real_time import raise_run_error
 from app.entry.commandline.types import Seed, UserPath, VirtualTime
-from engine.base.errors import ParameterError
-from engine.base.sizes import format_size, parse_size
+from engine.base.errors import abbreviate
 
 if TYPE_CHECKING:
     from app.runs.real_programs.realtime.run import RealTimeRun, Source
@@ -40,6 +40,9 @@ if TYPE_CHECKING:
 Callback = Callable[..., int]
 ScriptCheck = Callable[[Sequence["ScheduledCommand"]], None]
 
+_BYTES_PER_UNIT = {"": 1, "b": 1, "k": 1_000, "kb": 1_000, "kib": 1 << 10, "m": 10**6, "mb": 10**6, "mib": 1 << 20}
+_SIZE = re.compile(r"([0-9]{1,15}(?:\.[0-9]{1,6})?) ?([a-z]*)")
+
 
 class BodySize(click.ParamType[int]):
     """A size such as `500kB` or `2MB`, converted to bytes."""
@@ -47,13 +50,13 @@ class BodySize(click.ParamType[int]):
     name = "size"
 
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> int:
-        try:
-            size = parse_size(str(value))
-        except ParameterError as error:
-            self.fail(str(error), param, ctx)
+        match = _SIZE.fullmatch(str(value).strip().lower())
+        if match is None or match[2] not in _BYTES_PER_UNIT:
+            self.fail(f"{abbreviate(str(value))!r} is not a size; write it as in 500kB or 2MB", param, ctx)
+        size = round(float(match[1]) * _BYTES_PER_UNIT[match[2]])
         if not MAX_EXCERPT_CHARS <= size <= MAX_MESSAGE_BYTES:
-            bounds = f"from {format_size(MAX_EXCERPT_CHARS)} to {format_size(MAX_MESSAGE_BYTES)}"
-            self.fail(f"{format_size(size)} is out of range; give a size {bounds}", param, ctx)
+            low, high = (filesize.decimal(limit, precision=0) for limit in (MAX_EXCERPT_CHARS, MAX_MESSAGE_BYTES))
+            self.fail(f"{value} is out of range; give a size from {low} to {high}", param, ctx)
         return size
 
 
@@ -84,7 +87,8 @@ body_limit_option = click.option(
     type=BodySize(),
     default=DEFAULT_BODY_CHARS,
     metavar="SIZE",
-    help=f"Show and record this much of each body, such as 2MB (default: {format_size(DEFAULT_BODY_CHARS)}).",
+    help="Show and record this much of each body, such as 2MB "
+    f"(default: {filesize.decimal(DEFAULT_BODY_CHARS, precision=0)}).",
 )
 history_limit_option = click.option(
     "--history-limit",

@@ -5,7 +5,6 @@ from __future__ import annotations
 import mmap
 import os
 import re
-import shlex
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -13,6 +12,7 @@ from pathlib import Path
 from app.runs.real_programs.realtime.processes import ProgramError
 from app.runs.real_programs.virtual.invocation import Invocation
 from app.runs.real_programs.virtual.missing_files import find_missing_path
+from engine.base.quoting import join_words, quote_word
 from scenarios.real_programs.node.protocol import shorten
 
 REAL_TIME_ADVICE = "To use the real clock, test without --virtual-time, or search with --hunt --real-time"
@@ -36,12 +36,12 @@ def refusal(name: str, reason: str, advice: str = "") -> ProgramError:
 def build_advice(native: Invocation) -> str:
     """Return how to run the `native` program as WebAssembly, according to the compiler that built it."""
     if module := next((word for word in native.words[1:] if word.endswith(".wasm")), None):
-        return f"Name the module itself: `-- {shlex.quote(str(native.folder / module))}`"
+        return f"Name the module itself: `-- {quote_word(str(native.folder / module))}`"
     marks = _find_texts(native.file, ["Go buildinf:", "/rustc/"])
     if "Go buildinf:" in marks:
-        return f"In the folder of its source, use `-- {shlex.join(['go', 'run', '.', *native.words[1:]])}`"
+        return f"In the folder of its source, use `-- {join_words(['go', 'run', '.', *native.words[1:]])}`"
     if marks and Path(native.file).parent.name in ("debug", "release"):
-        module = shlex.join([f"target/wasm32-wasip1/release/{Path(native.file).name}.wasm", *native.words[1:]])
+        module = join_words([f"target/wasm32-wasip1/release/{Path(native.file).name}.wasm", *native.words[1:]])
         return f"If it has no threads, run `cargo build --release --target wasm32-wasip1`, and use `-- {module}`"
     return "For Go, Rust and C, see docs/virtual-time.md"
 

@@ -7,12 +7,13 @@ from collections import deque
 from collections.abc import Callable
 from typing import NamedTuple
 
+from rich import filesize
+
 from app.base.config.watch_limits import DEFAULT_BODY_CHARS, MAX_BODIES_CHARS, MAX_UNREDACTED_BYTES
 from app.runs.real_programs.realtime.run import RealTimeRun
 from app.runs.real_programs.watch.bodies.body import Body
 from app.runs.real_programs.watch.bodies.worker import RedactionJob, RedactionWorker, RedactionWorkerError
 from app.runs.real_programs.watch.redaction import Redactor
-from engine.base.sizes import format_size
 from engine.base.viewdata.attachments import Attachment
 
 CLOSE_TIMEOUT_S = 10.0  # for the bodies that still wait at the end of a run
@@ -108,5 +109,5 @@ class BodyKeeper:
         attachments.add(key, attachment)
         if attachments.chars > self._capacity:
             attachments.trim(self._capacity)
-            size = format_size(self._capacity)
+            size = filesize.decimal(self._capacity, precision=0)
             self._notify(f"The bodies in the history have reached {size}, so the oldest are dropped. The calls stay")

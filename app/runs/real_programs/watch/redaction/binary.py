@@ -6,7 +6,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from engine.base.sizes import format_size
+from rich import filesize
 
 _DATA_MEMBERS = frozenset(("data", "blob", "raw", "bytes"))  # MCP's images, audio and resources; A2A's files
 _TYPE_MEMBERS = ("mimeType", "mediaType", "mime_type", "media_type")
@@ -20,7 +20,7 @@ _DATA_URL = re.compile(r"data:([^;,]*)[^,]{0,100};base64,")
 def describe_binary(media_type: object, size: int | None) -> str:
     """Return a text such as `(image/png, 12.3 kB)`."""
     found = _MEDIA_TYPE.match(media_type) if isinstance(media_type, str) else None
-    return f"({found[0] if found else 'binary'}, {'size unknown' if size is None else format_size(size)})"
+    return f"({found[0] if found else 'binary'}, {'size unknown' if size is None else filesize.decimal(size)})"
 
 
 def binary_members(members: Mapping[str, Any]) -> dict[str, str]:

@@ -31,7 +31,7 @@ async def test_long_bodies_are_recorded_whole_without_credentials_and_a_cut_is_m
     whole, cut = [calls_in(history.sim).open(row.key).row for row in history.sim.calls.rows]
     text = json.loads(whole.messages[-1].body)["result"]["content"][0]["text"]
     assert json.loads(text)["rows"] == rows and "end [redacted]" in text and not whole.messages[-1].is_cut
-    assert "The body of 150 kB is cut" in copied_text(cut) and len(cut.messages[-1].body) > 120_000
+    assert "The body of 150.1 kB is cut" in copied_text(cut) and len(cut.messages[-1].body) > 120_000
 
 
 async def test_binary_content_is_shown_as_its_type_and_size():
@@ -41,7 +41,7 @@ async def test_binary_content_is_shown_as_its_type_and_size():
         talk.say("client", tool_call(1))
         talk.say("server", {"id": 1, "result": {"content": content}})
     reply = talk.opened(0).messages[-1]
-    assert "(image/png, 30 kB)" in reply.body and "(audio/wav, 30 kB)" in reply.body and not reply.is_cut
+    assert "(image/png, 30.0 kB)" in reply.body and "(audio/wav, 30.0 kB)" in reply.body and not reply.is_cut
 
 
 async def test_near_the_size_limit_the_oldest_bodies_are_dropped_and_rows_and_faults_continue():
