@@ -9,7 +9,15 @@ from typing import Any, NamedTuple
 
 from engine.base.duration import is_duration
 from engine.base.errors import FileError, abbreviate
-from scenarios.inputs.edge_rows import LINK_CELLS, Row, guess_separator, is_content, parse_row, split_cells
+from scenarios.inputs.edge_rows import (
+    LINK_CELLS,
+    Row,
+    guess_separator,
+    has_open_quote,
+    is_content,
+    parse_row,
+    split_cells,
+)
 from scenarios.inputs.header_search import BLANK, MAX_TITLE_ROWS, Line, find_headers, header_words
 from scenarios.inputs.table import list_lines
 
@@ -20,7 +28,6 @@ TARGET_WORDS = TARGET_HEADERS | {"end", "receiver", "child", "callee", "peer", "
 """Words that suggest a header, in a first line whose names occur nowhere else."""
 HEADERLESS_COLUMNS = ("source", "target", "latency")
 HEADER_ADVICE = "a header such as source,target,latency_ms"
-ONE_LINE_ADVICE = "a name cannot hold a line break"
 
 _UNIT_IN_HEADER = re.compile(r"(?<! ) +(?=[(\[])")
 _NUMBER_START = re.compile(r"[-+.]?\d")
@@ -79,8 +86,6 @@ def parse_edge_list(text: str, label: str, warnings: list[str], limit: int) -> l
         rows = _read_rows(lines, header, label, limit)
     rows = _without_repeated_headers(rows, header, label, warnings)
     warnings += _doubtful_comments(lines, rows, header, label)
-    if unclosed := [row.line for row in rows if _has_open_quote(row)]:
-        warnings.append(f'{label}: a quote (") is not closed on {list_lines(unclosed)}; {ONE_LINE_ADVICE}')
     other_columns = header.other_columns()
     return [_link(row, header, other_columns, label) for row in rows]
 
@@ -95,20 +100,19 @@ def _read_rows(lines: list[str], header: _Header, label: str, limit: int) -> lis
 
 
 def _link(row: Row, header: _Header, other_columns: dict[int, str], label: str) -> ListedLink:
+    if has_open_quote(row.text):
+        raise FileError(
+            f'{label}, line {row.line}: a quote (") is not closed; close it, and keep each name on one line'
+        )
     names = header.names_in(row.cells)
     if len(names) < 2 or len(row.cells) > len(header.cells):
         hint = "; # starts a comment, unless the name is in double quotes" if row.comment else ""
-        hint += f"; {ONE_LINE_ADVICE}" if _has_open_quote(row) else ""
         raise FileError(
             f"{label}, line {row.line}: {abbreviate(row.text)!r} is not a link; write two node names and an optional "
             f"latency, as in 'a b 20ms', or name the columns in {HEADER_ADVICE}{hint}"
         )
     values = {other_columns[index]: cell for index, cell in enumerate(row.cells) if index in other_columns}
     return ListedLink(row.line, names[0], names[1], row.attributes | values)
-
-
-def _has_open_quote(row: Row) -> bool:
-    return row.text.count('"') % 2 == 1
 
 
 # Headers

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import csv
 import re
 from typing import Any, NamedTuple
 
@@ -57,6 +58,17 @@ def split_cells(line: str, separator: str) -> list[str]:
     if separator == " " and len(cells) > LINK_CELLS and is_duration_unit(cells[-1]):
         return [*cells[:-2], " ".join(cells[-2:])]
     return cells
+
+
+def has_open_quote(text: str) -> bool:
+    """Return whether a cell of `text` starts with a quote that is not closed. The quote in `19" rack` is text."""
+    if text.count('"') % 2 == 0:
+        return False
+    try:
+        cells = next(csv.reader([f"{text}\n"], delimiter=guess_separator(text), skipinitialspace=True))
+    except csv.Error:
+        return False
+    return cells[-1].endswith("\n")
 
 
 def parse_row(number: int, line: str, separator: str, text_columns: frozenset[int], label: str) -> Row:

@@ -40,8 +40,8 @@ class TableSchema(NamedTuple):
 
     `columns` maps each column to its accepted headers, in lower case and in order of preference. The first column is
     required, and `is_value` recognizes its cells. A table without a header has the columns in `positional`.
-    `is_unit` recognizes a unit at the end of a header, as in `time_ms`. A row of totals leaves the columns
-    in `without_totals` empty.
+    `is_unit` recognizes a unit at the end of a header, as in `time_ms`. If `has_totals`, the table may end
+    in rows of totals, which leave the columns in `without_totals` empty.
     """
 
     columns: Mapping[str, Sequence[str]]
@@ -49,6 +49,7 @@ class TableSchema(NamedTuple):
     is_value: Callable[[str], bool]
     is_unit: Callable[[str], bool]
     without_totals: Sequence[str] = ()
+    has_totals: bool = True
 
 
 class TableColumn(NamedTuple):
@@ -247,17 +248,19 @@ class _TableBuilder:
 
     def build(self, rows: Iterable[_Row]) -> Table:
         """Return the table of `rows`. Raises FileError if a decimal comma has split a number."""
-        last: _Row | None = None
-        has_totals_label = False
+        labels: set[str] = set()
+        labelled: list[_Row] = []  # the latest rows, while each starts with a new word such as `Total`
         for row in self._data_rows(rows):
-            if last is not None:
-                has_totals_label = has_totals_label or is_totals_label(last.cells[0])
-                self._add(last)
-            last = row
-        if last is not None and self._lines and not has_totals_label and is_totals_label(last.cells[0]):
-            self._add_unless_totals(last)
-        elif last is not None:
-            self._add(last)
+            first = row.cells[0].lower()
+            if self._schema.has_totals and is_totals_label(first) and first not in labels:
+                labels.add(first)
+                labelled.append(row)
+                continue
+            for data_row in (*labelled, row):
+                self._add(data_row)
+            labelled.clear()
+        for row in labelled:
+            self._add_unless_totals(row)
         headers = self._layout.headers
         columns = {
             name: TableColumn(headers[index] if headers else name, unit, self._cells[index])
@@ -280,24 +283,23 @@ class _TableBuilder:
             else:
                 yield row
 
-    def _add_unless_totals(self, last: _Row) -> None:
-        """Add the last row, which starts with a word such as `Total`, unless it holds the totals of the others."""
+    def _add_unless_totals(self, row: _Row) -> None:
+        """Add a row at the end that starts with a word such as `Total`, unless it holds the totals of the others."""
         positions = self._layout.positions
         required, (index, _) = next(iter(positions.items()))
-        total = last.cell(index)
+        total = row.cell(index)
         has_number = any(map(str.isdigit, total))
-        if has_number and any(
-            last.cell(positions[name][0]) for name in self._schema.without_totals if name in positions
-        ):
-            self._add(last)
-        elif has_number and not is_total(last.cells[0], total, self._cells[index]):
-            self._add(last)
+        has_details = any(row.cell(positions[name][0]) for name in self._schema.without_totals if name in positions)
+        if not self._lines or (has_number and has_details):
+            self._add(row)
+        elif has_number and not is_total(row.cells[0], total, self._cells[index]):
+            self._add(row)
             self.warnings.append(
-                f"{self._label}: line {last.line} is read as a task, because its {required} is not the "
-                f"{last.cells[0].lower().rstrip(':')} of the other rows; if it holds totals, remove it"
+                f"{self._label}: line {row.line} is read as a task, because its {required} is not the "
+                f"{row.cells[0].lower().rstrip(':')} of the other rows; if it holds totals, remove it"
             )
         else:
-            self.warnings.append(f"{self._label}: skipped the totals on line {last.line}")
+            self.warnings.append(f"{self._label}: skipped the totals on line {row.line}")
 
     def _add(self, row: _Row) -> None:
         self._lines.append(row.line)

@@ -13,8 +13,10 @@ from app.runs.recordings.inputs import cache_input
 from app.runs.recordings.recording import Recording, is_older_release
 from engine.base.errors import ParameterError
 from engine.protocols.workload import LoadParams
+from engine.runtime.topology.from_file import read_graph
 from scenarios.common import tasks, traces
 from scenarios.inputs.cells import Cells
+from scenarios.inputs.edge_rows import guess_separator, has_open_quote, is_content, parse_row
 from scenarios.inputs.header_search import BLANK, iterate_lines, split_line
 from scenarios.inputs.table import SEPARATORS, Table, TableSchema, read_table
 from scenarios.inputs.text import MEGABYTE, FileType, decode, read_bytes
@@ -59,8 +61,11 @@ def migrate_inputs(recording: Recording, file: str) -> Recording:
         data = convert_windows_1252(convert_utf16_or_32(stored))
         if data != stored:
             params[name] = str(cache_input(data, Path(path).name, file))
-        if name in tables and not _is_readable(params[name], tables[name]):
+        if name in tables and not _is_readable(params[name], tables[name].read):
             text = _rewrite_table(decode(data, OLD_INPUT, path), tables[name], f"{name}={path}")
+            params[name] = str(cache_input(text.encode(), Path(path).name, file))
+        elif name == "topology" and b'"' in data and not _is_readable(params[name], read_graph):
+            text = "\n".join(map(_close_quote, iterate_lines(decode(data, OLD_INPUT, path))))
             params[name] = str(cache_input(text.encode(), Path(path).name, file))
     return recording._replace(params=params)
 
@@ -73,12 +78,20 @@ def _tables(recording: Recording) -> Iterator[tuple[str, _OldTable]]:
         yield "tasks", _OLD_TASKS
 
 
-def _is_readable(path: str, old: _OldTable) -> bool:
+def _is_readable(path: str, read: Callable[[str], object]) -> bool:
     try:
-        old.read(path)
+        read(path)
     except ParameterError:
         return False
     return True
+
+
+def _close_quote(line: str) -> str:
+    """Close an open quote in a line of an edge list. Earlier releases closed it after the line's last cell."""
+    if not is_content(line):
+        return line
+    cells = parse_row(0, line, guess_separator(line), frozenset({0, 1}), "the topology file").text
+    return f'{cells}"{line[len(cells) :]}' if has_open_quote(cells) else line
 
 
 def _rewrite_table(text: str, old: _OldTable, label: str) -> str:
@@ -86,7 +99,7 @@ def _rewrite_table(text: str, old: _OldTable, label: str) -> str:
 
     They ignored a trace's `duration` and any last row labelled as totals, and read serial dates as seconds.
     """
-    table = read_table(_without_totals(text), old.schema, label)
+    table = read_table(_without_totals(text), old.schema._replace(has_totals=False), label)
     units = {name: column.unit for name, column in table.columns.items()}
     if _has_serial_dates(table, old.arrival, label):
         units[old.arrival] = "s"
@@ -94,14 +107,19 @@ def _rewrite_table(text: str, old: _OldTable, label: str) -> str:
 
 
 def _without_totals(text: str) -> str:
-    """Return `text` without its last row, if that starts with a word such as `Total`."""
+    """Return `text` without its last row, if only that one starts with a word such as `Total`."""
     last = ""
+    labelled = 0
     for line in iterate_lines(text):
         if line.strip(BLANK) and not line.lstrip().startswith("#"):
             last = line
-    separators = [mark for mark in SEPARATORS if mark != " " and mark in last] or [" "]
-    first_cells = [cell for separator in separators for cell in split_line(last.strip(" "), separator)[:1]]
-    return text[: text.rindex(last)] if any(map(is_totals_label, first_cells)) else text
+            labelled += _starts_with_totals_label(line)
+    return text[: text.rindex(last)] if labelled == 1 and _starts_with_totals_label(last) else text
+
+
+def _starts_with_totals_label(line: str) -> bool:
+    separators = [mark for mark in SEPARATORS if mark != " " and mark in line] or [" "]
+    return any(is_totals_label(cell) for mark in separators for cell in split_line(line.strip(" "), mark)[:1])
 
 
 def _has_serial_dates(table: Table, name: str, label: str) -> bool:

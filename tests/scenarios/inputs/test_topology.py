@@ -149,7 +149,6 @@ def test_numbered_nodes_are_in_numeric_order(read) -> None:
             ]
         ],
         ("x,London\nx,London.", {(0, 1): None, (0, 2): None}, "are different nodes"),
-        ('a\t"b\nb\ta', {(0, 1): None}, 'a quote (") is not closed on line 1'),
         ("a\tb\t#DIV/0!", {(0, 1): None}, "skipped the text after # on line 1"),
         ("a,b #1\na,b", {(0, 1): None, (0, 2): None}, "'b #1' is read as a name"),
         ("# source weight target\na 3 b", {(0, 1): None}, "ignored column 'weight'"),
@@ -199,3 +198,14 @@ def test_an_invalid_file_is_refused(read, text: str, error: str) -> None:
 def test_too_many_nodes_are_refused(read) -> None:
     with pytest.raises(ParameterError, match="the limits are 10,000 nodes"):
         read("".join(f"a{number} b{number}\n" for number in range(5001)))
+
+
+@pytest.mark.parametrize("text", ['a,b\na,"Paris\nNord",4', 'a\tb\na\t"b\n', 'a b\na "b 4ms\n'])
+def test_an_open_quote_in_an_edge_list_is_refused(write, text):
+    with pytest.raises(ParameterError, match=r'line 2: a quote \("\) is not closed'):
+        read_topology(write("net.csv", text))
+
+
+def test_a_quote_inside_a_name_is_text(write):
+    graph = read_topology(write("net.csv", 'source,target\ncore,19" rack\n'))
+    assert (graph.labels, graph.warnings) == (("core", '19" rack'), ())

@@ -81,3 +81,8 @@ def test_a_trace_that_is_now_refused_gives_the_recorded_tasks(migrate, text, tas
 )
 def test_a_task_file_that_is_now_refused_gives_the_recorded_tasks(migrate, text, arrivals):
     assert [task.arrival / SECOND for task in read_tasks(migrate(TASKS, "tasks", text.encode()))] == arrivals
+
+
+def test_an_edge_list_with_an_open_quote_gives_the_recorded_graph(migrate):
+    graph = read_topology(migrate(TASKS, "topology", b'a,"Paris # note\nsecond line",4\nParis,c\n'))
+    assert graph.labels == ("a", "Paris", 'second line"', "4", "c")
