@@ -184,7 +184,7 @@ class Autosave:
             raise FileError(f"{autosave_folder()} cannot be created: {error.strerror}") from None
         while not self._recording.take_over():
             with suppress(NameTakenError):  # another instance chose the same name at the same time
-                self._recording.start(self._recording.unused_file_name(str(autosave_folder())))
+                self._recording.start(self._recording.unused_file_name(str(autosave_folder())), private=True)
                 break
         self._delete_autosaved_copy()
         self.file = self._recording.file

@@ -7,6 +7,7 @@ from contextlib import suppress
 from hashlib import file_digest
 from pathlib import Path
 from tempfile import gettempdir
+from typing import TYPE_CHECKING
 
 from app.base.storage.files import FileError, unused_file_name
 from app.base.storage.state import state_directory
@@ -16,10 +17,12 @@ from app.runs.live.saving.recent import autosave_folder
 from app.runs.live.session import Session
 from app.runs.recordings.header import RecordingHeader
 from app.runs.recordings.recorder import Recorder
-from app.runs.rewinding.history import History
 from engine.base.errors import SwarmscopeError
 from engine.base.printable import clean
 from scenarios.registry import WATCH_SCENARIOS
+
+if TYPE_CHECKING:
+    from app.runs.real_programs.realtime.run import RealTimeRun
 
 
 class LiveRecording:
@@ -70,17 +73,19 @@ class LiveRecording:
         stem = f"{Path(self._session.scenario).stem}-{self._driver.sim.seed}"
         return unused_file_name(str(Path(folder, stem)), ".swarm")
 
-    def open_recorder(self, file: str, *, force: bool = False) -> Recorder:
+    def open_recorder(self, file: str, *, force: bool = False, private: bool = False) -> Recorder:
         """Write the run so far to `file`, and return the recorder for the caller to end. Raises FileError."""
-        return Recorder.create_file(file, self._driver.runs.histories, self._header, force=force)
+        return Recorder.create_file(file, self._driver.runs.histories, self._header, force=force, private=private)
 
-    def save_history(self, history: History, file: str) -> None:
-        """Write a whole recording of `history`, which continues the run after its history limit. Raises FileError."""
-        Recorder.create_file(file, [history], self._header).finish()
+    def hand_over(self, live: RealTimeRun, file: str) -> None:
+        """Let `live` record its present history in `file`, as with `--record`. Raises FileError."""
+        live.recorder = Recorder.create_file(file, [live.history], self._header)
+        if not live.is_live:
+            live.recorder.finish()
 
-    def start(self, file: str, *, force: bool = False) -> None:
+    def start(self, file: str, *, force: bool = False, private: bool = False) -> None:
         """Write the run so far to `file` and continue there, ending any earlier recording. Raises FileError."""
-        recorder = self.open_recorder(file, force=force)
+        recorder = self.open_recorder(file, force=force, private=private)
         self.end()
         self._recorder = recorder
         self.file = file
@@ -138,7 +143,7 @@ class LiveRecording:
             try:
                 folder = Path(get_folder())
                 folder.mkdir(parents=True, exist_ok=True)
-                self.start(self.unused_file_name(str(folder)))
+                self.start(self.unused_file_name(str(folder)), private=True)
             except (OSError, SwarmscopeError):
                 continue
             return self.file

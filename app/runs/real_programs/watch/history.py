@@ -59,10 +59,11 @@ class WatchSource(Source):
             print_error(f"warning: {spot}")
 
     def on_tick(self) -> None:
-        if not (self.budget.is_spent and self._run.is_live):
+        recorder = self._run.recorder
+        is_full = self.budget.is_spent or (recorder is not None and recorder.is_nearly_full)
+        if not (is_full and self._run.is_live):
             return
         self.budget.renew()
-        recorder = self._run.recorder
         try:
             self._run.start_over(self.snapshot("dropped" if recorder is None or recorder.file.is_stream else "saved"))
         except CommandError as error:  # `edit` can give a message in flight a field of any type

@@ -109,7 +109,7 @@ class RealTimeScreen(LiveScreen):
             recording = self.lifecycle.recording
             notice = f"The history has reached its limit, so {recording.file} ends here. Save again to continue."
             app_services(self.app).play(self.session)
-            if recording.is_active:
+            if recording.is_active and not self._live.is_recorded:
                 self.app.call_after_refresh(self.app.notify, notice, timeout=30, markup=False)
             if clause := self._live.recording_notice:
                 self.app.call_after_refresh(

@@ -15,7 +15,6 @@ from app.runs.live.saving.autosave import Autosave
 from app.runs.live.saving.recording import LiveRecording
 from app.runs.live.saving.repeat import repeat_command
 from app.runs.live.session import Session
-from app.runs.rewinding.history import History
 from app.ui.screens.downloads import send_download
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.live.dialogs.save import SaveDialog
@@ -60,14 +59,14 @@ class LifecycleController:
             return False
         if live is None:  # a replay
             return self.autosave.is_changed and not self.recording.is_active
-        is_saved = live.is_recorded or (self.recording.is_active and self._newer_history is None)
+        is_saved = live.is_recorded or (self.recording.is_active and not self._is_outdated)
         return not is_saved and bool(len(live.sim.calls) or live.sim.messages["sent"])
 
     @property
-    def _newer_history(self) -> History | None:
-        """The history in which real programs have continued since the one on the screen reached its limit."""
+    def _is_outdated(self) -> bool:
+        """Whether real programs have continued in a new history, because the one on the screen reached its limit."""
         live = self._run.session.real_time
-        return None if live is None or live.history.tree is self._run.driver.history.tree else live.history
+        return live is not None and live.history.tree is not self._run.driver.history.tree
 
     def offer_to_save(self, leave: Callable[[], None]) -> None:
         """Ask whether to save the traffic, and then call `leave`, unless the user cancels."""
@@ -78,10 +77,11 @@ class LifecycleController:
 
     def _save_traffic(self, file: str) -> None:
         """Save the traffic up to the present in `file`. Raises FileError."""
-        if (history := self._newer_history) is None:
-            self._save_or_download(file)
+        live = self._run.session.real_time
+        if live is not None and self._is_outdated:
+            self.recording.hand_over(live, file)
         else:
-            self.recording.save_history(history, file)
+            self._save_or_download(file)
 
     def _download(self, file: str) -> None:
         """Send the run so far to the browser, as a recording named `file`. Raises FileError."""
@@ -92,7 +92,11 @@ class LifecycleController:
 
     def save(self, file: str) -> None:
         """Record the run so far in `file`, and keep the file up to date. Raises FileError."""
-        self.autosave.save_as(file)
+        live = self._run.session.real_time
+        if live and self.recording.holds_traffic and live.is_live and not (live.recorder or self._is_outdated):
+            self.recording.hand_over(live, file)  # which continues in a new file at the history limit
+        else:
+            self.autosave.save_as(file)
         app_services(self._host.app).add_recent_run(self._run.session, type(self._run.scenario).title, file)
         command = self._replay_command(file)
         self._host.inform(f"Saved as {file}. The file is updated as the run continues. Replay it with: {command}")

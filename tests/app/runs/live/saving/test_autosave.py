@@ -281,3 +281,10 @@ def test_a_recording_that_a_write_error_stopped_is_written_again_on_closing(monk
     assert errors == ["No space left on device"]
     assert "crash a-04" in Path(run.file).read_text(encoding="utf-8")
     assert len(list(autosave_folder().iterdir())) == 1
+
+
+@pytest.mark.posix
+@pytest.mark.integration
+def test_only_the_user_can_read_an_autosaved_run() -> None:
+    leave(1, "crash a-03")
+    assert [file.stat().st_mode & 0o777 for file in autosave_folder().iterdir()] == [0o600]

@@ -105,6 +105,32 @@ async def test_saved_traffic_needs_no_question_and_gets_no_copy(file, keys):
     assert recordings() == {Path(file or SAVED).resolve()}
 
 
+async def test_a_recording_from_the_screen_continues_beyond_the_history_limit():
+    async with watched(budget=HistoryBudget(20)) as (talk, app, pilot):
+        await pilot.press("s", "enter")
+        for number in range(1, 40):
+            talk.call(number, "", f"tool{number}_")
+            talk.gateway.on_tick()
+        await pilot.press("q")
+        assert app.is_exiting
+    text = "".join([file.read_text(encoding="utf-8") for file in recordings()])
+    assert len(recordings()) > 2 and all(f"tool{number}_" in text for number in range(1, 40))
+    assert [main(["replay", str(file), "--verify"]) for file in recordings()] == [0] * len(recordings())
+
+
+async def test_a_recording_continues_in_a_new_file_before_it_would_omit_bodies(monkeypatch):
+    monkeypatch.setattr("app.runs.recordings.recorder.MAX_ATTACHMENT_BYTES", 40_000)
+    async with Conversation(record="run.swarm", budget=HistoryBudget(100)) as talk:
+        talk.gateway.bodies._capacity = 10_000
+        for number in range(20):
+            talk.call(number, f"{'word ' * 600}end{number}.")
+            await until(lambda count=number: talk.sim.attachments.get(str(2 * count + 2)))
+            talk.run.update_recording()
+            talk.gateway.on_tick()
+    text = "".join([file.read_text(encoding="utf-8") for file in recordings()])
+    assert all(f"end{number}." in text for number in range(20))
+
+
 async def test_a_run_without_traffic_needs_no_question():
     talk = Conversation(is_headless=False)
     app = SwarmscopeApp(Session("watch-mcp", NO_TIMEOUT, 0, real_time=talk.run))
