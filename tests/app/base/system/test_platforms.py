@@ -95,7 +95,8 @@ def separator(request, tmp_path, monkeypatch):
     """Work in an empty folder, and store paths as this release does, or as 0.3.0 did on Windows."""
     monkeypatch.chdir(tmp_path)
     if request.param != "/":
-        monkeypatch.setattr("app.runs.recordings.header.portable_path", lambda path: path.replace("/", "\\"))
+        for module in ("header", "inputs"):
+            monkeypatch.setattr(f"app.runs.recordings.{module}.portable_path", lambda path: path.replace("/", "\\"))
     return request.param
 
 
