@@ -4,7 +4,7 @@
     python docs/tools/make_aws_results.py FOLDER
 
 `scenarios/workflow/asl/aws/shapes.py` describes the output. Newer models can change generated data, so list an update
-in the changelog under Corrected results.
+in the changelog under Corrected digests.
 """
 
 from __future__ import annotations
