@@ -91,9 +91,8 @@ class RunViewer(Protocol):
     def save_after_error(self) -> str:
         """Save the run after an internal error. Return the file, or "" if there is none to tell the user about."""
 
-    @property
     def has_unsaved_traffic(self) -> bool:
-        """Whether closing the screen would lose traffic of `watch`, which is never saved automatically."""
+        """Return whether closing the screen would lose traffic of `watch`, which is never saved automatically."""
 
     def offer_to_save(self, leave: Callable[[], None]) -> None:
         """Ask whether to save the traffic, and then call `leave`, unless the user cancels."""

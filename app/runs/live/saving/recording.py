@@ -7,7 +7,6 @@ from contextlib import suppress
 from hashlib import file_digest
 from pathlib import Path
 from tempfile import gettempdir
-from typing import TYPE_CHECKING
 
 from app.base.storage.files import FileError, unused_file_name
 from app.base.storage.state import state_directory
@@ -21,9 +20,6 @@ from engine.base.errors import SwarmscopeError
 from engine.base.printable import clean
 from scenarios.registry import WATCH_SCENARIOS
 
-if TYPE_CHECKING:
-    from app.runs.real_programs.realtime.run import RealTimeRun
-
 
 class LiveRecording:
     """Keeps a recording of the run of `driver` up to date. A write error stops it, and is passed to `on_error`."""
@@ -33,7 +29,7 @@ class LiveRecording:
         self._session = session
         self._on_error = on_error
         tutorial = Path(session.tutorial).name if is_exercise_file(session.tutorial) else session.tutorial
-        self._header = RecordingHeader(
+        self.header = RecordingHeader(
             session.scenario, driver.runs.scenario, session.params, driver.sim.seed, tutorial=clean(tutorial)
         )
         self._recorder: Recorder | None = None
@@ -75,13 +71,7 @@ class LiveRecording:
 
     def open_recorder(self, file: str, *, force: bool = False, private: bool = False) -> Recorder:
         """Write the run so far to `file`, and return the recorder for the caller to end. Raises FileError."""
-        return Recorder.create_file(file, self._driver.runs.histories, self._header, force=force, private=private)
-
-    def hand_over(self, live: RealTimeRun, file: str) -> None:
-        """Let `live` record its present history in `file`, as with `--record`. Raises FileError."""
-        live.recorder = Recorder.create_file(file, [live.history], self._header)
-        if not live.is_live:
-            live.recorder.finish()
+        return Recorder.create_file(file, self._driver.runs.histories, self.header, force=force, private=private)
 
     def start(self, file: str, *, force: bool = False, private: bool = False) -> None:
         """Write the run so far to `file` and continue there, ending any earlier recording. Raises FileError."""

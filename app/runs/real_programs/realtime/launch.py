@@ -7,7 +7,6 @@ from typing import Any
 
 from app.runs.real_programs.realtime.run import RealTimeRun, Source, check_user_commands
 from app.runs.recordings.header import RecordingHeader
-from app.runs.recordings.recorder import Recorder
 from engine.base.commands.vocabulary import ScheduledCommand
 from scenarios.launch import launch
 
@@ -32,6 +31,5 @@ def launch_real_time(
     check_user_commands(script, sim, source)
     run = RealTimeRun(sim, source, is_headless=is_headless)
     if record:
-        header = RecordingHeader(scenario, sim.scenario, params, seed)
-        run.recorder = Recorder.create_file(record, [run.history], header, force=force)
+        run.start_recording(record, RecordingHeader(scenario, sim.scenario, params, seed), force=force)
     return run

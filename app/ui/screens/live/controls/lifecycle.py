@@ -51,9 +51,8 @@ class LifecycleController:
         else:
             self.save(file)
 
-    @property
     def has_unsaved_traffic(self) -> bool:
-        """Whether the run is one of `watch`, and has traffic or the user's changes that no file has."""
+        """Return whether the run is one of `watch`, and has traffic or the user's changes that no file has."""
         live = self._run.session.real_time
         if not (self.recording.holds_traffic and self._run.driver.runs.can_be_recorded):
             return False
@@ -79,7 +78,7 @@ class LifecycleController:
         """Save the traffic up to the present in `file`. Raises FileError."""
         live = self._run.session.real_time
         if live is not None and self._is_outdated:
-            self.recording.hand_over(live, file)
+            live.start_recording(file, self.recording.header)
         else:
             self._save_or_download(file)
 
@@ -94,7 +93,7 @@ class LifecycleController:
         """Record the run so far in `file`, and keep the file up to date. Raises FileError."""
         live = self._run.session.real_time
         if live and self.recording.holds_traffic and live.is_live and not (live.recorder or self._is_outdated):
-            self.recording.hand_over(live, file)  # which continues in a new file at the history limit
+            live.start_recording(file, self.recording.header)  # which continues in a new file at the history limit
         else:
             self.autosave.save_as(file)
         app_services(self._host.app).add_recent_run(self._run.session, type(self._run.scenario).title, file)

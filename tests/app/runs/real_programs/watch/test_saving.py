@@ -159,7 +159,7 @@ async def test_a_changed_replay_is_not_copied():
     app = SwarmscopeApp(open_replay_session("run.swarm", "watch-mcp"))
     async with app.run_test() as pilot:
         await until(lambda: hasattr(app.screen, "lifecycle"))
-        assert not app.screen.has_unsaved_traffic
+        assert not app.screen.has_unsaved_traffic()
         app.screen.driver.go_to_end()
         await until(lambda: not app.screen.driver.is_seeking)
         app.screen.driver.apply(parse("partition client | server"))
