@@ -22,7 +22,7 @@ from engine.declarations.display import Formatter
 from engine.declarations.params import NetworkParams, param
 from scenarios.common.traces import PRIORITIES
 from scenarios.inputs.cells import Cells
-from scenarios.inputs.table import Table, TableSchema, list_lines, read_table
+from scenarios.inputs.table import Table, TableSchema, format_table, list_lines, read_table
 from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, read_bytes
 from scenarios.inputs.time_columns import TimeColumns, is_time_unit
 from scenarios.inputs.timestamps import is_timestamp
@@ -103,6 +103,14 @@ class TaskParams(NetworkParams, frozen=True, kw_only=True):
     def file_parameters(self) -> tuple[str, ...]:
         return ("tasks",) if self.tasks else ()
 
+    def input_excerpts(self) -> dict[str, str]:
+        """Return what the run uses of each input. See `scenarios.inputs.excerpts`."""
+        if "tasks" not in self.file_parameters():
+            return {}
+        excerpt = _load(self.tasks).excerpt
+        is_readable = excerpt.count("\n") <= MAX_LINES
+        return {"tasks": excerpt} if is_readable else {}
+
     def input_warnings(self) -> tuple[str, ...]:
         return _load(self.tasks).warnings if self.tasks else ()
 
@@ -110,6 +118,7 @@ class TaskParams(NetworkParams, frozen=True, kw_only=True):
 class _TaskFile(NamedTuple):
     tasks: tuple[Task, ...]
     warnings: tuple[str, ...]
+    excerpt: str  # a table with only the rows and columns that were read
 
 
 def read_tasks(path: str) -> tuple[Task, ...]:
@@ -149,7 +158,7 @@ def _parse(data: bytes, label: str) -> _TaskFile:
     if not table.lines:
         raise FileError(f"{label} has no tasks; write a header such as id,size and then one task per line")
     tasks = _TaskColumnParser(table, label).tasks()
-    return _TaskFile(tasks, (*table.warnings, *_slash_warnings(table, label)))
+    return _TaskFile(tasks, (*table.warnings, *_slash_warnings(table, label)), format_table(table))
 
 
 def _split_size(cell: str) -> list[str]:

@@ -99,6 +99,20 @@ def read_trace_file(path: str) -> Sequence[Task]:
     return _load(path).tasks
 
 
+def trace_excerpt(path: str) -> str:
+    """Return a trace that has only the tasks of the file at `path`. Raises ParameterError."""
+    lines = ["time (s),service (s),priority"]
+    for task in read_trace_file(path):
+        priority = "" if task.priority == NO_PRIORITY else PRIORITIES[task.priority]
+        service = _format_seconds(task.service) if task.service else ""
+        lines.append(f"{_format_seconds(task.time)},{service},{priority}".rstrip(","))
+    return "\n".join(lines) + "\n"
+
+
+def _format_seconds(micros: int) -> str:
+    return f"{micros // SECOND}.{micros % SECOND:06}".rstrip("0").rstrip(".")
+
+
 def _load(path: str) -> _TraceFile:
     label = f"trace={path}"
     try:

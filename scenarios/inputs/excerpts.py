@@ -2,7 +2,8 @@
 
 An *excerpt* is a text that its reader reads to the same value as the input. It lacks what the reader skips, such as
 comments, ignored columns and the other resources of a template. An empty excerpt means that the run does not use the
-input. The parameters of a built-in scenario return theirs from `input_excerpts()`.
+input. The parameters of a built-in scenario return theirs from `input_excerpts()`. The engine declares
+`topology` and `trace`, but cannot read files, so this module asks their readers.
 """
 
 from __future__ import annotations
@@ -10,6 +11,8 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
+from engine.protocols.workload import LoadParams
+from engine.runtime.topology.from_file import read_graph
 from scenarios.registry import BUILT_IN
 
 if TYPE_CHECKING:
@@ -25,6 +28,18 @@ def input_excerpts(scenario: Scenario, skipped: Collection[str] = ()) -> dict[st
     params, kind = scenario.params, type(scenario)
     excerpts: dict[str, str] = {}
     is_built_in = f"{kind.__module__}:{kind.__name__}" in BUILT_IN.values()
-    if is_built_in and hasattr(params, "input_excerpts") and set(params.file_parameters()).isdisjoint(skipped):
+    own_files = params.file_parameters()
+    if params.has_topology_file and "topology" not in (*own_files, *skipped):
+        from scenarios.inputs.topology import format_topology
+
+        # Only a user's scenario reads the labels of nodes.
+        excerpts["topology"] = format_topology(read_graph(params.topology), with_labels=not is_built_in)
+    if not is_built_in or any(name in skipped for name in own_files):
+        return excerpts
+    if isinstance(params, LoadParams) and "trace" in own_files:
+        from scenarios.common.traces import trace_excerpt
+
+        excerpts["trace"] = trace_excerpt(params.trace)
+    if hasattr(params, "input_excerpts"):
         excerpts |= params.input_excerpts()
     return excerpts

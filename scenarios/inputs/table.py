@@ -7,6 +7,7 @@ import re
 from array import array
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import partial
+from io import StringIO
 from itertools import islice, pairwise, starmap, takewhile
 from typing import NamedTuple
 
@@ -105,6 +106,17 @@ def read_table(text: str, schema: TableSchema, label: str) -> Table:
     if titles := [line.number for line in takewhile(lambda line: line.number < layout.line, _content_lines(text))]:
         builder.warnings.append(f"{label}: skipped {list_lines(titles)} above the header on line {layout.line}")
     return builder.build(_parse_rows(text, layout, label))
+
+
+def format_table(table: Table) -> str:
+    """Return a text with only the columns and rows of `table`. Semicolons stay: they affect how `1.234` is read."""
+    text = StringIO()
+    separator = ";" if table.separator == ";" else "\t"
+    text.write(f"sep={separator}\n")
+    writer = csv.writer(text, delimiter=separator, lineterminator="\n")
+    writer.writerow(f"{name} ({column.unit})" if column.unit else name for name, column in table.columns.items())
+    writer.writerows(zip(*(column.cells for column in table.columns.values()), strict=True))
+    return text.getvalue()
 
 
 def _content_lines(text: str) -> Iterator[Line]:

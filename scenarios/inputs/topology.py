@@ -53,6 +53,18 @@ def read_topology(path: str) -> NetworkGraph:
         raise ParameterError(str(error)) from None
 
 
+def format_topology(graph: NetworkGraph, *, with_labels: bool) -> str:
+    """Return a GML file that has only the nodes, the links and the latencies of `graph`."""
+    lines = ["graph ["]
+    for node, label in enumerate(graph.labels):
+        escaped = re.sub(r'[^ -~]|[&"]', lambda match: f"&#{ord(match[0])};", label)
+        lines.append(f'node[id {node} label "{escaped}"]' if with_labels else f"node[id {node}]")
+    for (source, target), latency in graph.links.items():
+        delay = "" if latency is None else f" delay_us {latency}"
+        lines.append(f"edge[source {source} target {target}{delay}]")
+    return "\n".join([*lines, "]\n"])
+
+
 @lru_cache(maxsize=8)
 def _parse(data: bytes, label: str) -> NetworkGraph:
     """Parse the contents of a file. They decide the format, so that the file's suffix does not matter."""

@@ -13,6 +13,7 @@ inferred ones.
 from __future__ import annotations
 
 import re
+from contextlib import suppress
 from functools import lru_cache
 
 from engine.base.commands.selection import suggest
@@ -66,6 +67,19 @@ def initial_facts(dataset: str, agents: int) -> dict[int, list[Fact]]:
             shares.setdefault(agent, []).extend([_fact(text, f"a{agent + 1}") for text in share.split(", ")])
         return shares
     return {0: list(_read_file(dataset, agents))}
+
+
+def dataset_excerpt(path: str) -> str | None:
+    """Return only the triples of the Turtle file at `path`, or None if they cannot be read back. Raises FileError."""
+    from scenarios.knowledge.turtle import turtle_excerpt
+
+    label = f"dataset={path}"
+    text = read_text(path, TURTLE_FILE, label)
+    excerpt = turtle_excerpt(text, label)
+    with suppress(FileError, UnicodeEncodeError):
+        if len(excerpt.encode()) <= TURTLE_FILE.max_bytes and _parse(excerpt, label) == _parse(text, label):
+            return excerpt
+    return None
 
 
 def random_fact(rng: Stream, agent_name: str) -> tuple[Fact, float]:

@@ -8,7 +8,7 @@ from typing import Annotated, Literal
 from engine.base.errors import ParameterError, abbreviate
 from engine.declarations.ignored_params import Ignored
 from engine.declarations.params import NetworkParams, param
-from scenarios.knowledge.datasets import BUILT_IN
+from scenarios.knowledge.datasets import BUILT_IN, dataset_excerpt
 
 _TRUST_HELP = "trust in a1, a2 and so on, from 0 to 1; the last value applies to all later agents"
 _JOINS_HELP = "what extends a chain of facts. known: any known fact; stated: only a single link"
@@ -36,6 +36,11 @@ class KnowledgeParams(NetworkParams, frozen=True, kw_only=True):
 
     def file_parameters(self) -> tuple[str, ...]:
         return () if self.dataset in BUILT_IN else ("dataset",)
+
+    def input_excerpts(self) -> dict[str, str]:
+        """Return what the run uses of each input. See `scenarios.inputs.excerpts`."""
+        excerpt = None if self.dataset in BUILT_IN else dataset_excerpt(self.dataset)
+        return {} if excerpt is None else {"dataset": excerpt}
 
     def trust_values(self) -> tuple[float, ...]:
         """Return the numbers in `trust`. Raises ParameterError."""

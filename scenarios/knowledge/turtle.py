@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import logging
 import re
 import warnings
@@ -52,7 +53,34 @@ class _TripleList(Graph):
 
 
 def parse_turtle(text: str, label: str) -> tuple[Fact, ...]:
-    """Return the facts in `text`, sorted. Raises FileError, with the line, if it is not valid Turtle.
+    """Return the facts in `text`, sorted. Raises FileError, with the line, if it is not valid Turtle."""
+    triples = _read_triples(text, label)
+    names = _names(_nodes_of(triples))
+    return tuple(sorted({(names[subject], names[relation], names[obj]) for subject, relation, obj in triples}))
+
+
+def turtle_excerpt(text: str, label: str) -> str:
+    """Return a Turtle text that has only the triples of `text`. Raises FileError."""
+    triples = _read_triples(text, label)
+    terms = {node: _format_term(node, number) for number, node in enumerate(_nodes_of(triples))}
+    return "".join([f"{terms[subject]} {terms[relation]} {terms[obj]} .\n" for subject, relation, obj in triples])
+
+
+def _format_term(node: Node, number: int) -> str:
+    if isinstance(node, BNode):
+        return f"_:b{number}"
+    if not isinstance(node, Literal):
+        return f"<{node}>"
+    suffix = f"@{node.language}" if node.language else f"^^<{node.datatype}>" if node.datatype else ""
+    return json.dumps(str(node), ensure_ascii=False) + suffix
+
+
+def _nodes_of(triples: list[_Triple]) -> list[Node]:
+    return list(dict.fromkeys([node for triple in triples for node in triple]))
+
+
+def _read_triples(text: str, label: str) -> list[_Triple]:
+    """Return the triples in the order of the file.
 
     The parser gets only the text. It opens no IRI, and `owl:imports` is a fact like any other.
     """
@@ -68,8 +96,7 @@ def parse_turtle(text: str, label: str) -> tuple[Fact, ...]:
     except Exception as error:  # on truncated input, the parser also raises IndexError, AssertionError and others
         line = text.rstrip().count("\n", 0, parser.startOfLine) + 1
         raise FileError(f"{label}, line {line} is not valid Turtle: {_reason(error)}") from None
-    names = _names(list(dict.fromkeys([node for triple in triples.in_order for node in triple])))
-    return tuple(sorted({(names[subject], names[relation], names[obj]) for subject, relation, obj in triples.in_order}))
+    return list(triples.in_order)
 
 
 @contextmanager

@@ -14,7 +14,7 @@ from engine.declarations.params import NetworkParams, param
 from scenarios.voting.ballots import MAX_CANDIDATES, MAX_VOTERS, Ballots, parse_ballots
 from scenarios.voting.choice.profiles import Ranking, sort_alphabetically
 from scenarios.voting.choice.rules import KEMENY_MAX_CANDIDATES, MAJORITIES, STATUS_QUO
-from scenarios.voting.preflib import SUFFIXES, read_preflib
+from scenarios.voting.preflib import SUFFIXES, format_preflib, read_preflib
 
 DEFAULT_VOTERS = 25
 MOTION = ("yes", STATUS_QUO)
@@ -101,6 +101,10 @@ class VotingParams(NetworkParams, frozen=True, kw_only=True):
 
     def file_parameters(self) -> tuple[str, ...]:
         return ("profile",) if self.is_profile_a_file else ()
+
+    def input_excerpts(self) -> dict[str, str]:
+        """Return what the run uses of each input. See `scenarios.inputs.excerpts`."""
+        return {"profile": format_preflib(self.read_ballots())} if self.is_profile_a_file else {}
 
     def input_warnings(self) -> tuple[str, ...]:
         if not self.profile:

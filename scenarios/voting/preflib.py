@@ -70,6 +70,18 @@ def read_preflib(path: str) -> Ballots:
         raise ParameterError(str(error)) from None
 
 
+def format_preflib(ballots: Ballots) -> str:
+    """Return a PrefLib file that has only the candidates and the votes of `ballots`."""
+    numbers = {name: str(number) for number, name in enumerate(ballots.candidates, 1)}
+
+    def format_tier(tier: tuple[str, ...]) -> str:
+        return numbers[tier[0]] if len(tier) == 1 else f"{{{','.join([numbers[name] for name in tier])}}}"
+
+    lines = ["# DATA TYPE: toi", *(f"# ALTERNATIVE NAME {number}: {name}" for name, number in numbers.items())]
+    lines += [f"{count}:{','.join(map(format_tier, ranking)) or '{}'}" for ranking, count in ballots.votes]
+    return "\n".join(lines) + "\n"
+
+
 @lru_cache(maxsize=2)  # by contents: every rewind and every run of a sweep sets up the scenario again
 def _parse(data: bytes, label: str) -> Ballots:
     contents = decode(data, BALLOT_FILE, label)

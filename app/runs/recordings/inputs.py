@@ -74,9 +74,11 @@ def restore_inputs(recording: Recording, file: str) -> Recording:
     """
     params = dict(recording.params)
     warnings = list(recording.warnings)
+    originals = []
     for name, stored in recording.inputs.items():
         given = params.get(name, str(getattr(recording.kind.Params(), name, "")))
         original = _existing([user_path(spelling) for spelling in spellings_of_stored_path(given)])
+        originals.append(str(original))
         if not stored.path:
             if not _has_contents(original, stored):
                 params[name] = str(_extract(stored, original.name, file))
@@ -96,7 +98,7 @@ def restore_inputs(recording: Recording, file: str) -> Recording:
         params[name] = str(unchanged or candidates[-1])
         if unchanged is None:
             warnings.append(f"The input file {params[name]} has changed since it was recorded.")
-    return recording._replace(params=params, warnings=tuple(warnings))
+    return recording._replace(params=params, warnings=tuple(warnings), original_inputs=tuple(originals))
 
 
 def _existing(paths: list[Path]) -> Path:

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import csv
-from collections.abc import Callable, Iterator, Mapping
-from io import StringIO
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
@@ -18,7 +16,7 @@ from scenarios.common import tasks, traces
 from scenarios.inputs.cells import Cells
 from scenarios.inputs.edge_rows import guess_separator, has_open_quote, is_content, parse_row
 from scenarios.inputs.header_search import BLANK, iterate_lines, split_line
-from scenarios.inputs.table import SEPARATORS, Table, TableSchema, read_table
+from scenarios.inputs.table import SEPARATORS, Table, TableSchema, format_table, read_table
 from scenarios.inputs.text import MEGABYTE, FileType, decode, read_bytes
 from scenarios.inputs.time_columns import TimeColumns
 from scenarios.inputs.timestamps import is_timestamp
@@ -100,10 +98,9 @@ def _rewrite_table(text: str, old: _OldTable, label: str) -> str:
     They ignored a trace's `duration` and any last row labelled as totals, and read serial dates as seconds.
     """
     table = read_table(_without_totals(text), old.schema._replace(has_totals=False), label)
-    units = {name: column.unit for name, column in table.columns.items()}
     if _has_serial_dates(table, old.arrival, label):
-        units[old.arrival] = "s"
-    return _format_table(table, units)
+        table.columns[old.arrival] = table.columns[old.arrival]._replace(unit="s")
+    return format_table(table)
 
 
 def _without_totals(text: str) -> str:
@@ -128,14 +125,3 @@ def _has_serial_dates(table: Table, name: str, label: str) -> bool:
     column = table.columns[name]._replace(cells=Cells(filter(None, table.columns[name].cells)))
     times = TimeColumns(table._replace(columns=table.columns | {name: column}), table.columns, label)
     return len(column.cells) > 0 and not is_timestamp(column.cells[0]) and times.may_be_serial_dates(name)
-
-
-def _format_table(table: Table, units: Mapping[str, str]) -> str:
-    """Return the text of `table`. Semicolons stay, because they affect how `1.234` is read."""
-    text = StringIO()
-    separator = ";" if table.separator == ";" else "\t"
-    text.write(f"sep={separator}\n")
-    writer = csv.writer(text, delimiter=separator, lineterminator="\n")
-    writer.writerow(f"{name} ({unit})" if unit else name for name, unit in units.items())
-    writer.writerows(zip(*(column.cells for column in table.columns.values()), strict=True))
-    return text.getvalue()

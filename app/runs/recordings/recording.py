@@ -141,6 +141,8 @@ class Recording(NamedTuple):
     """The name that the preceding file of a `watch` session got at the history limit."""
     is_continued: bool = False
     """Whether the file ends at the history limit of a `watch` session that went on."""
+    original_inputs: tuple[str, ...] = ()
+    """The paths that the run read its input files from. `params` may name their extracted copies instead."""
 
     @property
     def branches(self) -> tuple[RecordedBranch, ...]:

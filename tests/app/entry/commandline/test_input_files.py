@@ -244,10 +244,10 @@ def test_a_parameter_that_is_set_twice_gives_a_warning(run_cli):
     "command",
     [
         "bench {} --until 1",
-        "check {} -p horizon=1",
+        "check {}",
         "hunt {} --budget 1 --jobs 1",
         f"sweep {{}} {ONE_RUN}",
-        "play {} -p horizon=1 --narrate --speed max",
+        "play {} --narrate --speed max",
         "replay a.swarm --verify",
         "export a.swarm --to csv -o -",
     ],
@@ -256,9 +256,10 @@ def test_every_command_prints_the_warnings_once(run_cli, command, monkeypatch):
     # These checks read the parameters again: unchanged, in other processes, and with other values.
     kept = ("undisturbed", "repeatable", "topologies")
     monkeypatch.setattr(check, "CHECKS", [one for one in check.CHECKS if one.name in kept])
-    Path("wide.csv").write_text("time,tokens\n0,17\n")
-    run_cli(f"run {SCALING}wide.csv --until 1 --record a.swarm")
-    assert run_cli(command.format(f"{SCALING}wide.csv")).err.count("ignored column 'tokens'") == 1
+    Path("late.csv").write_text("time\n0\n9\n")  # A recording keeps the late task, unlike an ignored column.
+    arguments = f"{SCALING}late.csv -p horizon=1"
+    run_cli(f"run {arguments} --until 1 --record a.swarm")
+    assert run_cli(command.format(arguments)).err.count("skipped 1 of 2 tasks") == 1
 
 
 @pytest.mark.integration

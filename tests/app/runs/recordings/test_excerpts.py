@@ -8,11 +8,17 @@ from pathlib import Path
 import pytest
 
 from app.runs.recordings.header import RecordingHeader
+from app.runs.recordings.inputs import snapshot_inputs
 from app.runs.recordings.loader import open_recording
 from app.runs.recordings.reader import read
 from app.runs.recordings.trust import Trust
-from engine.base.duration import SECOND
+from scenarios.common.tasks import read_tasks
+from scenarios.common.traces import read_trace_file
+from scenarios.inputs.excerpts import input_excerpts
+from scenarios.inputs.topology import read_topology
+from scenarios.knowledge.datasets import initial_facts
 from scenarios.launch import launch
+from scenarios.voting.preflib import read_preflib
 from tests.scenarios.workflow.support import machine, state
 
 pytestmark = pytest.mark.integration
@@ -54,6 +60,50 @@ MOCKS = {
         "Other": {"0": {"Return": "PRIVATE"}},
     },
 }
+TRACE = """\
+PRIVATE export
+email;date;time;service (ms);priority
+PRIVATE;2025-01-02;10:00:03;1,5;high
+# PRIVATE
+PRIVATE;2025-01-02;10:00:00;;
+PRIVATE;2025-01-02;10:00:01.234;2500;low
+"""
+TASKS = """\
+PRIVATE plan
+owner;id;size (ms);description;after;deadline
+PRIVATE;#17;1500,5;"Cut; ""sand"" it";;9
+# PRIVATE
+PRIVATE;sum;500;;#17:0.5;
+PRIVATE;a b;250;Zürich;sum|#17;12
+"""
+BALLOTS = """\
+# TITLE: PRIVATE
+# ALTERNATIVE NAME 7: Zürich
+# ALTERNATIVE NAME 2: Bern #2
+# ALTERNATIVE NAME 3: Chur
+4: 2,{3,7} # PRIVATE
+3: 7
+1: {}
+"""
+EDGES = """\
+PRIVATE network
+source,target,latency_ms,owner
+PRIVATE-1,b,20.5,PRIVATE
+b,c,,PRIVATE
+# PRIVATE
+c,PRIVATE-1,0,PRIVATE
+"""
+GRAPHML = """\
+<graphml xmlns="http://graphml.graphdrawing.org/xmlns"><!-- PRIVATE -->
+<key id="k" for="node" attr.name="password" attr.type="string"/><graph edgedefault="undirected">
+<node id="a"><data key="k">PRIVATE</data></node><node id="alone"/><node id="c"/><edge source="c" target="a"/>
+</graph></graphml>
+"""
+TURTLE = r"""
+@prefix : <http://example.org/> .  # PRIVATE
+@prefix unused: <http://PRIVATE.example.org/> .
+:bike a :cycle ; :name "Vélo \"1\"\n"@fr, "Rad" ; :weight 9.50, 07, true ; :part [ :colour <red> ], (:a :b) .
+"""
 
 CASES = {
     "template": ("workflow -p definition={}/t.yaml", {"t.yaml": TEMPLATE, "orders.json": json.dumps(DEFINITION)}),
@@ -65,6 +115,13 @@ CASES = {
         "workflow -p definition={0}/a.asl.yaml -p input={0}/in.yaml -p mocks={0}/m.yaml -p test_case=busy",
         {"a.asl.yaml": PLAIN, "in.yaml": "name: Zoë 😀 # PRIVATE", "m.yaml": json.dumps(MOCKS)},
     ),
+    "trace": ("scaling -p trace={}/t.csv", {"t.csv": TRACE}),
+    "tasks": ("scheduling -p tasks={}/t.csv", {"t.csv": TASKS}),
+    "tasks-as-jobs": ("negotiation -p mode=resources -p tasks={}/t.csv", {"t.csv": "size,owner\n1,PRIVATE\n2,PRIVATE"}),
+    "ballots": ("voting -p profile={}/b.toi", {"b.toi": BALLOTS}),
+    "edge-list": ("gossip -p topology={}/ring", {"ring": EDGES}),
+    "graphml": ("gossip -p topology={}/net.graphml", {"net.graphml": GRAPHML}),
+    "dataset": ("knowledge -p dataset={}/d.ttl", {"d.ttl": TURTLE}),
 }
 
 
@@ -91,7 +148,7 @@ def test_a_recording_holds_only_what_the_run_used(run_cli, tmp_path, case):
     assert "the replay matches" in run_cli(f"replay {recording.as_posix()} --verify").out
     restored, _ = open_recording(str(recording), Trust(None))
     replayed = launch(restored.kind, restored.params, 1)
-    replayed.finish(20 * SECOND)
+    replayed.finish(20)
     assert replayed.digest == original["digest"]
     assert replayed.result_tables().get("executions") == original.get("executions")
 
@@ -102,3 +159,42 @@ def test_the_header_of_a_link_holds_only_what_the_run_used_of_inline_values():
     params = {"definition": json.dumps(template), "mocks": json.dumps(MOCKS), "test_case": "busy"}
     header = "\n".join(RecordingHeader("workflow", launch("workflow", params, 1).scenario, params, 1).lines(None))
     assert "later" in header and "PRIVATE" not in header
+
+
+@pytest.mark.parametrize(
+    ("scenario", "name", "text", "value_of"),
+    [
+        ("scaling", "trace", TRACE, lambda path: list(read_trace_file(path))),
+        ("scheduling", "tasks", TASKS, read_tasks),
+        ("voting", "profile", BALLOTS, lambda path: read_preflib(path)[:2]),
+        ("gossip", "topology", EDGES, lambda path: read_topology(path).links),
+        ("knowledge", "dataset", TURTLE, lambda path: initial_facts(path, 1)),
+    ],
+    ids=["trace", "tasks", "ballots", "topology", "dataset"],
+)
+def test_an_excerpt_reads_to_the_same_value_as_its_file(write, scenario, name, text, value_of):
+    path = str(write("input.txt", text))
+    excerpt = input_excerpts(launch(scenario, {name: path}, 1).scenario)[name]
+    assert value_of(str(write("excerpt.txt", excerpt))) == value_of(path)
+
+
+OWN_SCENARIO = """\
+from swarmscope import Agent, LoadParams, Role, Scenario
+
+
+class Mine(Scenario):
+    name = "mine"
+    title = "Mine"
+    Params = LoadParams
+    roles = (Role("a-{}", Agent, count=3),)
+"""
+
+
+def test_a_users_scenario_keeps_its_own_file_whole_and_the_labels_of_its_topology(write):
+    edges = '# PRIVATE\na,"Zürich & ""b"""\na,c\n'
+    params = {"trace": str(write("t.csv", TRACE)), "topology": str(write("net.csv", edges))}
+    sim = launch(write("mine.py", OWN_SCENARIO), params, 1)
+    stored = {name: zlib.decompress(b64decode(file.data)) for name, file in snapshot_inputs(sim.scenario).files.items()}
+    assert stored["trace"] == Path(params["trace"]).read_bytes()
+    assert b"PRIVATE" not in stored["topology"]
+    assert read_topology(str(write("copy.csv", stored["topology"].decode()))).labels == ("a", 'Zürich & "b"', "c")
