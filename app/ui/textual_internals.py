@@ -9,7 +9,7 @@ from __future__ import annotations
 import sys
 import unicodedata
 from abc import abstractmethod
-from collections.abc import AsyncIterator, Callable, Iterator
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator
 from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING, Any
 
@@ -211,9 +211,20 @@ def bindings_for_key(screen: Screen[Any], key: str) -> Iterator[tuple[DOMNode, B
             yield node, binding
 
 
-def render_screen(screen: Screen[Any]) -> list[Strip]:
-    """Return the lines of `screen` as the terminal would show them."""
-    return screen._compositor.render_strips()
+def render_screen(screen: Screen[Any], without: Iterable[Widget] = ()) -> list[Strip]:
+    """Return the lines of `screen` as the terminal would show them if the overlays `without` were hidden."""
+    overlays = [widget for widget in without if widget.display]
+    if not overlays:
+        return screen._compositor.render_strips()
+    compositor = type(screen._compositor)()  # The screen's own compositor keeps the layout that the terminal shows.
+    for widget in overlays:
+        widget.display = False
+    try:
+        compositor.reflow(screen, screen.outer_size)
+        return compositor.render_strips()
+    finally:
+        for widget in overlays:
+            widget.display = True
 
 
 def update_without_delay(screen: Screen[Any]) -> None:

@@ -161,11 +161,11 @@ def test_rewinding_branches_help_and_resizing(window, site):
 
 
 @pytest.mark.slow
-def test_every_export_downloads_except_png_and_gif(window, site, tmp_path):
+def test_every_offered_export_downloads(window, site, tmp_path):
     link, _ = run_with_faults(site, "gossip", events=10)
     tab = SiteTab(window, link)
     tab.wait_for("PAUSED")
-    for name in reversed(FORMAT_LABELS):
+    for name in reversed([name for name in FORMAT_LABELS if name not in ("png", "gif")]):
         tab.press("e", until="Export the run")
         tab.click("SVG: scalable picture", until="Perfetto: trace")
         # A program's quick presses of an arrow key can look like a held key, whose repeats may be dropped.
@@ -173,12 +173,7 @@ def test_every_export_downloads_except_png_and_gif(window, site, tmp_path):
         tab.wait_until(lambda: sum(label in tab.text for label in FORMAT_LABELS.values()) == 1)  # the list has closed
         tab.wait_for(rf"file +gossip-7\{FORMATS[name]}")
         tab.click("gossip-7.")
-        if name in ("png", "gif"):
-            tab.press("Enter", until=f"{name.upper()} export is not available")
-            tab.press("Escape")
-            tab.wait_until(lambda: "Export the run" not in tab.text)
-        else:
-            assert (b"coverage" if name == "csv" else b"a-0") in tab.download(tmp_path).read_bytes()
+        assert (b"coverage" if name == "csv" else b"a-0") in tab.download(tmp_path).read_bytes()
 
 
 @pytest.mark.slow

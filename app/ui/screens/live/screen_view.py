@@ -20,8 +20,11 @@ if TYPE_CHECKING:
 
 
 def rendered_lines(screen: LiveScreen) -> list[Strip]:
-    """Return the lines of `screen`. A theme of terminal colours gets those of a typical terminal."""
-    lines = render_screen(screen)
+    """Return the lines of `screen`, without notifications and the progress of exports.
+
+    A theme of terminal colours gets those of a typical terminal.
+    """
+    lines = render_screen(screen, without=screen.query_children("ToastRack, ExportBar"))
     if not screen.app.current_theme.ansi:
         return lines
     colours = screen.app.ansi_theme

@@ -10,6 +10,7 @@ from textual.app import ComposeResult
 from textual.widgets import Input, Select
 
 from app.base.storage.files import check_new_file, expand_home, unused_file_name
+from app.base.system.platforms import IS_BROWSER
 from app.runs.export.background import ExportJob
 from app.runs.export.request import ALL_PANES, FORMATS, PANE_NAMES, STILL_FORMATS
 from app.ui.screens.dialog import Dialog
@@ -29,6 +30,8 @@ FORMAT_LABELS = {
     "plantuml": "PlantUML: sequence diagram",
     "perfetto": "Perfetto: trace",
 }
+_RASTER_FORMATS = ("png", "gif")  # They need Pillow, which the browser lacks.
+AVAILABLE_FORMATS = tuple([name for name in FORMAT_LABELS if not (IS_BROWSER and name in _RASTER_FORMATS)])
 PANE_CHOICES = [("the whole screen", ALL_PANES), *[(f"only {name}", pane) for pane, name in PANE_NAMES.items()]]
 _IMAGE_FORMATS = (*STILL_FORMATS, "gif")  # Programs recognize these by their suffix.
 

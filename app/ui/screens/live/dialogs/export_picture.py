@@ -4,10 +4,9 @@ from __future__ import annotations
 
 from textual.app import ComposeResult
 
-from app.base.system.platforms import IS_BROWSER
 from app.runs.export.request import STILL_FORMATS
 from app.ui.screens.form import Dropdown, FormRow
-from app.ui.screens.live.dialogs.export_form import PANE_CHOICES, ExportForm, StartExport
+from app.ui.screens.live.dialogs.export_form import AVAILABLE_FORMATS, PANE_CHOICES, ExportForm, StartExport
 from app.ui.screens.palette import sorted_themes, theme_label
 from widgets.kit.text import format_seconds
 
@@ -19,8 +18,8 @@ class PictureDialog(ExportForm):
     ACCEPT = "Save"
 
     def __init__(self, stem: str, now: int, pane: str, start: StartExport, format: str = "") -> None:
-        formats = ("svg",) if IS_BROWSER else STILL_FORMATS
-        super().__init__(stem, formats, start, format if format in formats else "")
+        formats = [name for name in STILL_FORMATS if name in AVAILABLE_FORMATS]
+        super().__init__(stem, formats, start, format)
         self.DESCRIPTION = f"The picture shows the run at {format_seconds(now, 2)}s."
         self._now = now
         self._pane_field = Dropdown(PANE_CHOICES, pane, id="export-pane")

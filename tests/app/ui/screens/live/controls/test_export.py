@@ -152,11 +152,28 @@ async def test_a_picture_of_a_small_screen_has_the_pane_that_it_shows():
 
 @pytest.mark.integration
 async def test_in_the_browser_a_picture_is_an_svg(jobs, monkeypatch):
-    monkeypatch.setattr("app.ui.screens.live.dialogs.export_picture.IS_BROWSER", True)
+    monkeypatch.setattr("app.ui.screens.live.dialogs.export_picture.AVAILABLE_FORMATS", ("svg", "csv"))
     async with open_live_screen() as (_, pilot):
         await choose_action(pilot, "screenshot")
         await press(pilot, "enter")
     assert [(job.format, job.out) for job in jobs] == [("svg", "gossip-7.svg")]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("overlay", ["notice", "progress bar"])
+async def test_a_picture_has_nothing_that_covers_the_panes(overlay):
+    async with open_live_screen(notifications=True) as (screen, pilot):
+        if overlay == "notice":
+            screen.inform("Covered", timeout=3600)
+        else:
+            screen.mount(export_progress.ExportBar("Covered"))
+        await until(pilot, lambda: "Covered" in screen_text(pilot.app))
+        await open_export_dialog(screen, pilot, "svg")
+        await press(pilot, "enter")
+        await wait_for_exports(pilot)
+        await until(pilot, lambda: ("Exported" if overlay == "notice" else "Covered") in screen_text(pilot.app))
+    text = re.sub(r"<[^>]*>", "", Path("gossip-7.svg").read_text(encoding="utf-8"))
+    assert "Agents" in text and "Covered" not in text
 
 
 def test_a_name_that_is_taken_gets_a_number() -> None:
