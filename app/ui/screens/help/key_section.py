@@ -17,6 +17,7 @@ from app.ui.screens.help.blocks import Block, Definitions, Heading, HelpSection,
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.key_hints import displayed_key
 from app.ui.settings.settings import EXAMPLE
+from scenarios.inputs.access import is_visitor
 
 KEY_CELLS = 9
 MOST_USEFUL_RANK = 10
@@ -50,14 +51,19 @@ def key_section(
     blocks += [
         Heading("On every screen"),
         _key_table(everywhere),
-        Paragraph(
-            f"Text marked with the mouse is copied. To rebind a key, add a line such as `{EXAMPLE}` under `[keys]` in "
-            f"`{settings_file()}`. The manual's page of keys names each action. With `hjkl = true`, those four keys "
-            "act as arrow keys.",
-            is_remark=True,
-        ),
+        Paragraph(_closing_remark(), is_remark=True),
     ]
     return HelpSection("Keys", "Keys", blocks)
+
+
+def _closing_remark() -> str:
+    remark = "Text marked with the mouse is copied."
+    if is_visitor():  # who cannot edit the settings file
+        return remark
+    return (
+        f"{remark} To rebind a key, add a line such as `{EXAMPLE}` under `[keys]` in `{settings_file()}`. "
+        "The manual's page of keys names each action. With `hjkl = true`, those four keys act as arrow keys."
+    )
 
 
 def _key_table(rows: Sequence[tuple[str, str]]) -> Definitions:
