@@ -59,7 +59,7 @@ def test_the_address_follows_the_screen(window, site):
     seed = re.search(r"seed (\d+)", tab.text)[1]
     wait_for_address(tab, rf"#raft\?seed={seed}&servers=3")
     length = history_length(tab)
-    tab.press("Control+r", until=rf"seed (?!{seed} )\d+")
+    tab.choose_action("New seed", until=rf"seed (?!{seed} )\d+")
     raft = wait_for_address(tab, rf"#raft\?seed=(?!{seed}&)\d+&servers=3")
 
     tab.press(":", *"partition s1 ", until=": *partition s1")

@@ -40,6 +40,12 @@ STORED_FILES = """async () => {
     const database = await result(indexedDB.open((await indexedDB.databases())[0].name));
     return result(database.transaction("files").objectStore("files").getAllKeys());
 }"""
+STORED_TEXT = """async (name) => {
+    const result = (request) => new Promise((resolve) => (request.onsuccess = () => resolve(request.result)));
+    const database = await result(indexedDB.open((await indexedDB.databases())[0].name));
+    const path = `/home/visitor/.stored/state/swarmscope/${name}`;
+    return new TextDecoder().decode(await result(database.transaction("files").objectStore("files").get(path)));
+}"""
 
 
 @contextmanager
@@ -127,6 +133,10 @@ class SiteTab:
     def stored_files(self) -> list[str]:
         return self.page.evaluate(STORED_FILES)
 
+    def stored_text(self, name: str) -> str:
+        """Return what the browser has stored for a file of the state folder, or "" if it has nothing."""
+        return self.page.evaluate(STORED_TEXT, name)
+
     def wait_until(self, condition) -> None:
         wait_until(condition, lambda: f"{self.errors}\n{self.text}", sleep=lambda _: self.page.wait_for_timeout(150))
 
@@ -137,6 +147,12 @@ class SiteTab:
         for key in keys:
             self.page.keyboard.press(key)
         self.wait_for(until)
+
+    def choose_action(self, title: str, until: str = "") -> None:
+        """Search the list of actions for `title`, and choose the first entry."""
+        self.press("i", until="Selected agent")
+        self.press(*title.lower(), until=re.escape(title.lower()))
+        self.press("Enter", until=until)
 
     def scroll_to_frame(self) -> None:
         """Bring the page's first frame into view, and look for the site in it from now on."""

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from app.entry.browser.host import HistoryEntry, Host, Navigated
 from app.runs.links.fragment import write_fragment
-from app.runs.live.session import Session
+from app.runs.live.session import RunMoment, Session
 from app.runs.recordings.format import split_branch_suffix
 
 if TYPE_CHECKING:
@@ -27,6 +27,8 @@ class AddressBar:
         """The last navigation that the application has followed. Nothing is written before the first."""
         self._written: HistoryEntry | None = None
         """The browser's current entry. None after a navigation, until its result is on the screen."""
+        self._written_moment: RunMoment | None = None
+        """The moment that the page has stored for `_written`."""
         self._live: LiveScreen | None = None
         self._run_fragment = ""
         """The scenario, seed and parameters of `_live`."""
@@ -68,6 +70,14 @@ class AddressBar:
             is_new = before is not None and before.fragment != entry.fragment
             is_new = is_new and (MENU in (before, entry) or is_dropped_file)
             self._host.set_address(msgspec.json.encode(entry).decode(), is_new, self._navigation.number)
+            self._written_moment = None
+        if live is not None and not self._is_tutorial and not live.driver.is_seeking:
+            self._store_moment(current_moment(live), self._navigation)
+
+    def _store_moment(self, moment: RunMoment, navigation: Navigated) -> None:
+        if moment != self._written_moment:
+            self._written_moment = moment
+            self._host.set_moment(msgspec.json.encode(moment).decode(), navigation.number)
 
     def _change_run(self, live: LiveScreen | None, navigation: Navigated) -> None:
         if self._live is not None and self._live is not live and not self._is_tutorial:
@@ -91,7 +101,12 @@ class AddressBar:
         file = live.lifecycle.recording.file or split_branch_suffix(live.session.file)[0]
         if not file or self._is_tutorial:  # A tutorial resumes from its bookmark.
             return HistoryEntry(fragment)
-        return HistoryEntry(fragment, live.session.scenario, f"{file}#{live.driver.history.branch.number}")
+        recording = f"{file}#{live.driver.history.branch.number}"
+        return HistoryEntry(fragment, live.session.scenario, recording, live.lifecycle.autosave.has_progress)
+
+
+def current_moment(live: LiveScreen) -> RunMoment:
+    return RunMoment(live.driver.sim.events, live.driver.sim.now)
 
 
 def _shown_session(live: LiveScreen) -> Session:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from functools import cache, cached_property, partial
 from typing import TYPE_CHECKING, cast
 
@@ -13,11 +12,11 @@ from textual.actions import SkipAction
 from textual.driver import Driver
 
 from app.entry.browser import host as page
-from app.entry.browser.address_bar import AddressBar
+from app.entry.browser.address_bar import AddressBar, current_moment
 from app.entry.browser.commands import WorkerProcess
 from app.entry.browser.driver import PageDriver
 from app.runs.live.replays import open_replay_session
-from app.runs.live.session import Session, play_command_for
+from app.runs.live.session import RunMoment, Session, play_command_for
 from app.ui.application import SwarmscopeApp
 from app.ui.screens.interfaces import RunViewer
 from app.ui.screens.replay_check import ReplayCheckDialog
@@ -31,6 +30,7 @@ if TYPE_CHECKING:
     from app.ui.screens.live.screen import LiveScreen
 
 SAVE_INTERVAL_S = 0.5
+RUN_NOT_STORED = "The browser no longer has this saved run, so it starts again without your faults and commands."
 
 
 @cache
@@ -53,6 +53,7 @@ class BrowserApp(SwarmscopeApp):
         self.site = address.partition("#")[0]
         self._address_bar = AddressBar(host)
         self._is_typing = False
+        self._saved_moment: RunMoment | None = None
         self._scenarios = scenarios
         self._exercises = exercises
         self._command: WorkerProcess | None = None
@@ -79,8 +80,20 @@ class BrowserApp(SwarmscopeApp):
             raise SwarmscopeError(f"{error}. In a terminal, run: {command}") from None
 
     def on_ready(self) -> None:
+        self.key_overrides = {**self.key_overrides, "new-seed": ""}  # Its key, ctrl+r, reloads the page.
         self.run_worker(self._handle_page_events(), group="page")
-        self.set_interval(SAVE_INTERVAL_S, self._save_tutorial_position)
+        self.set_interval(SAVE_INTERVAL_S, self._save_progress)
+
+    def record_error(self, error: BaseException, *, is_fatal: bool) -> None:
+        """Show a failed download as a notice. Only the importer uses the network, and it can try again."""
+        if isinstance(error, ConnectionError) and not is_fatal:
+            self.call_later(self._report_failed_download, error)
+        else:
+            super().record_error(error, is_fatal=is_fatal)
+
+    def _report_failed_download(self, error: ConnectionError) -> None:
+        self.clear_notifications()  # The preview and the run may both have needed it.
+        self.notify(str(error), title="Download failed", severity="warning", timeout=15)
 
     def post_display_hook(self) -> None:
         """Tell the page what the screen now shows."""
@@ -93,10 +106,15 @@ class BrowserApp(SwarmscopeApp):
             self._is_typing = is_typing
             self._host.set_typing(is_typing)
 
-    def _save_tutorial_position(self) -> None:
+    def _save_progress(self) -> None:
         """Save what a terminal saves when the user leaves a run. A tab can close at any moment."""
-        if live := self._open_runs():
-            live[0].lifecycle.save_progress()
+        live = next(iter(self._open_runs()), None)
+        if live is None:
+            return
+        has_moved = live.driver.paused and current_moment(live) != self._saved_moment  # A playing run saves itself.
+        if has_moved or live.tutorial:
+            self._saved_moment = current_moment(live)
+            live.lifecycle.save_progress()
 
     def _open_runs(self) -> list[LiveScreen]:
         return [cast("LiveScreen", screen) for screen in self.screen_stack if _shows_run(type(screen))]
@@ -152,15 +170,20 @@ class BrowserApp(SwarmscopeApp):
         self.screen.refresh()
 
     def _open_address(self, navigation: page.Navigated) -> None:
-        """Open the saved run of an entry in the history, at its end. If there is none, open the link."""
-        session = None
-        if entry := self._address_bar.saved_run(navigation):
-            with suppress(SwarmscopeError):  # Newer runs may have displaced the recording.
-                session = open_replay_session(entry.recording, entry.scenario)
-        if session is None or session.replay is None:
-            self.open_link(navigation.address, self._scenarios, self._exercises)
-        else:
-            self.play(replace(session, paused=True, replay=replace(session.replay, opens_at_end=True)))
+        """Open the saved run of an entry in the history, or else the link, at the moment that was on the screen."""
+        entry = self._address_bar.saved_run(navigation)
+        if entry is None:
+            self.open_link(navigation.address, self._scenarios, self._exercises, opens_at=navigation.moment)
+            return
+        try:
+            session = open_replay_session(entry.recording, entry.scenario)
+        except SwarmscopeError:  # Newer runs may have displaced the recording.
+            if self.open_link(navigation.address, self._scenarios, self._exercises):
+                self.call_after_refresh(self.notify, RUN_NOT_STORED, severity="warning", timeout=15)
+            return
+        assert session.replay is not None
+        replay = replace(session.replay, opens_at_end=True, is_continued=entry.is_continued)
+        self.play(replace(session, paused=True, replay=replay, opens_at=navigation.moment))
 
     def _open_recording(self, file: str) -> None:
         from app.entry.browser.dropped import open_dropped_recording

@@ -6,6 +6,8 @@ from typing import Protocol
 
 from msgspec import Struct
 
+from app.runs.live.session import RunMoment
+
 
 class Host(Protocol):
     """The functions of the worker that Python calls."""
@@ -21,6 +23,9 @@ class Host(Protocol):
 
         The page ignores the call if the user has navigated again since the navigation with the given number.
         """
+
+    def set_moment(self, moment_json: str, navigation: int) -> None:
+        """Store the `RunMoment` on the screen for the current entry. `navigation` is as for `set_address`."""
 
     def set_typing(self, is_typing: bool) -> None:
         """Say whether a text field has the focus. Only then does a tablet show its keyboard."""
@@ -47,6 +52,8 @@ class HistoryEntry(Struct, frozen=True):
     """The name or the file of the recording's scenario."""
     recording: str = ""
     """The saved run and its branch, as `FILE#2`. It is empty if the fragment is enough to open the run."""
+    is_continued: bool = False
+    """Whether the user has made `recording` in this tab, so that the run continues in it."""
 
 
 class PageEvent(Struct, tag=True):
@@ -75,6 +82,8 @@ class Navigated(PageEvent):
     address: str
     entry: HistoryEntry | None = None
     """The entry that the application stored for this address. None unless the user has returned to it."""
+    moment: RunMoment | None = None
+    """The last moment that the screen showed for `entry`, if it is known."""
 
 
 class Dropped(PageEvent):

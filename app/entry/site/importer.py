@@ -98,7 +98,7 @@ if sys.platform == "emscripten":
         def read_pack(name: str) -> Pack:
             result = download(name)
             if isinstance(result, str):
-                raise ConnectionError(f"cannot download {name}: {result}; check the connection and reload the page")
+                raise ConnectionError(f"This needs a download, but {result}; check the connection and try again.")
             return marshal.loads(zstd.decompress(result.to_bytes()))
 
         PackImporter(read_pack).install()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 import marshal
+from collections.abc import Iterable
 from pathlib import PurePosixPath
 from zipfile import ZipFile, ZipInfo
 
@@ -51,9 +52,9 @@ def build_packs(compiled: CompiledFiles) -> Files:
     return {name: compressor.compress(marshal.dumps(files, MARSHAL_VERSION)) for name, files in packs.items()}
 
 
-def is_prefetched(pack: str) -> bool:
-    """Return whether the page downloads `pack` once the menu is up. Few visits need the rest of a library."""
-    return pack != START_PACK and not pack.startswith(LIBRARY_PREFIX)
+def prefetched_packs(names: Iterable[str]) -> list[str]:
+    """Return the packs that the page downloads once the menu is up, in order. Libraries come last."""
+    return sorted([name for name in names if name != START_PACK], key=lambda name: name.startswith(LIBRARY_PREFIX))
 
 
 def _package_file(path: str, files: Files) -> str:

@@ -45,6 +45,13 @@ class Replay(Struct, frozen=True):
     """Whether the user returns to their run. If `file` is an autosave, the run is then saved there again."""
 
 
+class RunMoment(Struct, frozen=True):
+    """A position in a run: the number of events so far, and the virtual time (µs)."""
+
+    events: int
+    now: int
+
+
 class ViewingOptions(Struct, frozen=True):
     """The terminal options, which apply to every run."""
 
@@ -124,6 +131,8 @@ class Session(Struct, frozen=True):
     """The run to serve and show, if its agents are real programs."""
     program: LiveProgram | None = None
     """The program that the user has named, if the agents are real programs in virtual time."""
+    opens_at: RunMoment | None = None
+    """Where the run opens, paused, if the user returns to it in a browser."""
     notice: str = ""
     """A notification to show when the run opens."""
 

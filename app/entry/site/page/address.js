@@ -1,4 +1,4 @@
-// Connects the browser's address and history to the application. runtime/address_bar.py is the other end.
+// Connects the browser's address and history to the application. browser/address_bar.py is the other end.
 import { IS_IN_FRAME } from "./frame.js";
 
 const FIRST_ADDRESS = location.href;
@@ -6,7 +6,8 @@ let navigations = 0;
 
 // Calls `onNavigation` with the current address, and again after a link, Back or Forward has changed it.
 export function followAddress(onNavigation) {
-  const report = () => onNavigation({ number: ++navigations, address: location.href, entry: history.state });
+  const report = () =>
+    onNavigation({ number: ++navigations, address: location.href, entry: history.state, moment: storedMoment() });
   addEventListener("popstate", report);
   report();
 }
@@ -23,6 +24,30 @@ export function setAddress({ entry, isNew, navigation }) {
   }
   const scenario = entry.fragment.split(/[?/]/)[0];
   document.title = scenario ? `${scenario} · Swarmscope` : "Swarmscope";
+}
+
+// The moment changes with every frame. Browsers limit the changes of their history, so it goes to the tab's storage.
+export function setMoment({ moment, navigation }) {
+  if (navigation === navigations) {
+    ifStorageIsAllowed(() => sessionStorage.setItem(momentKey(), moment));
+  }
+}
+
+function storedMoment() {
+  return history.state && ifStorageIsAllowed(() => JSON.parse(sessionStorage.getItem(momentKey())));
+}
+
+function momentKey() {
+  return `swarmscope ${location.href} ${history.state?.recording}`;
+}
+
+// Returns the result of `access`, or null if the browser refuses it. storage.js tells the user about a refusal.
+function ifStorageIsAllowed(access) {
+  try {
+    return access();
+  } catch {
+    return null;
+  }
 }
 
 // Starts the application again. A frame returns to the run that its page embeds, because it has no Back button.

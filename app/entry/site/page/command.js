@@ -1,6 +1,8 @@
 // Runs one command of Swarmscope's command line, in place of a child process.
 import { listFiles, readFiles, writeFiles } from "./files.js";
-import { HOME, startPython } from "./python.js";
+import { DownloadError, HOME, startPython } from "./python.js";
+
+const NO_DOWNLOAD = "An export needs a download, which has failed; check the connection and try again.";
 
 const output = (isError) => (line) => postMessage({ type: "CommandOutput", line, is_error: isError });
 
@@ -17,6 +19,6 @@ async function run({ argumentsJson, files }) {
 
 onmessage = ({ data }) =>
   run(data).catch((error) => {
-    output(true)(String(error));
+    output(true)(error instanceof DownloadError ? NO_DOWNLOAD : String(error));
     postMessage({ type: "exit", status: 1, files: [] });
   });

@@ -1,5 +1,5 @@
 // Connects the terminal on the page to the worker that runs Swarmscope.
-import { followAddress, forgetAddress, restart, setAddress } from "./address.js";
+import { followAddress, forgetAddress, restart, setAddress, setMoment } from "./address.js";
 import { IS_IN_FRAME, isLeavingFrame, shareInputWithPage } from "./frame.js";
 import { scrollOnSwipe, setTyping } from "./touch.js";
 import { isOutdated } from "./version.js";
@@ -108,6 +108,7 @@ const handlers = {
   download,
   checkVersion,
   address: setAddress,
+  moment: setMoment,
   typing: ({ isTyping }) => setTyping(terminal, isTyping),
   pong: () => (unansweredPings = 0),
   exit: ({ report }) => end("Swarmscope has exited.", report),

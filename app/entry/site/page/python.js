@@ -11,6 +11,8 @@ const packFile = (name) => `packs/${name}.bin`;
 const fetchFromSite = fetch.bind(self);
 const packs = new Map();
 
+export class DownloadError extends Error {}
+
 // Returns Pyodide and the module app.entry.browser.main. `onProgress` receives the downloaded and the total bytes.
 export async function startPython(onProgress = () => {}) {
   let loaded = 0;
@@ -39,7 +41,7 @@ export async function startPython(onProgress = () => {}) {
   return { pyodide, main };
 }
 
-// Downloads the packs that most visits need, so that a scenario opens without waiting for the network.
+// Downloads the other packs, so that every scenario opens without the network.
 export async function prefetchPacks() {
   for (const name of prefetchedPacks) {
     try {
@@ -52,9 +54,11 @@ export async function prefetchPacks() {
 }
 
 async function download(file, count = () => {}) {
-  const response = await fetchFromSite(urlOf(file));
+  const response = await fetchFromSite(urlOf(file)).catch((error) => {
+    throw new DownloadError(`${urlOf(file)}: ${error.message}`);
+  });
   if (!response.ok) {
-    throw new Error(`${response.url}: HTTP status ${response.status}`);
+    throw new DownloadError(`${response.url}: HTTP status ${response.status}`);
   }
   const transform = (chunk, output) => {
     count(chunk.length);
@@ -82,7 +86,7 @@ function readPack(name) {
   }
   if (request.status !== 200) {
     downloads.dispatchEvent(new Event("failure"));
-    return `HTTP status ${request.status}`;
+    return `the site has answered with HTTP status ${request.status}`;
   }
   return new Uint8Array(request.response);
 }

@@ -9,6 +9,8 @@ const FONT_SIZES = [15, 14, 13, 12, 11, 10, 9, 8, 7];
 const COMFORTABLE = { columns: 120, rows: 36, fontSize: 12 };
 const MINIMUM = { columns: 80, rows: 24 };
 const CLIPBOARD_SEQUENCE = 52;
+const BROWSER_KEYS = ["F5", "F6", "F11", "F12"];
+const BROWSER_CTRL_KEYS = ["v", "l", "r", "R", "+", "-", "=", "0"];
 
 // Opens a terminal that fills `container`. `copy` receives the text that the application copies.
 // The terminal leaves the key events for which `isPageKey` is true to the browser.
@@ -66,5 +68,5 @@ function isBrowserKey({ key, ctrlKey, altKey }) {
   if (altKey) {
     return key === "ArrowLeft" || key === "ArrowRight"; // Windows reports a character typed with AltGr as ctrl+alt.
   }
-  return ["F5", "F6", "F11", "F12"].includes(key) || (ctrlKey && ["v", "l", "+", "-", "=", "0"].includes(key));
+  return BROWSER_KEYS.includes(key) || (ctrlKey && BROWSER_CTRL_KEYS.includes(key));
 }

@@ -1,4 +1,4 @@
-// Notices that the site was built again. The files of this page are then gone from the host; see build/folder.py.
+// Notices that the site was built again. The files of this page are then gone from the host; see site/folder.py.
 
 const ASSETS_FOLDER = /swarmscope-[0-9a-f]{16}(?=\/page\.js|\/version\.js)/;
 

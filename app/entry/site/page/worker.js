@@ -1,4 +1,4 @@
-// Runs the application. runtime/host.py describes the functions of `host`, and the events that Python receives.
+// Runs the application. browser/host.py describes the functions of `host`, and the events that Python receives.
 import { listFiles, readFiles, writeFiles } from "./files.js";
 import { HOME, downloads, prefetchPacks, startPython } from "./python.js";
 import { StoredFolder } from "./storage.js";
@@ -74,6 +74,7 @@ const host = {
   write: (text) => tell("write", { text }),
   download: (name, content) => tell("download", { name, content: content.toJs() }),
   set_address: (json, isNew, navigation) => tell("address", { entry: JSON.parse(json), isNew, navigation }),
+  set_moment: (moment, navigation) => tell("moment", { moment, navigation }),
   set_typing: (isTyping) => tell("typing", { isTyping }),
   exit: (report) => storage.save().then(() => tell("exit", { report })),
   start_command(argumentsJson) {

@@ -102,7 +102,9 @@ def vary_command(
 
 def _standalone_session(session: Session, script: Sequence[ScheduledCommand]) -> Session:
     """Return `session` as a standalone run, with all its commands as a `script`."""
-    return replace(session, script=tuple(script), experiment="", tutorial="", bookmark=None, replay=None, file="")
+    return replace(
+        session, script=tuple(script), experiment="", tutorial="", bookmark=None, replay=None, file="", opens_at=None
+    )
 
 
 class TwoVariations(TwoBranches):

@@ -194,7 +194,13 @@ class LifecycleController:
 
     def _session_at_speed(self) -> Session:
         speed = self._run.driver.speed
-        return replace(self._run.session, speed=math.inf if speed is None else speed, ignores_bookmark=True, notice="")
+        return replace(
+            self._run.session,
+            speed=math.inf if speed is None else speed,
+            ignores_bookmark=True,
+            opens_at=None,
+            notice="",
+        )
 
     def reload(self) -> None:
         """Repeat the run up to this moment with the edited scenario file, and report the verdicts that changed."""
