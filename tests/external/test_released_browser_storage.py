@@ -28,11 +28,15 @@ def stored_state(name):
     return json.loads(STORED["files"][f"/home/visitor/.stored/state/swarmscope/{name}"])["data"]
 
 
-@pytest.fixture
-def tab(window, site):
+def fill_database(window, site, stored):
     with window.new_page() as page:
         page.goto(f"{site}licences.txt")  # a page of the same origin that does not open the database
-        page.evaluate(FILL_DATABASE, STORED)
+        page.evaluate(FILL_DATABASE, stored)
+
+
+@pytest.fixture
+def tab(window, site):
+    fill_database(window, site, STORED)
     return SiteTab(window, site)
 
 
@@ -53,3 +57,20 @@ def test_the_site_shows_the_theme_runs_progress_place_and_layout_of_a_visitor(ta
     tab.wait_for(rf"(?m)^.{{{column}}}╭─ 3 Messages")
     assert set(STORED["files"]) <= set(tab.stored_files())
     assert tab.errors == []
+
+
+def test_a_tab_of_an_earlier_release_keeps_its_run_and_its_tutorial(window, site):
+    stored = json.loads((RELEASES / "2678727d" / "browser-place.json").read_text(encoding="utf-8"))
+    fill_database(window, site, stored)
+    tab = SiteTab(window, f"{site}licences.txt")
+    tab.page.evaluate(
+        "([entry, site]) => history.replaceState(entry, '', `${site}#${entry.fragment}`)", [stored["history"], site]
+    )
+    tab.page.reload()
+    tab.wait_for(r"(?s)raft · .*seed 7 .*PAUSED.*s2 crashed")
+
+    tab.follow("#gossip?tutorial=first", until=r"(?s)4 of 6.*Resumed")
+    tab.press("m", until="Course: 0 of")
+    tab.click("Saved runs", until="enter Replay")
+    tab.wait_for(r"(?s)Your first five minutes, seed 7 +step 4 of 6.*Raft, seed 7.*Gossip, seed 7.*Gossip, seed 7")
+    assert set(stored["files"]) <= set(tab.stored_files())

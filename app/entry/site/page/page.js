@@ -6,7 +6,7 @@ import { isOutdated } from "./version.js";
 import { isVisible, onVisibilityChange, untilVisible } from "./visibility.js";
 
 const STUCK_AFTER_PINGS = 10; // one a second
-const MAX_DROPPED_BYTES = 500e6;
+const MAX_DROPPED_BYTES = 500e6 + 1; // above the limit for a recording, so that a larger file is refused and not cut
 const CANNOT_RUN =
   "Swarmscope cannot run. Check the connection, and use a current browser. A security policy of the host must allow " +
   "'self' and 'wasm-unsafe-eval', and a sandboxed frame needs allow-same-origin.";
