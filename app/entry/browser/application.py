@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Mapping, Sequence
-from functools import cache, cached_property, partial
+from functools import cached_property, partial
 from typing import TYPE_CHECKING, cast
 
 from msgspec.structs import replace
@@ -32,11 +32,14 @@ if TYPE_CHECKING:
 SAVE_INTERVAL_S = 0.5
 RUN_NOT_STORED = "The browser no longer has this saved run, so it starts again without your faults and commands."
 
+_SHOWS_RUN: dict[type, bool] = {}
 
-@cache
-def _shows_run(screen_class: type) -> bool:
-    """Return whether such a screen shows a run. The result is cached, because every frame needs it."""
-    return issubclass(screen_class, RunViewer)
+
+def _shows_run(screen: object) -> bool:
+    """Return whether `screen` shows a run. The result is cached by class, because every frame needs it."""
+    if type(screen) not in _SHOWS_RUN:
+        _SHOWS_RUN[type(screen)] = isinstance(screen, RunViewer)
+    return _SHOWS_RUN[type(screen)]
 
 
 class BrowserApp(SwarmscopeApp):
@@ -117,7 +120,7 @@ class BrowserApp(SwarmscopeApp):
             live.lifecycle.save_progress()
 
     def _open_runs(self) -> list[LiveScreen]:
-        return [cast("LiveScreen", screen) for screen in self.screen_stack if _shows_run(type(screen))]
+        return [cast("LiveScreen", screen) for screen in self.screen_stack if _shows_run(screen)]
 
     async def _handle_page_events(self) -> None:
         while True:
