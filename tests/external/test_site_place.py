@@ -41,12 +41,18 @@ def assert_a_reload_keeps_the_moment(tab):
     assert moment(tab) == before
 
 
+def tutorial_state(tab):
+    """Wait until the tutorial needs a key. Return the number of its step, and what `T` would do."""
+    found = []
+    tab.wait_until(lambda: found.append(re.search(r"(?s)(\d) of 6.* T  (do it|next|skip)", tab.text)) or found[-1])
+    return int(found[-1][1]), found[-1][2]
+
+
 def go_to_step(tab, step):
     """Let the tutorial do its steps up to `step`, and wait until the browser has stored that place."""
-    while not re.search(rf"{step} of 6", before := tab.text):
+    while (before := tutorial_state(tab))[0] < step:
         tab.press("T")
-        tab.wait_until(lambda: tab.text != before)
-        tab.wait_for(r"‖ PAUSED")
+        tab.wait_until(lambda: tutorial_state(tab) != before)
     tab.wait_until(lambda: f'"step":{step - 1},' in tab.stored_text("bookmarks.json"))
 
 
