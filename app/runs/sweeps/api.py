@@ -20,8 +20,9 @@ from app.runs.sweeps.report import CHART_SIZE, SweepReport, summarize
 from app.runs.sweeps.results import SweepResults
 from app.runs.sweeps.resume import SweepRunner, new_folder_command
 from app.runs.sweeps.spec import SPEC_FILE, SweepSpec
-from app.runs.sweeps.trial import Row
-from engine.base.errors import ParameterError
+from app.runs.sweeps.trial import Row, format_params
+from engine.base.errors import ParameterError, ScenarioError
+from engine.base.plural import plural
 from engine.declarations.params import check_count, parameter_text
 from engine.declarations.scenario import Scenario
 from engine.views.data_frame import data_frame
@@ -48,6 +49,7 @@ class SweepRows(list[Row]):
         invariants: Whether each invariant holds; None without a verdict.
         exercised: Whether each invariant checked anything.
         failures: The number of exceptions.
+        hang: Whether the run is [stuck](verdicts.md#hangs), although no fault explains that.
         theory: The theoretical value of each metric that has one for this run.
     """
 
@@ -71,7 +73,8 @@ class SweepRows(list[Row]):
     def to_frame(self, library: str | None = None) -> Any:
         """Return a data frame with a row per run and the columns of `results.csv`, such as `params.agents`.
 
-        The columns include `seed`, `digest`, `events`, `failures`, `params.NAME`, `metrics.NAME` and `invariants.NAME`.
+        The columns include `seed`, `digest`, `events`, `failures`, `hang`, `params.NAME`, `metrics.NAME` and
+        `invariants.NAME`.
 
         `library` is `"pandas"` or `"polars"`; the default is whichever is installed, and pandas if both are. Raises
         ImportError if neither is.
@@ -135,7 +138,24 @@ def sweep(
             warnings.warn(problem, stacklevel=3)  # the caller of swarmscope.sweep
         rows_by_run = {(frozenset(row["params"].items()), row["seed"]): row for row in results}
     keys = ((frozenset(job.params.items()), job.seed) for job in results.plan.jobs())
-    return SweepRows(results, [rows_by_run[key] for key in keys if key in rows_by_run])
+    rows = [rows_by_run[key] for key in keys if key in rows_by_run]
+    if problem := _describe_exceptions(rows):
+        if planned is not None:
+            kept = "pass out= to keep the rows" if out is None else f"sweep({str(out)!r}) returns the rows"
+            raise ScenarioError(f"{problem}; {kept}")
+        warnings.warn(problem, stacklevel=3)
+    return SweepRows(results, rows)
+
+
+def _describe_exceptions(rows: list[Row]) -> str:
+    """Say how many runs raised an exception and how to see the first, or return "" if none did."""
+    failed = [row for row in rows if row["failures"]]
+    if not failed:
+        return ""
+    return (
+        f"the scenario's code raised an exception in {len(failed):,} of {plural(len(rows), 'run')}. To see the first, "
+        f"call simulate with {format_params(failed[0]['params'])}, seed {failed[0]['seed']}"
+    )
 
 
 def _new_folder_hint(spec: SweepSpec, folder: SweepFolder, new: str) -> str:

@@ -40,14 +40,20 @@ def installation_fingerprint() -> Fingerprint:
 def files_fingerprint(modules: Iterable[str], input_paths: Iterable[str]) -> Fingerprint:
     """Return the hashes of the input files, and of those `modules` that are installed. Raises FileError."""
     fingerprint = {f"contents in the input file {path}": hash_input_file(path) for path in input_paths}
+    return fingerprint | {f"source code for the module {name}": code for name, code in module_hashes(modules).items()}
+
+
+def module_hashes(modules: Iterable[str]) -> dict[str, str]:
+    """Return the hash of the source of each of the `modules` that is installed, by name."""
+    hashes = {}
     for name in modules:
         try:
             spec = find_spec(name)
         except (ImportError, ValueError):
             continue  # if the scenario needs it, loading the scenario reports it
         if spec is not None and spec.origin is not None and Path(spec.origin).is_file():
-            fingerprint[f"source code for the module {name}"] = hash_of_file(Path(spec.origin).read_bytes())
-    return fingerprint
+            hashes[name] = hash_of_file(Path(spec.origin).read_bytes())
+    return hashes
 
 
 def hash_input_file(path: str) -> str:

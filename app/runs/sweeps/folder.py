@@ -40,6 +40,7 @@ class _StoredRow(TypedDict):
     exercised: NotRequired[dict[str, bool]]  # since 0.5.0
     events: int
     failures: int
+    hang: NotRequired[bool]  # since 2.0.0
     theory: dict[str, float | None]
 
 

@@ -88,6 +88,7 @@ class SweepReport:
             self.runs += 1
             failures = [f"{BROKE_PREFIX}{name}" for name in safety if row["invariants"].get(name) is False]
             failures += ["raised an error"] if row["failures"] else []
+            failures += ["hung without a fault"] if row.get("hang") else []
             self.broken.update(failures)
             self.undecided.update([name for name in safety if row["invariants"].get(name, True) is None])
             if failures and self.first_broken is None:
@@ -106,15 +107,16 @@ class SweepReport:
         """Return the statistics that `--json` prints. The caller adds the definition, `runs`, `warnings` and `rows`.
 
         The output begins with the sweep's definition, as in `sweep.toml`: `scenario`, `source`, `until`, `script`,
-        `seeds`, `seed`, `latin` (the value of `--lhs`), `params`, `safety`, `inputs` and `version`. It omits those that
-        have their default values. These keys follow.
+        `seeds`, `seed`, `latin` (the value of `--lhs`), `params`, `safety`, `inputs`, `modules` and `version`. It omits
+        those that have their default values. These keys follow.
 
         Keys:
             runs: The number of finished runs.
             figure: The name of the metric or invariant that the statistics describe.
             points: The [statistics of each point](#point-of-a-sweep).
             comparisons: The [differences between settings](#comparison-in-a-sweep).
-            broken: The number of runs with each failure, under the keys `broke INVARIANT` and `raised an error`.
+            broken: The number of runs with each failure, under the keys `broke INVARIANT`, `raised an error` and
+                `hung without a fault`.
             undecided: By safety invariant, the number of runs in which it has no verdict.
             warnings: The sweep's warnings.
             rows: A [row](python-api.md#sweeprows) for each run.

@@ -1,5 +1,5 @@
 """Runs a sweep into a folder. A folder with rows only takes more if this release reproduces a sample of them and their
-input files are unchanged. Otherwise its rows are returned as they are, with an explanation."""
+input files are unchanged. Otherwise its rows are stale: they are shown only if the user names the folder alone."""
 
 from __future__ import annotations
 
@@ -18,12 +18,13 @@ from app.base.system.platforms import program_command
 from app.base.system.worker_pool import WorkerError, WorkerPool, available_cores, workers_can_load
 from app.runs.sweeps.cluster import DaskPool
 from app.runs.sweeps.execution import Sweep
-from app.runs.sweeps.fingerprint import files_fingerprint, hash_input_file, user_modules
+from app.runs.sweeps.fingerprint import files_fingerprint, hash_input_file, module_hashes, user_modules
 from app.runs.sweeps.folder import RowWriter, SweepFolder
 from app.runs.sweeps.results import SweepResults, UntrustedScenarioError, plan_stored_sweep
 from app.runs.sweeps.spec import SPEC_FILE, SweepSpec, newer_release_message, read_spec
 from app.runs.sweeps.trial import Row, format_params
 from engine.base.errors import CommandError, ScenarioError, SwarmscopeError
+from engine.base.plural import plural
 from engine.tools.sweep.plan import Job, Point
 from scenarios.inputs.parameters import input_files, setup_warnings
 from scenarios.launch import read_script
@@ -35,6 +36,14 @@ WARNING_POINTS = 100  # points that are checked for warnings
 
 RerunHint = Callable[[SweepSpec, SweepFolder, str], str]
 """Returns what the user types to run the sweep of a folder into a new folder with the given name."""
+
+
+class StaleRowsError(FileError):
+    """A folder whose rows the present code and input files may not give."""
+
+    def __init__(self, message: str, is_writable: bool = False) -> None:
+        super().__init__(message)
+        self.is_writable = is_writable
 
 
 class SweepOutcome(NamedTuple):
@@ -95,36 +104,34 @@ class SweepRunner:
         except SwarmscopeError as error:
             refusal = f"{folder.path} cannot be resumed: {error}"
         else:
-            return self._run(sweep, lambda: SweepResults.from_stored_spec(folder, spec, sweep))
+            results = partial(SweepResults.from_stored_spec, folder, spec, sweep)
+            try:
+                return self._run(sweep, results)
+            except StaleRowsError as error:
+                return self._refuse(results(), str(error), is_writable=error.is_writable)
         if spec.is_from_newer_release:
             refusal = newer_release_message(folder.path / SPEC_FILE)
         return self._refuse(SweepResults.from_stored_spec(folder, spec, None), refusal, is_writable=False)
 
     def run(self, sweep: Sweep) -> SweepOutcome:
         """Run a sweep, except for the rows that the folder already has. Raises SwarmscopeError if the folder holds
-        another sweep, or if it cannot be resumed and has no rows to show."""
+        another sweep or stale rows, or if it cannot be resumed and has no rows to show."""
         return self._run(sweep, lambda: SweepResults.from_sweep(self._folder, sweep))
 
     def _run(self, sweep: Sweep, stored_results: Callable[[], SweepResults]) -> SweepOutcome:
         folder = self._folder
         if (stored := self._stored_spec(sweep)) and stored.is_from_newer_release:
-            return self._refuse(stored_results(), newer_release_message(folder.path / SPEC_FILE), is_writable=False)
+            raise StaleRowsError(newer_release_message(folder.path / SPEC_FILE), is_writable=False)
         folder.check_nothing_is_overwritten(sweep.spec, _all_input_paths(sweep))
         try:
             writer = RowWriter(folder)
         except FileError as error:
+            self._require_current_rows(sweep, stored, is_writable=False)
             return self._refuse(stored_results(), str(error), is_writable=False)
         with writer:
             stored = self._stored_spec(sweep)  # another sweep may have written before the lock was taken
             try:
-                if stored is not None and (
-                    reason := self._describe_changed_input(sweep, stored) or self._check_sample(sweep, stored)
-                ):
-                    rerun_hint = self._rerun_hint(sweep.spec, folder, folder.unused_name())
-                    refusal = (
-                        f"{folder.path} cannot be resumed: {reason}. To run the sweep in a new folder: {rerun_hint}"
-                    )
-                    return self._refuse(stored_results(), refusal)
+                self._require_current_rows(sweep, stored, is_writable=True)
                 self._add_missing_rows(sweep, stored, writer)
             except KeyboardInterrupt:
                 return SweepOutcome(SweepResults.from_sweep(folder, sweep), is_interrupted=True)
@@ -132,13 +139,27 @@ class SweepRunner:
                 return SweepOutcome(SweepResults.from_sweep(folder, sweep), failure=str(error))
         return SweepOutcome(SweepResults.from_sweep(folder, sweep), input_warnings=_input_warnings(sweep))
 
+    def _require_current_rows(self, sweep: Sweep, stored: SweepSpec | None, *, is_writable: bool) -> None:
+        """Raise StaleRowsError unless `sweep` would give the stored rows again."""
+        if stored is None:
+            return
+        if reason := self._describe_changed_input(sweep, stored) or self._check_sample(sweep, stored):
+            folder = self._folder
+            rerun_hint = self._rerun_hint(sweep.spec, folder, folder.unused_name())
+            raise StaleRowsError(
+                f"the rows in {folder.path} are from earlier code or input: {reason}. "
+                f"To run the sweep in a new folder: {rerun_hint}",
+                is_writable=is_writable,
+            )
+
     def _add_missing_rows(self, sweep: Sweep, stored: SweepSpec | None, writer: RowWriter) -> None:
         finished = sweep.find_finished_runs(self._folder)
         missing = sweep.plan.runs - sum(map(len, finished.values()))
         if stored is not None and not missing and _has_same_runs(stored, sweep.spec):
             return
         inputs = {path: hash_input_file(path) for path in _all_input_paths(sweep)}
-        writer.begin(replace(sweep.spec, inputs={**(stored.inputs if stored else {}), **inputs}))
+        modules = _imported_code(sweep)
+        writer.begin(replace(sweep.spec, inputs={**(stored.inputs if stored else {}), **inputs}, modules=modules))
         if missing:
             with self._cluster_for(sweep, self._cluster) if self._cluster else self._pool_for(sweep, missing) as pool:
                 sweep.execute(finished, writer.add, pool, self._progress.update)
@@ -186,6 +207,9 @@ class SweepRunner:
         """Return which input file has changed since the rows were stored, or ""."""
         if is_file_name(stored.scenario) and stored.source != sweep.spec.source:
             return f"the scenario file {sweep.spec.scenario} has changed since its rows were stored"
+        for name, digest in _imported_code(sweep).items():
+            if stored.modules.get(name, digest) != digest:
+                return f"the module {name} has changed since its rows were stored"
         for path, digest in stored.inputs.items():
             try:
                 if hash_input_file(path) != digest:
@@ -207,6 +231,10 @@ class SweepRunner:
         except (ScenarioError, CommandError) as error:
             return f"a stored run cannot be repeated ({error})"
         return ""
+
+
+def _imported_code(sweep: Sweep) -> dict[str, str]:
+    return module_hashes(user_modules(sweep.scenario_class))
 
 
 def _has_same_runs(first: SweepSpec, second: SweepSpec) -> bool:
@@ -231,6 +259,10 @@ def _describe_difference(stored: Row, fresh: Row) -> str:
     fresh = msgspec.json.decode(msgspec.json.encode(fresh))  # as it would be stored: NaN becomes null
     if stored["digest"] != fresh["digest"]:
         return "now has a different digest"
+    if stored["failures"] != fresh["failures"]:
+        return f"now has {plural(fresh['failures'], 'exception')} instead of {stored['failures']:,}"
+    if fresh["hang"] and not stored.get("hang"):
+        return "hangs, which its row does not say"
     for part in ("metrics", "invariants"):
         for name, value in stored[part].items():
             if name not in fresh[part]:

@@ -41,6 +41,8 @@ class SweepSpec(Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=T
     """The names of the safety invariants, to count violations without loading the scenario."""
     inputs: dict[str, str] = {}
     """The SHA-256 hash of each input file, by path."""
+    modules: dict[str, str] = {}
+    """The hash of each of the user's other modules that the scenario imports, by name."""
     version: int = VERSION
 
     @property

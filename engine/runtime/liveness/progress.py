@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 
 MAX_DEPTH = 16  # of nested values
 _PLAIN_TYPES = frozenset({type(None), bool, int, float, str, bytes})
+_DEADLINE = "a time in the near future"
 
 
 def longest_delay(sim: Simulation) -> int:
@@ -32,9 +33,12 @@ def longest_delay(sim: Simulation) -> int:
     return max([event[TIME] - event[SENT] for event in sim.calendar], default=0)
 
 
-def state_marks(sim: Simulation, names: Collection[str] | None = None) -> Iterator[Hashable]:
-    """Yield a mark for each attribute of each agent, or only for those among `names`. See `names_used_by`."""
-    freezer = _Freezer(names)
+def state_marks(sim: Simulation, names: Collection[str] | None = None, deadlines: int = 0) -> Iterator[Hashable]:
+    """Yield a mark for each attribute of each agent, or only for those among `names`. See `names_used_by`.
+
+    All times within the next `deadlines` µs give the same mark, so that renewing a lease changes nothing.
+    """
+    freezer = _Freezer(names, range(sim.now + 1, sim.now + 1 + deadlines) if sim.now > deadlines else range(0))
     for agent in sim.agents:
         for name, value in vars(agent).items():
             if name not in ENGINE_ATTRIBUTES and (names is None or name in names):
@@ -92,11 +96,14 @@ class _Freezer:
     A pickle is the last resort, because equal values can have different pickles.
     """
 
-    def __init__(self, names: Collection[str] | None) -> None:
+    def __init__(self, names: Collection[str] | None, deadlines: range = range(0)) -> None:
         self._names = names
+        self._deadlines = deadlines
         self._known: dict[int, tuple[object, Hashable]] = {}  # by `id`; holding the value keeps its id unique
 
     def freeze(self, value: Any, depth: int = 0) -> Any:
+        if type(value) is int and value in self._deadlines:
+            return _DEADLINE
         if type(value) in _PLAIN_TYPES or isinstance(value, Enum | str | int | type):
             return value
         if depth > MAX_DEPTH or isinstance(value, Agent | Context | Stream):
@@ -122,7 +129,7 @@ class _Freezer:
             return None
 
     def _items(self, items: Collection[Any], depth: int) -> Iterable[Any]:
-        if _PLAIN_TYPES.issuperset(map(type, items)):
+        if not self._deadlines and _PLAIN_TYPES.issuperset(map(type, items)):
             return items
         return [self.freeze(item, depth) for item in items]
 

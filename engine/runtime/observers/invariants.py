@@ -30,7 +30,8 @@ EventCheck = tuple[Callable[..., object], dict[Any, Any], InvariantSpec]
 class Unpromised(str):
     """The result of a safety check for a violation outside the protocol's fault model, such as with too many faults.
 
-    The invariant is then reported as neither OK nor violated.
+    The invariant is then reported as neither OK nor violated. If a liveness check returns it, the invariant is pending
+    as usual, but a run that ends so has not [hung](verdicts.md#hangs).
     """
 
 
@@ -230,16 +231,26 @@ class Invariants:
         reports = [self._report_invariant(spec) for spec in self._sim.scenario.invariants if spec.kind == "liveness"]
         return {one["name"]: one["detail"] for one in reports if one["holds"] is False}
 
+    def unmet_promises(self) -> dict[str, str]:
+        """Return `unmet_liveness` without the invariants whose result is `Unpromised`."""
+        details = {
+            spec.name: self._check_liveness(spec) for spec in self._sim.scenario.invariants if spec.kind == "liveness"
+        }
+        return {name: detail for name, detail in details.items() if detail and not isinstance(detail, Unpromised)}
+
+    def _check_liveness(self, spec: InvariantSpec) -> str:
+        try:
+            return _as_detail(method_named(self._sim.scenario, spec.method)(self._sim))
+        except SCENARIO_ERRORS as error:
+            return exception_detail(error)
+
     def _report_invariant(self, spec: InvariantSpec) -> dict[str, Any]:
         detail = ""
         if spec.guarantee is not None and spec.name not in self.broken:
             holds, detail = self._sim.operations.verdict(spec.name)
             return {"name": spec.name, "kind": spec.kind, "holds": holds, "detail": detail}
         if spec.kind == "liveness":
-            try:
-                detail = _as_detail(method_named(self._sim.scenario, spec.method)(self._sim))
-            except SCENARIO_ERRORS as error:
-                detail = exception_detail(error)
+            detail = str(self._check_liveness(spec))
         elif spec.kind == "sometimes" and spec.name not in self.reached and spec.name not in self.broken:
             detail = "it has not happened yet"
         elif broken := self.broken.get(spec.name):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from engine.base.errors import CommunicationError
+from engine.base.errors import CommunicationError, ScenarioError
 from engine.declarations.notes import Note
 from swarmscope import Agent, Role, Scenario, simulate
 from tests.support.engine import MS, S, puppet_run, received_messages
@@ -120,8 +120,8 @@ def test_spawning_an_unknown_role_names_the_roles():
         name = "team"
         roles = (Role("boss", Boss, 1), Role("worker{}", Agent, 0))
 
-    [failure] = simulate(Team).failures
-    assert "team has no role 'wroker'; its roles are boss, " in failure.error
+    with pytest.raises(ScenarioError, match="team has no role 'wroker'; its roles are boss, "):
+        simulate(Team)
 
 
 @pytest.mark.parametrize("name", ["", 3])

@@ -198,11 +198,6 @@ def test_a_count_and_a_share_survive_a_recording(run_cli):
     run_cli("replay a.swarm --verify")
 
 
-def test_commands_after_the_end_of_the_run_give_a_warning(run_cli):
-    Path("late.txt").write_text("at 500s heal\nat 600s heal\n")
-    assert "the run ended before “at 500s heal” and 1 more" in run_cli("run voting --script late.txt").err
-
-
 # Typed values
 
 

@@ -5,6 +5,7 @@ import json
 import shlex
 import subprocess
 import sys
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
@@ -74,10 +75,11 @@ def test_the_source_hash_of_a_built_in_scenario_decides_nothing(sweep):
         (lambda row: row.update(digest="0"), "now has a different digest"),
         (lambda row: row["metrics"].update(coverage=7), "instead of 7"),
         (lambda row: row["metrics"].update(removed=1), "no longer reports removed"),
+        (lambda row: row.update(failures=1), "now has 0 exceptions instead of 1"),
     ],
 )
 @pytest.mark.parametrize("arguments", [GOSSIP, ["kept"]])
-def test_rows_that_cannot_be_reproduced_are_shown_and_a_new_folder_is_offered(sweep, change, reason, arguments):
+def test_rows_that_cannot_be_reproduced_are_kept_and_a_new_folder_is_offered(sweep, change, reason, arguments):
     sweep(*GOSSIP)
     fresh, rows = stored(), stored()[:6]
     for row in rows:
@@ -86,9 +88,12 @@ def test_rows_that_cannot_be_reproduced_are_shown_and_a_new_folder_is_offered(sw
     store(rows)
     before = RESULTS.read_bytes(), DEFINITION.read_bytes()
     status, output, error = sweep(*arguments, "--json")
-    assert (status, json.loads(output)["rows"]) == (2, rows)
-    assert "kept cannot be resumed: the run with agents=6, mode=pull, seed 0" in error and reason in error
-    assert "6 of 8 runs are stored" in error
+    assert status == 2 and reason in error
+    assert "the rows in kept are from earlier code or input: the run with agents=6, mode=pull, seed 0" in error
+    if arguments == GOSSIP:
+        assert (output, error.count("\n")) == ("", 1)
+    else:
+        assert json.loads(output)["rows"] == rows and "6 of 8 runs are stored" in error
     assert (RESULTS.read_bytes(), DEFINITION.read_bytes()) == before
     assert sweep(*offered(error))[0] == 0
     assert list(SweepFolder(Path("kept-2"))) == fresh
@@ -99,7 +104,32 @@ def test_a_finished_folder_that_cannot_be_reproduced_is_not_an_error(sweep):
     sweep(*GOSSIP)
     store([{**row, "digest": "0"} for row in stored()])
     status, output, error = sweep("kept")
-    assert status == 0 and "8 runs in kept" in output and "different digest" in error
+    assert status == 0 and "8 runs in kept" in output and "from earlier code" in error
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("is_locked", [False, True])
+def test_a_finished_folder_does_not_pass_for_an_edited_scenario(sweep, is_locked):
+    correct = [word.replace("1,1000", "1000") for word in OWN]
+    assert sweep(*correct)[0] == 0
+    edit("relay.py", "A ring", "One ring")
+    before = {path: path.read_bytes() for path in Path("kept").iterdir()}
+    with RowWriter(SweepFolder(RESULTS.parent)) if is_locked else nullcontext():
+        status, output, error = sweep(*correct)
+    assert (status, output, offered(error)) == (2, "", [*correct[:-1], "kept-2"])
+    assert {path: path.read_bytes() for path in Path("kept").iterdir()} == before
+    assert sweep("kept")[0] == 0
+
+
+@pytest.mark.integration
+def test_a_change_to_an_imported_module_makes_the_rows_stale(sweep, monkeypatch, tmp_path):
+    monkeypatch.syspath_prepend(tmp_path)
+    Path("relay_limits.py").write_text("UNUSED = 1")
+    Path("relay.py").write_text(f"{RELAY}\nimport relay_limits\n", encoding="utf-8")
+    assert sweep(*OWN)[::2] == sweep(*OWN)[::2] == (1, "")
+    Path("relay_limits.py").write_text("UNUSED = 2")
+    status, _, error = sweep(*OWN)
+    assert status == 2 and "the module relay_limits has changed" in error
 
 
 @pytest.mark.integration
@@ -210,12 +240,14 @@ def test_a_changed_scenario_file_prevents_resuming_and_a_moved_one_does_not(swee
     assert sweep("./moved.py", *OWN[1:])[::2] == (1, "") and stored() == rows
 
 
-def test_python_returns_the_stored_rows_with_a_warning(sweep):
+def test_python_returns_stale_rows_only_for_the_folder_alone(sweep):
     rows = swarmscope.sweep("gossip", {"agents": [5, 6]}, seeds=2, jobs=1, out="kept")
     rows = [{**row, "digest": "0"} for row in rows[:3]]
     store(rows)
-    with pytest.warns(UserWarning, match="different digest.*out='kept-2'"):
-        returned = swarmscope.sweep("gossip", {"agents": [5, 6]}, seeds=2, jobs=1, out="kept")
+    with pytest.raises(swarmscope.SwarmscopeError, match=r"different digest.*out='kept-2'"):
+        swarmscope.sweep("gossip", {"agents": [5, 6]}, seeds=2, jobs=1, out="kept")
+    with pytest.warns(UserWarning, match="from earlier code"):
+        returned = swarmscope.sweep("kept", jobs=1)
     assert returned == rows and [point["runs"] for point in returned.summary("coverage")] == [2, 1]
 
 
@@ -225,9 +257,9 @@ def test_a_folder_from_a_newer_release_is_shown_and_left_unchanged(sweep):
     store(stored()[:5])
     edit(DEFINITION, "version = 1", "version = 99\nunknown = true")
     before = {path: path.read_bytes() for path in Path("kept").iterdir()}
-    for arguments in (["kept"], GOSSIP):
-        status, output, error = sweep(*arguments, "--json")
-        assert (status, json.loads(output)["runs"]) == (2, 5) and "written by a newer release" in error
+    status, output, error = sweep("kept", "--json")
+    assert (status, json.loads(output)["runs"]) == (2, 5) and "written by a newer release" in error
+    assert sweep(*GOSSIP)[:2] == (2, "")
     assert {path: path.read_bytes() for path in Path("kept").iterdir()} == before
 
 

@@ -1,4 +1,4 @@
-"""Scheduled commands that never run."""
+"""Scheduled commands at the edges of a run."""
 
 from tests.support.engine import S, puppet_run
 
@@ -9,9 +9,8 @@ def test_scheduling_a_comment_does_nothing():
     assert sim.pending == []
 
 
-def test_a_command_after_the_horizon_causes_one_warning():
+def test_a_command_after_the_horizon_runs():
     sim = puppet_run()
     sim.schedule("at 20s crash p-1")
     sim.finish()
-    sim.finish()
-    assert list(sim.warnings) == ["the run ended before “at 20s crash p-1”; set a later end time with --until"]
+    assert (sim.commands, sim.warnings) == (["at 20s crash p-1"], ())

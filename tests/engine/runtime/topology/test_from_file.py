@@ -131,8 +131,8 @@ def test_a_sweep_notices_a_changed_file() -> None:
     params = {"topology": ["ring", "square.txt"]}
     assert len(swarmscope.sweep("gossip", params, seeds=1, until=1, jobs=1, out="out")) == 2
     Path("square.txt").write_text("a b\n")
-    with pytest.warns(UserWarning, match="square.txt"):
-        assert len(swarmscope.sweep("gossip", params, seeds=2, until=1, jobs=1, out="out")) == 2
+    with pytest.raises(swarmscope.SwarmscopeError, match=r"square\.txt"):
+        swarmscope.sweep("gossip", params, seeds=2, until=1, jobs=1, out="out")
 
 
 @pytest.mark.integration
