@@ -158,7 +158,8 @@ def _test_options(schedule: Schedule, *, has_script: bool) -> Iterator[str]:
     """Yield the options of `node` for the seed of `schedule`, and for its parameters that are not the defaults."""
     params = read_params(VirtualTimeParams, schedule.params)
     default_test = plan_test({"workload": params.workload}, (), is_maelstrom=params.dialect == "maelstrom")
-    defaults = {**default_test.params, **({"availability": "0"} if has_script else {})}
+    # A script changes the defaults of these two, so the command names them.
+    defaults = {**default_test.params, **({"availability": "0", "time_limit": "1ms"} if has_script else {})}
     default_params = read_params(VirtualTimeParams, defaults)
     names = {spec.name for spec in specs(VirtualTimeParams)}
     yield from ("-w", params.workload, "--nodes", params.node_ids or str(params.nodes))

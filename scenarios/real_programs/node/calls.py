@@ -15,7 +15,7 @@ Outcome = Literal["pending", "ok", "failed", "unknown"]
 
 
 class Call(Struct, frozen=True):
-    """A client's request to a node. Times are µs. `is_final` marks the reads at the end of the run."""
+    """A client's request to a node. Times are µs. `is_final` marks the requests after the load."""
 
     client: str
     number: int  # its `msg_id`

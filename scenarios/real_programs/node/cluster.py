@@ -28,6 +28,7 @@ from scenarios.real_programs.node.revision1.agents import IndependentClient
 from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import current_phase
 from scenarios.real_programs.node.services import SERVICE_CLASSES
+from scenarios.real_programs.node.silences import record_reply
 from scenarios.real_programs.node.workloads.registry import workload_of
 from scenarios.real_programs.node.workloads.sets import GrowOnlySet
 
@@ -134,6 +135,8 @@ def send_outputs(sim: NodeRun, outputs: Iterable[tuple[Node, Output]]) -> None:
                 sim.meters.count(output.dest)
             elif target != node.id:
                 to_peers += 1
+        elif target is not None:
+            record_reply(sim, target % sim.params.nodes)
         node.handle_output(output, target)
     sim.meters.count("server messages", between_servers)
     sim.meters.count("peer messages", to_peers)

@@ -15,6 +15,7 @@ from scenarios.real_programs.node.notes import ClientIdle, Completed, RequestDue
 from scenarios.real_programs.node.params import NodeParams
 from scenarios.real_programs.node.phases import Phase
 from scenarios.real_programs.node.run import NodeRun
+from scenarios.real_programs.node.silences import needs_follow_up, record_silence
 from scenarios.real_programs.node.workloads.registry import workload_of
 
 
@@ -29,7 +30,7 @@ class Dispatch(Scenario):
     @hears(RequestDue)
     def assign_request(self, sim: NodeRun, noted: Any) -> None:
         client, workload = one_of(Client, sim, noted.agent), workload_of(self.params)
-        if client.phase == Phase.LOAD:
+        if client.phase == Phase.LOAD or needs_follow_up(sim, client.node):
             client.send(workload.next_request(client.session, client.rng, Generator(sim)))
         elif client.final_failures < workload.max_final_failures and (
             request := workload.final_request(client.session, Generator(sim))
@@ -41,6 +42,7 @@ class Dispatch(Scenario):
     @hears(Completed)
     def record_outcome(self, sim: NodeRun, noted: Any) -> None:
         session, call = one_of(Client, sim, noted.agent).session, noted.data.call
+        record_silence(sim, call)
         if call.outcome == "ok":
             workload_of(self.params).on_success(session, call, Generator(sim))
         else:

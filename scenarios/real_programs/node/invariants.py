@@ -24,7 +24,7 @@ from scenarios.real_programs.node.params import NodeParams
 from scenarios.real_programs.node.phases import Phase
 from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import current_phase
-from scenarios.real_programs.node.silences import judge_silences, record_silence
+from scenarios.real_programs.node.silences import judge_silences
 from scenarios.real_programs.node.workloads.registry import workload_of
 from scenarios.real_programs.node.workloads.workload import Workload
 
@@ -81,15 +81,16 @@ class NodeInvariants(Scenario):
             checker.on_invoke(note.call)
             return ""
         final_reads = memory.setdefault("final reads", {})
-        silences = memory.setdefault("silences", {})
+        last_calls = memory.setdefault("last calls", {})
         if isinstance(note, Completed):
-            record_final_read(final_reads, note.call)
-            record_silence(sim, silences, note.call)
+            if workload_of(self.params).has_final_reads:  # otherwise a last request follows up a timeout
+                record_final_read(final_reads, note.call)
+            last_calls[note.call.node] = note.call
             result = checker.on_complete(note.call)
         elif not isinstance(result := checker.finish(), Violation):
-            result = (
-                judge_final_reads(sim, final_reads) or result or _missing_successes(sim) or judge_silences(silences)
-            )
+            silent = judge_silences(sim, last_calls)
+            hang = silent if isinstance(silent, Violation) else ""
+            result = judge_final_reads(sim, final_reads) or hang or result or _missing_successes(sim) or silent
         if isinstance(result, Violation):
             del memory["checker"]  # it is not called again
             return _report(memory, result)

@@ -1,39 +1,100 @@
-"""Finds the nodes that stopped answering for good. In a workload without final reads, no checker would notice them."""
+"""Finds the nodes that stopped answering for good. In a workload without final reads, no checker would notice them.
+
+If a test without faults ends with a timeout, the clients of that node follow it up with further requests.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import NamedTuple
 
-from engine.base.duration import SECOND
+from engine.base.duration import SECOND, brief_duration
+from engine.runtime.liveness.stalls import MIN_MESSAGE_DELAYS
 from engine.tools.hunt.trial import has_disruptive_fault
-from scenarios.real_programs.node.calls import Call
+from scenarios.real_programs.node.calls import Call, Violation, violation
+from scenarios.real_programs.node.final_reads import MIN_SILENCE
+from scenarios.real_programs.node.params import FOLLOW_UP_REVISION
 from scenarios.real_programs.node.run import NodeRun
+from scenarios.real_programs.node.workloads.registry import workload_of
 
-MIN_DURATION = 5 * SECOND  # a shorter silence may be an election
+HANG = "hang"
+MIN_DURATION = 5 * SECOND  # from the first timeout to the last; a shorter silence may be an election
 
 
 class Silence(NamedTuple):
-    """The `first` and `last` time (µs) in a series of timeouts that no fault explains, after `commands` commands."""
+    """A series of timeouts without an active fault, after `commands` commands. Times are in µs."""
 
+    start: int
+    """The time of the first unanswered request."""
     first: int
     last: int
+    """The times of the first and the last timeout."""
     commands: int
 
+    @property
+    def is_long(self) -> bool:
+        return self.last - self.first >= MIN_DURATION
 
-def record_silence(sim: NodeRun, silences: dict[str, Silence], call: Call) -> None:
+    @property
+    def is_followed_up(self) -> bool:
+        """Whether the node has had as long to recover as it gets for a final read."""
+        return self.is_long and self.last - self.start >= MIN_SILENCE
+
+
+def record_silence(sim: NodeRun, call: Call) -> None:
     """Extend the silence of the node of the completed `call`. A reply, an active fault or a command ends it."""
-    earlier = silences.pop(call.node, None)
+    node, commands = sim.ids[call.node], len(sim.user_commands)
+    earlier = _silence_of(sim, node)
+    _silences(sim).pop(node, None)
     if not call.reply and not sim.lifecycle.left and not has_disruptive_fault(sim):
-        commands = len(sim.user_commands)
-        first = earlier.first if earlier and earlier.commands == commands else call.end
-        silences[call.node] = Silence(first, call.end, commands)
+        if earlier and earlier.commands == commands:
+            _silences(sim)[node] = tuple(earlier._replace(last=call.end))
+        else:
+            _silences(sim)[node] = call.start, call.end, call.end, commands
 
 
-def judge_silences(silences: Mapping[str, Silence]) -> str:
-    """Return which nodes were still silent at the end and what to change, or an empty string."""
-    nodes = [node for node, silence in sorted(silences.items()) if silence.last - silence.first >= MIN_DURATION]
-    if not nodes:
-        return ""
-    advice = "look for a deadlock, or raise --timeout or --time-limit"
-    return f"{', '.join(nodes)} stopped answering, although no fault was active; {advice}"
+def record_reply(sim: NodeRun, node: int) -> None:
+    """Record that a reply is sent to a client of `node` now, even if that client no longer waits for it."""
+    sim.meters.tables.setdefault("last replies", {})[node] = (sim.now,)
+
+
+def needs_follow_up(sim: NodeRun, node: int) -> bool:
+    """Return whether only further requests can tell if `node` hangs."""
+    if sim.params.revision < FOLLOW_UP_REVISION or workload_of(sim.params).has_final_reads:
+        return False
+    silence = _silence_of(sim, node)
+    return silence is not None and not silence.is_followed_up and _is_unexplained(sim, node, silence)
+
+
+def judge_silences(sim: NodeRun, last_calls: dict[str, Call]) -> Violation | str:
+    """Return a violation if a node hangs. `last_calls` has the latest completed request to each node.
+
+    Otherwise, return which nodes were silent at the end and what to change, or an empty string.
+    """
+    silences = {node: Silence(*values) for node, values in sorted(_silences(sim).items())}
+    hung = {node: one for node, one in silences.items() if one.is_followed_up and _is_unexplained(sim, node, one)}
+    if hung:
+        names = [sim.names[node] for node in hung]
+        wait = brief_duration(min(one.last - one.start for one in hung.values()))
+        text = f"{', '.join(names)} stopped answering for {wait}, although the test had no fault"
+        return violation(HANG, text, [last_calls[name] for name in names], has_deadline=True)
+    if names := [sim.names[node] for node, silence in silences.items() if silence.is_long]:
+        advice = "look for a deadlock, or raise --timeout or --time-limit"
+        return f"{', '.join(names)} stopped answering in time, although no fault was active; {advice}"
+    return ""
+
+
+def _is_unexplained(sim: NodeRun, node: int, silence: Silence) -> bool:
+    """Return whether the test had no fault, its network is fast, and `node` has not even replied too late."""
+    (last_reply,) = sim.meters.tables.get("last replies", {}).get(node, (0,))
+    is_network_slow = MIN_MESSAGE_DELAYS * sim.params.latency * SECOND > workload_of(sim.params).timeout
+    has_slow_messages = is_network_slow and sim.meters.value("server messages")
+    return not (sim.user_commands or sim.fault_effects or has_slow_messages or last_reply >= silence.first)
+
+
+def _silence_of(sim: NodeRun, node: int) -> Silence | None:
+    values = _silences(sim).get(node)
+    return None if values is None else Silence(*values)
+
+
+def _silences(sim: NodeRun) -> dict[int, tuple[int, ...]]:
+    return sim.meters.tables.setdefault("silences", {})

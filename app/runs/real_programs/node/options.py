@@ -11,9 +11,10 @@ from msgspec.structs import replace
 
 from engine.base.commands.selection import suggest
 from engine.base.commands.vocabulary import ScheduledCommand
-from engine.base.duration import MILLISECOND, SECOND
+from engine.base.duration import MILLISECOND, SECOND, format_duration
 from engine.base.errors import ParameterError, abbreviate
 from engine.declarations.params import find_spec, read_params, read_value
+from engine.runtime.liveness.script_end import default_end
 from scenarios.launch import read_script
 from scenarios.real_programs.node.nemesis import FAULTS, PROCESS_FAULTS, nemesis_script
 from scenarios.real_programs.node.params import LATEST_REVISION, MAX_CLIENTS, NodeParams, read_node_names
@@ -77,6 +78,10 @@ def plan_test(options: Mapping[str, Any], script: Sequence[ScheduledCommand], *,
         params["availability"] = "1"  # Maelstrom's checker takes a missing echo as a wrong one
     if concurrency is not None:
         params["concurrency"] = str(_read_concurrency(concurrency, _read(params).nodes))
+    if "time_limit" not in given:
+        limit = round(_read(params).time_limit * SECOND)
+        if (end := default_end(limit, script)) > limit:
+            params["time_limit"] = format_duration(end)
     values = _read(params)
     _check_interval(values, faults, interval)
     warnings += _ineffective_options(values, faults, has_service_faults=has_service_faults)

@@ -20,6 +20,7 @@ from scenarios.real_programs.node.nemesis import service_fault_advice
 from scenarios.real_programs.node.phases import Phase
 from scenarios.real_programs.node.protocol import shorten
 from scenarios.real_programs.node.schedule import current_phase, load_seconds
+from scenarios.real_programs.node.silences import HANG
 from scenarios.real_programs.node.views import evidence_lines
 
 STDERR_LINES = 20  # of each node
@@ -115,7 +116,7 @@ def result_warnings(sim: Simulation, busy_s: float | None = 0.0) -> Iterator[str
     if "partition" in sim.disturbed and not sim.fault_effects and (advice := service_fault_advice(sim)):
         yield advice
     has_exited = "nodes-stay-up" in sim.invariant_checker.broken
-    has_hung = any(found.anomaly == UNANSWERED for found in violations(sim).values())
+    has_hung = any(found.anomaly in (UNANSWERED, HANG) for found in violations(sim).values())
     if (duration_s := load_seconds(sim)) and not (has_exited or has_hung):  # these explain a missed rate
         yield from _load_warnings(sim, duration_s, None if busy_s is None else min(1.0, busy_s / duration_s))
 

@@ -58,8 +58,5 @@ def test_a_correct_store_passes(workload):
 @pytest.mark.parametrize("workload", WORKLOADS)
 @pytest.mark.parametrize("server", [loses_writes, invents_values, never_answers, never_answers_reads, uses_other_names])
 def test_a_broken_store_does_not_pass(workload, server):
-    exceptions = {
-        ("echo", loses_writes): "pass",  # It has no state.
-        ("lin-kv", never_answers_reads): "inconclusive",  # The clients have time for too few reads.
-    }
-    assert outcome(workload, server) == exceptions.get((workload, server), "violation")
+    has_nothing_to_lose = (workload, server) == ("echo", loses_writes)
+    assert outcome(workload, server) == ("pass" if has_nothing_to_lose else "violation")

@@ -84,6 +84,36 @@ def test_a_hung_node_does_not_pass_a_workload_without_final_reads(node, bug, opt
     assert ("n1 stopped answering" in out) == bool(status)
 
 
+@pytest.mark.parametrize("workload", ["echo", "unique-ids"])
+@pytest.mark.parametrize("time_limit", ["2", "20"])  # the shorter test has one timeout before its follow-up
+def test_a_node_that_hangs_without_a_fault_fails(node, workload, time_limit):
+    bug = "reply.update(echo=body.get('echo'), id=[message['src'], body['msg_id']])\n    " + HANGS
+    result = json.loads(node(bug, "-w", workload, "--time-limit", time_limit, "--json", status=1).out)
+    assert [(found["anomaly"], found["evidence"][0]["node"]) for found in result["violations"]] == [("hang", "n1")]
+
+
+@pytest.mark.parametrize(
+    ("bug", "options", "valid"),
+    [
+        ("if is_final and not values: values.append(1); continue", ("--time-limit", "2"), True),
+        ("if is_final: time.sleep(6)", ("--time-limit", "20"), None),
+        (HANGS, ("--time-limit", "20", "--command", "at 1s crash n1", "--command", "at 1.1s restart n1"), None),
+    ],
+    ids=["one lost request", "slow", "after a fault"],
+)
+def test_timeouts_that_prove_no_hang_do_not_fail(node, bug, options, valid):
+    out = node(f"reply['echo'] = body.get('echo')\n    {bug}", "-w", "echo", *options, "--json", status=0).out
+    assert json.loads(out)["valid"] is valid
+
+
+def test_the_default_time_limit_skips_no_command(capsys, tmp_path):
+    (tmp_path / "node.py").write_text(PROGRAM.replace("BUG", ""))
+    options = ["-w", "g-set", "--nodes", "2", "--rate", "1", "--virtual-time", "--command", "at 25s crash n1", "--json"]
+    assert main(["node", *options, "--", *PYTHON, str(tmp_path / "node.py")]) == 0
+    result = json.loads(capsys.readouterr().out)
+    assert (result["commands"], result["params"]["time_limit"]) == (["at 25s crash n1"], 45)
+
+
 def test_strict_stops_at_the_first_inconclusive_test(node):
     out, err = node(HANGS, "--recovery", "1", "--timeout", "1", "--strict", "--test-count", "3", status=1)
     assert "? Inconclusive: " in out and "test 1 of 3" in err and "test 2" not in err
