@@ -65,7 +65,7 @@ class PoolSizer:
 
     def reset_volatile_state(self) -> None:
         """Reset the attributes that do not survive a crash of the manager."""
-        self.is_capped = False  # whether the policy recommends more workers than are allowed
+        self.is_capped = False  # whether the desired size is the largest allowed, and the policy recommends more
         self.calculation: tuple[str, ...] = ()  # of the latest decision: the formula, and then each limit on it
         self._last_scaled_up: bool | None = None
 
@@ -107,7 +107,7 @@ class PoolSizer:
         limit = self.max_affordable_size(pool) if self.policy == "budget" else self.max_size
         before = self.desired
         self.desired = self.scaler.decide_size(clock, before, recommendation, self.min_size, limit)
-        self.is_capped = recommendation > limit
+        self.is_capped = recommendation > limit and self.desired >= limit  # below it, only the rate limit applies
         self.calculation = (reason, *self._describe_limits(pool, clock, recommendation, limit))
         if self.desired == before:
             return self._record_hold(recommendation, reason)

@@ -6,6 +6,9 @@ from math import ceil
 import pytest
 
 from engine.base.duration import SECOND, format_span
+from scenarios.launch import launch
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import find
 from scenarios.scaling import arrivals, cluster, notes, views
 from scenarios.scaling.stories.load import Burst, Overload
 from scenarios.scaling.stories.workers import SlowWorker, WorkerCrash, WorkerRestart
@@ -217,3 +220,16 @@ def test_a_queue_that_outlasts_the_story_is_counted_in_the_last_stop():
     assert not last.is_missed and last.stop.tone == "warn"
     assert f"The queue still has {cluster.count_queued(sim):,} tasks" in last.stop.text
     assert f"In that time, {cluster.clients(sim).arrived - arrived:,} arrived." in last.stop.text
+
+
+@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("teams", [1, 2])
+def test_a_pool_sheds_tasks_only_at_its_maximum_and_not_at_the_rate_limit(seed, teams):
+    params = with_preset(find("scaling"), DEMO, {"policy": "queue-length", "max_workers": 20, "teams": teams})
+    sim = launch("scaling", params, seed, "at 5s spike x8 for 20s", record=True)
+    sizes = []
+    sim.note_listeners.append(lambda note: isinstance(note.data, notes.Shed) and sizes.append(cluster.pool_size(sim)))
+    sim.run_to(25 * SECOND)
+    assert set(sizes) == {20}
+    if teams == 1:  # teams have no story
+        assert any("cannot grow beyond 20 workers" in one.stop.text for one in sim.fault_log.stories.stops)
