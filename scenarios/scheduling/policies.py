@@ -11,6 +11,7 @@
 - `work-stealing` takes the newest task in the worker's own queue. An idle worker steals the oldest task of a random
   other. In Blumofe and Leiserson's version, all work starts on one worker and tasks spawn others. Here new tasks are
   dealt to the workers in turn, and a task that waited for others goes to the worker that finished the last of them.
+  A task that the scheduler has taken back from a worker goes to the next idle one, before any queued task.
 
 With `objective=cost`, a task waits for the cheapest worker that still meets its deadline, and `optimal` minimizes the
 total cost of each matching. A worker's price is charged for each busy second. A policy passes over at most 200 ready
@@ -216,17 +217,22 @@ class WorkStealing(Policy):
     """Keeps a queue for each worker. A worker with an empty one steals from a random other (Blumofe and Leiserson).
 
     A task joins the queue of the worker that finished its last dependency, or else of the next worker in turn. The
-    owner takes its newest task, like a call stack, and a thief takes the oldest.
+    owner takes its newest task, like a call stack, and a thief takes the oldest. A reclaimed task joins no queue: under
+    load, newer tasks would keep it at the bottom for ever. The next idle worker takes it first.
     """
 
     def __init__(self, params: SchedulingParams, tasks: dict[str, TaskRecord], workers: list[WorkerRecord]) -> None:
         super().__init__(params, tasks, workers)
         self.queues: dict[int, deque[Queued]] = {worker.id: deque() for worker in workers}  # the newest first
         self.turns = deque(workers)
+        self.reclaimed: list[TaskRecord] = []  # the oldest first
 
     def enqueue(self, record: TaskRecord) -> None:
         capable = [worker for worker in self.turns if worker.spec.can_run(record.task)]
         if not capable:
+            return
+        if record.is_reclaimed:
+            self.reclaimed.append(record)
             return
         producer = next((output.worker for output in reversed(record.inputs.values())), None)
         owner = next((worker for worker in capable if worker.id == producer), None)
@@ -240,7 +246,10 @@ class WorkStealing(Policy):
         decisions = []
         thieves = []
         for worker in self.idle_workers():
-            if queue := self.queues[worker.id]:
+            if record := next((one for one in self.reclaimed if worker.spec.can_run(one.task)), None):
+                self.reclaimed.remove(record)
+                decisions.append(Decision(record, worker))
+            elif queue := self.queues[worker.id]:
                 decisions.append(Decision(self.tasks[queue.popleft().task], worker))
             else:
                 thieves.append(worker)

@@ -308,6 +308,7 @@ class Scheduler(Agent):
         held = [record for record in self.tasks.values() if record.task.assignee == worker.id]
         for record in held:
             record.task = replace(record.task, status="pending", assignee=None)
+            record.is_reclaimed = True
         worker.task = ""
         worker.serial += 1
         moved = {record.task.id for record in held} | {queued.task for queued in self._queues.queue_of(worker.id)}

@@ -3,6 +3,9 @@
 import pytest
 
 from engine.base.duration import SECOND
+from scenarios.launch import launch
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import find
 from scenarios.scheduling import notes
 from scenarios.scheduling.metrics import scheduler_of
 from tests.support.sole_crashes import SEEDS, first_story, main_view_text, notes_since, read, safety_holds
@@ -47,3 +50,18 @@ def test_a_repair_or_a_second_fault_ends_the_story(command):
 
 def test_the_story_is_the_same_after_rewinds_and_in_a_replay():
     check_rewinds_and_replay("scheduling", 1, ("crash w-2", "crash w-1", "restart *", "policy heft"))
+
+
+@pytest.mark.parametrize("seed", range(1, 6))
+@pytest.mark.parametrize("faults", ["", "at 15.001s crash scheduler\nat 17s restart scheduler", "at 13s crash w-3"])
+def test_with_work_stealing_a_reclaimed_task_goes_before_the_queued_ones(seed, faults):
+    params = with_preset(find("scheduling"), DEMO, {"policy": "work-stealing", "load": 1.5, "capabilities": "none"})
+    sim = launch("scheduling", params, seed, f"at 12s crash w-2\n{faults}")
+    sim.run_to(12 * SECOND)
+    scheduler = scheduler_of(sim)
+    task = scheduler.workers[sim.ids["w-2"]].task
+    sim.run_to(40 * SECOND)
+    dead = notes_since(sim, 0, notes.WorkerDead)[0]
+    started = [note.data.task for note in notes_since(sim, dead.time + SECOND // 10, notes.Started)]
+    assert task not in scheduler.tasks
+    assert task not in started[2:]  # the task of w-3 may be older
