@@ -9,7 +9,7 @@ from itertools import groupby
 from app.runs.control_run.verdicts import Kind, Verdict, format_rough_span
 from engine.base.commands.in_words import selectors_in_words
 from engine.base.duration import SECOND
-from engine.base.plural import plural
+from engine.base.plural import join_with_and, plural
 
 MAX_LISTED_FAULTS = 20
 
@@ -35,7 +35,9 @@ def describe(verdict: Verdict) -> str:
         return "; ".join(filter(None, (start, verdict.remark)))
     worst = effects[0]
     if worst.kind == "stall" and verdict.resumed_after is not None:
-        return f"Recovered after an outage of {format_rough_span(round(worst.amount * SECOND))}"
+        failures = [effect.text for effect in effects if effect.kind == "failed work"]
+        cost = f", with {join_with_and(failures)}" if failures else ""
+        return f"Recovered after an outage of {format_rough_span(round(worst.amount * SECOND))}{cost}"
     return _STARTS[worst.kind] + (worst.text[0].upper() + worst.text[1:] if worst.kind == "stall" else worst.text)
 
 

@@ -412,3 +412,11 @@ def test_work_that_waits_for_a_crashed_agent_is_a_backlog():
 @pytest.mark.integration
 def test_an_outage_counts_from_the_first_arrival_after_the_fault():
     assert Run("scaling", 84107, "at 24s freeze coordinator").sentence(31) == "No task completed for 6.9 s"
+
+
+def test_a_recovery_from_an_outage_names_the_work_that_it_lost():
+    run = Run("auction", 1, "at 5s crash m-1,s-1; at 45s restart m-1,s-1")
+    texts = describe_run(run.snapshot(110)).texts
+    expired = run.sim.metrics()["tasks_expired"]
+    assert re.fullmatch(rf"Recovered after an outage of \d+ s, with {expired} tasks expired.*", texts[0])
+    assert texts[-2] == f"Recovered, with {expired} tasks expired"
