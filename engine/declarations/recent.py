@@ -8,23 +8,34 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any
 
+from engine.declarations.latency import OpenArrivals, distribution_with_open, mean_with_open
+
 if TYPE_CHECKING:
+    from engine.base.distribution import Distribution
     from engine.declarations.decorators import MetricSpec
-    from engine.runtime.observers.meters import Distribution
     from engine.simulation import Simulation
 
 
 class Percentile:
-    """The percentile `share` (0 to 1) of the recent values of the distributions `names` in `sim.meters`."""
+    """The percentile `share` (0 to 1) of the recent values of the distributions `names` in `sim.meters`.
 
-    def __init__(self, share: float, *names: str) -> None:
+    It includes the ages of the units that `open_arrivals` returns.
+    """
+
+    def __init__(self, share: float, *names: str, open_arrivals: OpenArrivals | None = None) -> None:
         self.share = share
         self.names = names
+        self.open_arrivals = open_arrivals
 
     def __call__(self, sim: Simulation) -> float | None:
         return self.distribution(sim).percentile(self.share)
 
     def distribution(self, sim: Simulation) -> Distribution:
+        """Return the values of which this is the percentile."""
+        arrivals = self.open_arrivals(sim) if self.open_arrivals else ()
+        return distribution_with_open(sim, self._finished(sim), self.share, arrivals)
+
+    def _finished(self, sim: Simulation) -> Distribution:
         """Return the values in the window. The percentiles of one distribution share the result until it changes."""
         meters = sim.meters
         counts = [meters.distributions[name].count for name in self.names if name in meters.distributions]
@@ -61,6 +72,14 @@ class Ratio:
         return cls(totals)
 
 
+class MeanLatency(Ratio):
+    """A ratio of seconds to finished units, which includes the ages of the units that `open_arrivals` returns."""
+
+    def __init__(self, totals: Callable[[Simulation], tuple[float, float]], open_arrivals: OpenArrivals) -> None:
+        super().__init__(totals)
+        self.open_arrivals = open_arrivals
+
+
 Recent = Ratio | Callable[[Any], float | None]  # not `Simulation`, which `inspect.signature` could not resolve
 """A `Ratio`, a `Percentile`, or any function of the run that covers the time since `sim.meters.window_start`."""
 
@@ -71,10 +90,11 @@ def recent_value(sim: Simulation, spec: MetricSpec) -> float | None:
         return None if spec.recent is None else spec.recent(sim)
     numerator, denominator = spec.recent.totals(sim)
     old_numerator, old_denominator = sim.meters.totals_before_window(spec.name, sim.now)
-    if denominator <= old_denominator:
-        return None
-    value = (numerator - old_numerator) / (denominator - old_denominator)
-    if spec.is_share and 0 <= numerator <= denominator:
+    growth = denominator - old_denominator
+    value = (numerator - old_numerator) / growth if growth > 0 else None
+    if isinstance(spec.recent, MeanLatency):
+        return mean_with_open(sim, value, growth, spec.recent.open_arrivals(sim))
+    if value is not None and spec.is_share and 0 <= numerator <= denominator:
         # A part of a whole stays between none and all of it, although work that is counted when it ends may predate
         # the window. Other ratios, such as a profit margin, have no bounds.
         return min(1.0, max(0.0, value))

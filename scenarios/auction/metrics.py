@@ -6,9 +6,11 @@ import math
 from collections.abc import Mapping
 from typing import ClassVar
 
+from engine.base.distribution import Distribution
 from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import counter, live_metric, metric
-from engine.declarations.recent import Ratio
+from engine.declarations.latency import mean_with_open
+from engine.declarations.recent import MeanLatency, Ratio
 from engine.protocols.assignment import least_cost_workers
 from engine.views.main_metrics import with_secondary
 from engine.views.memoize import memoize
@@ -89,10 +91,11 @@ class AuctionMetrics(AuctionObservers):
         busy, available = cluster.slot_times(sim)
         return busy / available if available else None
 
-    @metric(unit="s", recent=Ratio.mean_of("wait at start"))
+    @metric(unit="s", recent=MeanLatency(Ratio.mean_of("wait at start").totals, cluster.open_arrivals))
     def wait_mean(self, sim: AuctionRun) -> float | None:
-        """mean time from a task's arrival until it starts; the whole run counts only successful executions"""
-        return self._distribution_mean(sim, "wait")
+        """mean time from a task's arrival until it starts"""
+        waits = sim.meters.distributions.get("wait at start", Distribution())
+        return mean_with_open(sim, waits.mean, waits.count, cluster.open_arrivals(sim))
 
     tasks_refused = counter("tasks_refused", "tasks that all contractors refused")
 

@@ -26,6 +26,19 @@ def _count_recent(sim: InteropRun, table: str, key: int, limit: int) -> int:
     return count
 
 
+def client_of(sim: InteropRun) -> Client:
+    """Return the client, which is the first agent."""
+    client = sim.agents[0]
+    assert isinstance(client, Client)
+    return client
+
+
+def open_arrivals(sim: InteropRun) -> list[int]:
+    """Return when each task arrived (µs) that the client has delegated or queued."""
+    workload = client_of(sim).workload
+    return [*workload.arrived_at.values(), *[time for times in workload.queued_at.values() for time in times]]
+
+
 class InteropMetrics(Scenario):
     """The part of the scenario that measures a run."""
 
@@ -39,9 +52,8 @@ class InteropMetrics(Scenario):
     def count_completion(self, sim: InteropRun, noted: Noted[notes.Completed]) -> None:
         meters, agent = sim.meters, noted.data.agent
         meters.count("completed")
-        meters.observe("latency", noted.data.duration / SECOND)
         arrived = one_of(Client, sim, noted.agent).workload.arrived_at[noted.data.order]
-        meters.observe("since arrival", (noted.time - arrived) / SECOND)
+        meters.observe("latency", (noted.time - arrived) / SECOND)
         first_results = meters.tables.setdefault("first results", {})
         if agent not in first_results and len(first_results) < MAX_FIRST_RESULTS:
             first_results[agent] = ()
@@ -96,4 +108,9 @@ class InteropMetrics(Scenario):
     a2a_tasks = counter(notes.TaskCreated, "tasks that A2A servers have created, including duplicate and rejected ones")
     acp_runs = counter(notes.RunFinished, "runs that the legacy agent has finished, including repeated ones")
     invalid_signatures = counter(notes.BadSignature, "ANP descriptions that the client has rejected")
-    latency_p95 = percentile("latency", 0.95, "95th percentile of the time from delegating a task to its result")
+    latency_p95 = percentile(
+        "latency",
+        0.95,
+        "95th percentile of the time from a task's arrival at the client to its result",
+        open_arrivals=open_arrivals,
+    )

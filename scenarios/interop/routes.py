@@ -13,8 +13,8 @@ from engine.views.stopped import stopped_label
 from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.adapter import Adapter
 from scenarios.interop.client import Client, Delegation
-from scenarios.interop.invariants import client_of
 from scenarios.interop.legacy_agent import LegacyAgent
+from scenarios.interop.metrics import client_of
 from scenarios.interop.profiles import TOOLS
 from scenarios.interop.remote_agent import RemoteAgent
 from scenarios.interop.run import InteropRun

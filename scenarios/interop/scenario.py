@@ -18,8 +18,9 @@ from scenarios.interop.a2a_server import A2aServer
 from scenarios.interop.adapter import Adapter
 from scenarios.interop.client import Client
 from scenarios.interop.faults import MISBEHAVIOURS
-from scenarios.interop.invariants import InteropInvariants, client_of
+from scenarios.interop.invariants import InteropInvariants
 from scenarios.interop.legacy_agent import LegacyAgent
+from scenarios.interop.metrics import client_of
 from scenarios.interop.params import MAX_TASKS, InteropParams
 from scenarios.interop.profiles import SKILLS, offered_skills
 from scenarios.interop.protocol import PROTOCOL

@@ -20,9 +20,9 @@ from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
 from scenarios.interop.adapter import Adapter
 from scenarios.interop.client import Client
-from scenarios.interop.invariants import client_of
 from scenarios.interop.legacy_agent import LegacyAgent
 from scenarios.interop.messages.envelopes import HttpRequest, body_of, summarize
+from scenarios.interop.metrics import client_of
 from scenarios.interop.remote_agent import RemoteAgent
 from scenarios.interop.routes import routes
 from scenarios.interop.run import InteropRun

@@ -41,8 +41,11 @@ def count_outstanding(sim: MessagingRun) -> int:
 
 
 def send_times(sim: MessagingRun) -> list[int]:
-    """Return the time (µs) at which each message without an outcome was sent."""
-    return list(_outstanding_messages(sim).values())
+    """Return the time (µs) at which each message without an outcome was sent.
+
+    With at-most-once delivery, such a message may be lost, so it does not wait.
+    """
+    return [] if sim.params.delivery == "at-most-once" else list(_outstanding_messages(sim).values())
 
 
 def describe_forgotten(sim: MessagingRun) -> str:

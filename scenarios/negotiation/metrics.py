@@ -8,7 +8,7 @@ from math import fsum
 from engine.base.duration import seconds
 from engine.base.plural import abbreviate_list
 from engine.base.portable_math import power
-from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.decorators import counter, hears, metric, one_of, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from engine.views.memoize import memoize
@@ -17,7 +17,7 @@ from scenarios.negotiation.banker import Banker, count_safe_orders
 from scenarios.negotiation.bargaining import FIRST_PROPOSER
 from scenarios.negotiation.owner import Owner
 from scenarios.negotiation.params import NegotiationParams
-from scenarios.negotiation.process import Process
+from scenarios.negotiation.process import RETRY_TIMER, Process
 from scenarios.negotiation.run import NegotiationRun
 from scenarios.negotiation.wait_for import knot_of
 
@@ -45,6 +45,18 @@ def latest_offers(sim: NegotiationRun) -> list[tuple[int, ...]]:
     return list(sim.meters.tables.get("offers", {}).values())
 
 
+def _waiting_since(sim: NegotiationRun) -> dict[int, tuple[int, ...]]:
+    """Return the time (µs) of each process's request, until a grant. A retry of the job keeps the earlier time."""
+    return sim.meters.tables.setdefault("waiting since", {})
+
+
+def open_arrivals(sim: NegotiationRun) -> list[int]:
+    """Return since when (µs) each running process has waited for a grant, also while it waits to retry its job."""
+    since = sim.meters.tables.get("waiting since", {})
+    waiting = [one for one in sim.alive(Process) if one.pending is not None or RETRY_TIMER in one.ctx.timers]
+    return [since[one.id][0] for one in waiting if one.id in since]
+
+
 class NegotiationMetrics(Scenario):
     """The part of the scenario that measures a run."""
 
@@ -55,16 +67,20 @@ class NegotiationMetrics(Scenario):
     @hears(notes.JobStarted)
     def record_job_start(self, sim: NegotiationRun, noted: Noted[notes.JobStarted]) -> None:
         sim.meters.tables.setdefault("job started at", {})[noted.agent] = (noted.time,)
+        _waiting_since(sim).pop(noted.agent, None)
 
     @hears(notes.Requested)
     def start_waiting(self, sim: NegotiationRun, noted: Noted[notes.Requested]) -> None:
-        sim.meters.tables.setdefault("requested at", {})[noted.agent] = (noted.time,)
+        sim.meters.tables.setdefault("requesters", {})[noted.agent] = ()
+        since = _waiting_since(sim)
+        if noted.agent not in since or not one_of(Process, sim, noted.agent).failed_attempts:
+            since[noted.agent] = (noted.time,)
 
     @hears(notes.Acquired)
     def count_grant(self, sim: NegotiationRun, noted: Noted[notes.Acquired]) -> None:
         meters = sim.meters
         meters.count("granted")
-        meters.observe("waiting", seconds(noted.time - meters.tables["requested at"][noted.agent][0]))
+        meters.observe("waiting", seconds(noted.time - _waiting_since(sim).pop(noted.agent)[0]))
         received = meters.tables.setdefault("received", {})
         received[noted.agent] = (received.get(noted.agent, (0,))[0] + sum(noted.data.amounts.values()),)
 
@@ -133,7 +149,12 @@ class NegotiationMetrics(Scenario):
     denied = counter(notes.Denied, "requests refused, not counting those that wait; in bargaining, rejected offers")
     deadlocks = counter(notes.Deadlock, "deadlocks that have formed, whether or not a process detected them")
     aborted = counter(notes.Victim, "jobs aborted to break a deadlock")
-    waiting_p95 = percentile("waiting", 0.95, "95th percentile of the time from a request to its grant")
+    waiting_p95 = percentile(
+        "waiting",
+        0.95,
+        "95th percentile of the time from a request to a grant, including retries",
+        open_arrivals=open_arrivals,
+    )
 
     @metric(cumulative=True)
     def fairness(self, sim: NegotiationRun) -> float | None:
@@ -141,7 +162,7 @@ class NegotiationMetrics(Scenario):
         if self.params.mode == "bargaining":
             share = self.proposer_share(sim)
             return None if share is None else jain_index([share, 1 - share])
-        requested = sim.meters.tables.get("requested at", {})  # includes the processes that were denied
+        requested = sim.meters.tables.get("requesters", {})  # includes the processes that were denied
         if self.params.has_demands:
             demanding = [process for process in sim.alive(Process) if process.job and process.id in requested]
             return jain_index([sum(process.held.values()) for process in demanding])

@@ -12,11 +12,10 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND, seconds
 from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import counter, hears, live_metric, metric, percentile
+from engine.declarations.decorators import counter, hears, metric, percentile
 from engine.declarations.recent import Ratio
 from engine.declarations.sampled_metrics import Unsampled, measure_sampled
 from engine.declarations.scenario import Scenario
-from engine.protocols.ledger import Transfer
 from engine.protocols.mempool import NO_ROOM, NONCE_USED
 from engine.runtime.trace.trace import Noted
 from engine.views.main_metrics import with_secondary
@@ -26,6 +25,7 @@ from scenarios.pow.cluster import miner, miners
 from scenarios.pow.forks import record_end_of_fork
 from scenarios.pow.miner import Miner
 from scenarios.pow.params import PowParams
+from scenarios.pow.propagation import open_deliveries
 from scenarios.pow.run import PowRun
 
 WINDOW_BLOCKS = 20  # the recent window, in block intervals
@@ -188,8 +188,12 @@ class PowMetrics(Scenario):
         """expected hashes needed for the next block"""
         return float(expected_hashes(cluster.canonical_chain(sim).tip.next_target))
 
-    propagation_p50 = percentile("propagation", 0.5, "median time for a block to reach a node")
-    propagation_p90 = percentile("propagation", 0.9, "90th percentile of the time for a block to reach a node")
+    propagation_p50 = percentile(
+        "propagation", 0.5, "median time for a block to reach a node", open_arrivals=open_deliveries
+    )
+    propagation_p90 = percentile(
+        "propagation", 0.9, "90th percentile of the time for a block to reach a node", open_arrivals=open_deliveries
+    )
 
     @metric(unit="tx", cumulative=True)
     def tx_confirmed(self, sim: PowRun) -> int:
@@ -200,19 +204,6 @@ class PowMetrics(Scenario):
 
     @metric(unit="tx")
     def tx_pending(self, sim: PowRun) -> int:
-        """unconfirmed transactions in the live nodes' mempools and wallets, or on the canonical chain"""
-        chain = cluster.canonical_chain(sim)
-        ledger = chain.miner.tree.ledger
-        known: dict[str, Transfer] = {}  # by id; most nodes have the same ones
-        for node in cluster.live_miners(sim):
-            known |= node.mempool.waiting
-            if node.wallet.outbox:
-                known |= {transfer.id: transfer for transfer in node.wallet.outbox.values()}
-        waiting = sum([transfer.nonce >= ledger.nonce(transfer.sender) for transfer in known.values()])
-        return waiting + chain.tip.transfers - self.tx_confirmed(sim)
-
-    @live_metric(unit="tx", replaces="tx_pending")
-    def tx_unconfirmed(self, sim: PowRun) -> int:
         """transactions sent but not yet confirmed, including those in the blocks of other branches"""
         chain = cluster.canonical_chain(sim)
         included = chain.miner.tree.ledger.nonce

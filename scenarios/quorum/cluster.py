@@ -62,3 +62,8 @@ def divergent_keys(sim: QuorumRun) -> list[str]:
         if any(is_alive(replica) and node_of(sim, replica).data.get(key) != latest for replica in ring.replicas(key)):
             divergent.append(key)
     return divergent
+
+
+def open_arrivals(sim: QuorumRun) -> list[int]:
+    """Return when each operation arrived (µs) that a running client has started or queued."""
+    return [time for client in sim.alive(Client) for time in client.arrivals]

@@ -16,7 +16,7 @@ from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from scenarios.quorum import notes
 from scenarios.quorum.client import Client
-from scenarios.quorum.cluster import current_ring, divergent_keys
+from scenarios.quorum.cluster import current_ring, divergent_keys, open_arrivals
 from scenarios.quorum.node import Node
 from scenarios.quorum.params import QuorumParams
 from scenarios.quorum.ring import position_of
@@ -69,9 +69,9 @@ def _is_superseded_somewhere(sim: QuorumRun, key: str, version: Version) -> bool
     )
 
 
-def _observe_time_since_arrival(sim: QuorumRun, client: int) -> None:
-    """Record how long the operation of `client` has taken. One that times out counts too."""
-    sim.meters.observe("since arrival", seconds(sim.now - one_of(Client, sim, client).arrivals[0]))
+def _time_since_arrival(sim: QuorumRun, client: int) -> float:
+    """Return the seconds since the current operation of `client` arrived."""
+    return seconds(sim.now - one_of(Client, sim, client).arrivals[0])
 
 
 class QuorumMetrics(Scenario):
@@ -90,7 +90,7 @@ class QuorumMetrics(Scenario):
     def count_read(self, sim: QuorumRun, noted: Noted[notes.Got]) -> None:
         got, meters = noted.data, sim.meters
         meters.count("reads")
-        self._count_completion(sim, noted.agent, got.latency)
+        self._count_completion(sim, noted.agent)
         if expected := _table(sim, "expected").pop(noted.agent):
             seen = got.versions[-1].written_at if got.versions else self._last_expired_delete(sim, got.key)
             missed = len(expected) - bisect_right(expected, seen)
@@ -113,20 +113,21 @@ class QuorumMetrics(Scenario):
             sim.meters.count("deletes")
             deleted = _table(sim, "deleted")
             deleted[position] = max(deleted.get(position, ()), (noted.data.version.written_at,))
-        self._count_completion(sim, noted.agent, noted.data.latency)
+        self._count_completion(sim, noted.agent)
         acknowledged = _table(sim, "acknowledged")
         times = sorted([*acknowledged.get(position, ()), noted.data.version.written_at])
         acknowledged[position] = tuple(times[-MAX_STALENESS:])
 
     @hears(notes.TimedOut)
     def count_failure(self, sim: QuorumRun, noted: Noted[notes.TimedOut]) -> None:
-        _observe_time_since_arrival(sim, noted.agent)
+        sim.meters.observe("latency", _time_since_arrival(sim, noted.agent))
         sim.meters.count("failed gets" if noted.data.call == "get" else "failed writes")
         sim.meters.gauge("active at", sim.now)
 
-    def _count_completion(self, sim: QuorumRun, client: int, latency: int) -> None:
-        _observe_time_since_arrival(sim, client)
-        sim.meters.observe("latency", seconds(latency))
+    def _count_completion(self, sim: QuorumRun, client: int) -> None:
+        latency = _time_since_arrival(sim, client)
+        sim.meters.observe("latency", latency)
+        sim.meters.observe("latency of success", latency)
         sim.meters.gauge("active at", sim.now)
 
     # Observers of nodes
@@ -192,7 +193,8 @@ class QuorumMetrics(Scenario):
     latency_p95 = percentile(
         "latency",
         0.95,
-        "95th percentile of the time from starting an operation to its success, without its time in the client's queue",
+        "95th percentile of the time from an operation's arrival at its client to its success or timeout",
+        open_arrivals=open_arrivals,
     )
     writes = counter("writes", "puts and deletes that were acknowledged")
     deletes = counter("deletes", "deletes that were acknowledged")

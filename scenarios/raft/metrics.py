@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import seconds
+from engine.declarations.latency import percentile_with_open
 from engine.runtime.trace.trace import Noted
 from scenarios.raft import notes
 from scenarios.raft.cluster import can_commit, current_leader, is_recognized
@@ -33,20 +34,11 @@ def commits_by_term(sim: RaftRun) -> dict[int, tuple[int, ...]]:
     return sim.meters.tables.setdefault("commits", {})
 
 
-def record_append(sim: RaftRun, noted: Noted) -> None:
-    """Record when a leader appended an entry, for the commit latency."""
-    sim.meters.tables.setdefault("appended at", {})[noted.data.entry] = (noted.time,)
-
-
 def record_commit(sim: RaftRun, server: Server, noted: Noted) -> None:
-    """Count the entries that `server` is the first to commit, and record their commit latency. There must be some."""
+    """Count the entries that `server` is the first to commit. There must be some."""
     meters = sim.meters
     last = noted.data.last
     previous = meters.value("committed")
-    append_times = meters.tables.get("appended at", {})
-    for index in range(previous + 1, last + 1):
-        if appended_at := append_times.pop(index, None):
-            meters.observe("commit", seconds(noted.time - appended_at[0]))
     meters.count("committed", last - previous)
     commits_by_term(sim)[noted.data.term] = last, server.log.term_at(last)
 
@@ -62,6 +54,12 @@ def unavailable_seconds(sim: RaftRun) -> float:
     start = outage_start(sim)
     current = 0 if start is None else sim.now - start
     return seconds(sim.meters.value("past outages") + current)
+
+
+def election_time(sim: RaftRun, share: float) -> float | None:
+    """Return the percentile `share` of the time to replace a failed leader, including an election in progress."""
+    failed_at = sim.meters.gauges.get("leader failed at")
+    return percentile_with_open(sim, "election", share, () if failed_at is None else (int(failed_at),))
 
 
 def track_availability(sim: RaftRun, noted: Noted) -> None:

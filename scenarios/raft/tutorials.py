@@ -67,7 +67,7 @@ LEADER = Experiment(
             when="answered 5 times",
             seen=(
                 "An entry is committed once 3 of 5 servers store it. A server shows ░ until it learns that. Median "
-                "commit time: {commit_latency_p50}."
+                "request latency: {commit_latency_p50}."
             ),
         ),
         Step(

@@ -10,7 +10,7 @@ from engine.views.memoize import memoize
 from scenarios.scaling.client import Client
 from scenarios.scaling.coordinator import Coordinator
 from scenarios.scaling.manager import Manager
-from scenarios.scaling.messages import COORDINATOR
+from scenarios.scaling.messages import COORDINATOR, NO_WORKER
 from scenarios.scaling.records import WorkerRecord
 from scenarios.scaling.run import ScalingRun
 from scenarios.scaling.worker import Worker
@@ -138,3 +138,25 @@ def is_finished(sim: ScalingRun) -> bool:
 def routing(sim: ScalingRun) -> str:
     """Return the current routing rule, which all managers share."""
     return managers(sim)[0].routing
+
+
+def open_arrivals(sim: ScalingRun) -> list[int]:
+    """Return when each unfinished task was due (µs), including those that the coordinator has not accepted."""
+    accepted = coordinator(sim).accepted
+    unaccepted = [submit.arrived for task, submit in clients(sim).pending.items() if task not in accepted]
+    return [task.since for task in coordinator(sim).open.values()] + unaccepted
+
+
+def count_unfinished(sim: ScalingRun) -> int:
+    """Return the number of tasks that are due and have not ended."""
+    return len(coordinator(sim).open) + count_unaccepted(sim)
+
+
+def waiting_arrivals(sim: ScalingRun) -> list[int]:
+    """Return when each task that has not started arrived (µs), in the queueing model, which ignores network delay."""
+    first, now = coordinator(sim), sim.now
+    ids = [task.id for task in first.open.values() if task.worker == NO_WORKER]
+    for manager in managers(sim):
+        ids += [task.id for task in manager.open.values() if task.worker == NO_WORKER or task.start > now]
+    resent = [one.arrived for task, one in clients(sim).pending.items() if one.waited and task not in first.accepted]
+    return [first.open[task].arrived for task in dict.fromkeys(ids) if task in first.open] + resent

@@ -90,6 +90,15 @@ def unfinished(sim: SchedulingRun) -> int:
     return len(scheduler_of(sim).tasks) + unadmitted(sim).tasks
 
 
+def oldest_age(sim: SchedulingRun) -> int:
+    """Return the µs since the oldest task without a result arrived, or 0 if there is none."""
+    scheduler = scheduler_of(sim)
+    arrivals = [record.task.arrival for record in scheduler.tasks.values()]
+    if unadmitted(sim).tasks and scheduler.workload.next_time is not None:
+        arrivals.append(scheduler.workload.next_time)
+    return sim.now - min([sim.now, *arrivals])
+
+
 def overdue(sim: SchedulingRun) -> int:
     """Return the number of unfinished tasks whose deadline has passed."""
     return sum(record.task.is_late(sim.now) for record in scheduler_of(sim).tasks.values()) + unadmitted(sim).overdue

@@ -14,7 +14,7 @@ from typing import Literal
 
 from engine.runtime.events import MESSAGE, SOURCE
 from scenarios.streams import notes
-from scenarios.streams.cluster import config_of, controller, latest_leaders, leader_log, replica_log
+from scenarios.streams.cluster import config_of, controller, latest_leaders, leader_log, orchestrator, replica_log
 from scenarios.streams.messages import Produce
 from scenarios.streams.records import Position
 from scenarios.streams.run import StreamsRun
@@ -236,3 +236,17 @@ def lost_results(sim: StreamsRun) -> int:
     reported = sum([sim.meters.value(f"lost in {partition}") for partition in config.partitions[inputs:]])
     dropped = [_unappended(sim)[key] for key in _dropped_batches(sim)]
     return reported + sum([size for index, size in dropped if index >= inputs])
+
+
+def open_arrivals(sim: StreamsRun) -> list[int]:
+    """Return when each unconsumed command in the orchestrator's outbox or in an input partition was created."""
+    producer = orchestrator(sim).producer
+    records = [record for queue in producer.queues.values() for record in queue]
+    records += [record for batch in producer.in_flight.values() for record in batch.request.records]
+    for partition in config_of(sim).input_partitions:
+        for batch in reversed(leader_log(sim, partition).batches):
+            if all(has_reached(sim, record.id, "consumed") for record in batch.records):
+                break  # a partition is consumed in order
+            records += batch.records
+    created = {record.id: record.created for record in records}
+    return [time for command, time in created.items() if not has_reached(sim, command, "consumed")]

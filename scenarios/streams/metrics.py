@@ -168,7 +168,12 @@ class StreamsMetrics(Scenario):
         """distinct commands consumed per second"""
         return sim.meters.rate("consumed", sim.now)
 
-    latency_p95 = percentile("latency", 0.95, "95th percentile of the time from creating a command to consuming it")
+    latency_p95 = percentile(
+        "latency",
+        0.95,
+        "95th percentile of the time from creating a command to consuming it",
+        open_arrivals=accounting.open_arrivals,
+    )
     partitions_revoked = counter("revoked", "partitions that consumers gave up in rebalances")
     evictions = counter(notes.Evicted, "consumers removed from the group because they were silent or slow")
     dead_letters = counter(notes.DeadLettered, "records sent to the dead-letter topic")

@@ -15,6 +15,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_metric
 from engine.runtime.observers.fault_log import Assessment, FaultPeriod
 from engine.runtime.observers.totals import RunTotals
+from engine.runtime.observers.work_trail import Latency, mean_latency
 
 Kind = Literal["violation", "fraud", "exception", "stall", "failed work", "less work", "delay", "backlog"]
 
@@ -184,18 +185,22 @@ class _Comparison:
         if late > self._step and _have_finished_the_same_work(run, control):
             yield Effect("delay", "", f"finished the same work {format_rough_span(late)} later", late / SECOND)
             return
-        own, normal = mean_delay(before, run), mean_delay(before, control)
-        if own is not None and normal is not None and own > MIN_DELAY_RATIO * normal:
-            text = f"mean latency {format_metric(own)} s instead of {format_metric(normal)} s"
-            yield Effect("delay", "", text, own - normal)
+        own, normal = _latency_between(before, run), _latency_between(before, control)
+        if own is not None and normal is not None and own.duration > MIN_DELAY_RATIO * normal.duration:
+            text = f"mean latency {_format_seconds(own)} instead of {_format_seconds(normal)}"
+            yield Effect("delay", "", text, (own.duration - normal.duration) / SECOND)
             return
         yield from _backlog(run, control)
 
 
-def mean_delay(before: RunTotals, after: RunTotals) -> float | None:
-    """Return the mean delay in seconds of the work that has finished between two totals; None if none has."""
-    count = after.delay_count - before.delay_count
-    return (after.delay_total - before.delay_total) / count if count > 0 else None
+def _latency_between(before: RunTotals, after: RunTotals) -> Latency | None:
+    """Return the mean latency between two totals, as Metrics has it; None if the work has no `delay`."""
+    has_delay = after.work is not None and after.work.delay
+    return mean_latency(before.point, after.point) if has_delay and before.point and after.point else None
+
+
+def _format_seconds(latency: Latency) -> str:
+    return f"{'>' * latency.is_lower_bound}{format_metric(latency.duration / SECOND)} s"
 
 
 def is_beyond_chance(own: int, normal: int, deviations: float = MIN_DEVIATIONS) -> bool:
@@ -218,7 +223,7 @@ def _less_work(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
 
 
 def _backlog(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
-    """Yield the work that has piled up although no less was done, as in an overload. No mean delay includes it yet."""
+    """Yield the work that has piled up although no less was done, as in an overload."""
     if run.work and control.work and run.work.done >= control.work.done:
         own, normal = run.work.waiting or 0, control.work.waiting or 0
         if own >= max(MIN_BACKLOG_RATIO * normal, normal + MIN_BACKLOG):

@@ -24,9 +24,6 @@ class RunTotals(NamedTuple):
     done_at: int
     """The time (µs) of the latest completion, rounded up to a step of the recent window."""
     stalls: tuple[StallSpan, ...]
-    delay_total: float
-    """The sum of the seconds in the distribution `Work.delay`."""
-    delay_count: int
     point: WorkPoint | None = None
     """The `work` as a reading of a trail."""
 
@@ -51,14 +48,11 @@ def totals_of(sim: Simulation, since: int) -> RunTotals:
     stalls = [span for span in reading.stalls if span.end > since]
     if stall_of(sim):
         stalls.append(StallSpan(reading.done_at, NEVER))
-    delays = sim.meters.distributions.get(work.delay) if work else None
     return RunTotals(
         violated=tuple(sim.invariant_checker.broken),
         exceptions=sim.failure_count,
         work=work,
         done_at=reading.done_at,
         stalls=tuple(stalls),
-        delay_total=delays.total if delays else 0.0,
-        delay_count=delays.count if delays else 0,
         point=point_of(sim, work) if work else None,
     )

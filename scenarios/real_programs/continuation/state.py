@@ -11,6 +11,7 @@ from msgspec import Meta, Struct
 from msgspec.structs import astuple
 
 from engine.base.commands.values import Latency
+from engine.base.distribution import Distribution
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError
 from engine.base.tone import Health
@@ -20,7 +21,6 @@ from engine.runtime.execution.command_runner import CommandRunner
 from engine.runtime.execution.executor import CommandExecutor
 from engine.runtime.execution.reseeding import set_stream_seed
 from engine.runtime.network import Link, Outage
-from engine.runtime.observers.meters import Distribution
 from engine.runtime.topology.connectivity import Cut
 from engine.simulation import Simulation
 

@@ -7,6 +7,7 @@ from typing import Any
 from engine.base.duration import seconds
 from engine.declarations.decorators import counter, hears, percentile
 from engine.declarations.scenario import Scenario
+from scenarios.real_programs.proxy.endpoint import Endpoint
 from scenarios.real_programs.proxy.notes import (
     Answered,
     Called,
@@ -39,6 +40,12 @@ LABELS = {
 }
 
 
+def _open_arrivals(sim: ProxyRun) -> list[int]:
+    """Return when each call that awaits its reply started (µs), except those that may stay open for any time."""
+    calls = [call for agent in sim.agents if isinstance(agent, Endpoint) for call in agent.calls.values()]
+    return [call.started - call.earlier_rounds for call in calls if call.deadline is not None]
+
+
 class ProxyMetrics(Scenario):
     calls = counter(Called, "requests that expect a reply")
     failed_calls = counter("failed calls", "calls that ended with an error, or whose task failed")
@@ -53,8 +60,10 @@ class ProxyMetrics(Scenario):
         "invalid replies", "replies that were not valid JSON, lacked the id of their request, or came after its reply"
     )
     faults = counter(FaultApplied, "messages to which a fault applied")
-    latency_p50 = percentile("latency", 0.5, "median time from a request to its last reply")
-    latency_p95 = percentile("latency", 0.95, "95th percentile of that time")
+    latency_p50 = percentile(
+        "latency", 0.5, "median time from a request to its last reply", open_arrivals=_open_arrivals
+    )
+    latency_p95 = percentile("latency", 0.95, "95th percentile of that time", open_arrivals=_open_arrivals)
 
     @hears(Called)
     def count_call(self, sim: ProxyRun, noted: Any) -> None:

@@ -131,7 +131,7 @@ def test_topics_survive_their_broker_and_drop_subscribers_that_left() -> None:
 def test_expired_tasks_are_not_assigned_and_each_task_counts_once() -> None:
     sim = play(40, pattern="queue", ttl=1, work=2)
     assert sim.metrics()["expired"] > 20
-    assert sim.metrics()["latency_p95"] < 6
+    assert sim.meters.percentile("latency", 0.95) < 6  # of the tasks that have run
     lossy = play(100, pattern="queue", loss=0.2, rate=0.3, work=2, prefetch=4).metrics()
     assert lossy["delivered"] <= lossy["sent"] and lossy["duplicates"] > 0
 

@@ -66,7 +66,13 @@ def test_each_phase_has_as_many_messages_as_the_paper_says(f: int, authenticatio
 def test_a_request_takes_five_delays() -> None:
     sim = play(requests=20, latency=0.05, latency_model="constant")
     assert sim.metrics()["commit_latency_p50"] == pytest.approx(0.25, rel=0.02)
-    assert sim.metrics()["commit_latency_p95"] == pytest.approx(0.25, rel=0.02)
+    assert {note.data.waited for note in sim.trace.notes if note.kind == "answered"} == {250_000}
+
+
+def test_five_delays_are_not_expected_while_most_requests_queue_at_their_client() -> None:
+    sim = play(requests=20, rate=20)
+    assert sim.metrics()["commit_latency_p50"] > 0.5
+    assert "idle" in sim.scenario.theories(sim, sim.metrics())["commit_latency_p50"].withheld
 
 
 def test_a_replica_prepares_with_2f_prepares_and_executes_with_a_quorum_of_commits() -> None:

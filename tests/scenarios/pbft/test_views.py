@@ -391,7 +391,8 @@ HEAVY_LOAD: dict[str, Any] = {
 @pytest.mark.integration
 def test_there_is_no_theory_when_the_load_exceeds_the_watermarks() -> None:
     load = HEAVY_LOAD | {"requests": 80}
-    assert theories(play(60, **load, checkpoint_interval=100)) == NORMAL
+    counts = {name: value for name, value in NORMAL.items() if name != "commit_latency_p50"}  # requests queue
+    assert theories(play(60, **load, checkpoint_interval=100)) == counts
     sim = play(60, **load, checkpoint_interval=1)
     assert sim.metrics()["commit_latency_p50"] > 0.3
     assert not theories(sim)

@@ -24,7 +24,7 @@ def test_every_payment_is_confirmed_or_unconfirmed(fault: str) -> None:
         sim.run(until=until)
         sent = sum([node.wallet.signed_count for node in miners(sim)])
         assert int(shown(sim, "tx_confirmed")) + int(shown(sim, "tx_pending")) == sent
-    assert sim.metrics()["tx_pending"] < int(shown(sim, "tx_pending"))  # the released key omits other branches
+        assert sim.metrics()["tx_confirmed"] + sim.metrics()["tx_pending"] == sent
 
 
 @pytest.mark.parametrize("mode", ["gadget", "committee"])

@@ -228,8 +228,13 @@ def test_metrics_of_a_crash_and_a_transfer() -> None:
     assert (metrics["term"], metrics["elections"], metrics["split_votes"], metrics["leader_changes"]) == (3, 3, 0, 2)
     assert metrics["unavailable"] == pytest.approx(0.52 + 0.22 + 0.02, abs=0.011), "until the votes are there"
     assert metrics["election_time_p50"] == pytest.approx(0.23), "and the others know"
-    assert metrics["commit_latency_p50"] == pytest.approx(0.02, abs=0.001)
     assert metrics["committed"] == 3
+    sim.apply("put c-1 k1 a")  # the client finds the leader
+    sim.run(until=4)
+    for second in range(5, 9):
+        sim.apply("put c-1 k1 b")
+        sim.run(until=second)
+    assert sim.metrics()["commit_latency_p50"] == pytest.approx(0.04, abs=0.001), "two round trips"
 
 
 @pytest.mark.integration

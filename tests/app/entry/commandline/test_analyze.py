@@ -57,7 +57,7 @@ def test_each_fault_gets_its_verdicts_as_text_and_as_json(tmp_path, capsys):
     )
     outage, remaining = json.loads(command_output(capsys, "analyze", file, "--json"))["fault_costs"]
     assert (outage["faults"], outage["start"], outage["repaired"]) == (["crash r1,r2"], 2, 6)
-    assert [effect["kind"] for effect in outage["verdicts"][-1]["effects"]] == ["stall", "less work"]
+    assert [effect["kind"] for effect in outage["verdicts"][-1]["effects"]] == ["stall", "less work", "delay"]
     assert (remaining["repaired"], [verdict["time"] for verdict in remaining["verdicts"]]) == (None, [12])
     text = " ".join(command_output(capsys, "analyze", file).split())
     assert "“crash r1,r2”: Recovered after an outage of 4.2 s" in text and text.count("“crash r1,r2”") == 1

@@ -3,18 +3,23 @@
 import pytest
 
 from app.runs.control_run.verdicts import Pair, judge
-from app.runs.control_run.wording import MAX_LISTED_FAULTS, list_faults
+from app.runs.control_run.wording import MAX_LISTED_FAULTS, describe, list_faults
 from engine.base.duration import NEVER, SECOND
 from engine.declarations.work import Harm, Work
 from engine.runtime.liveness.stalls import StallSpan
 from engine.runtime.observers.fault_log import Assessment, FaultPeriod, SharedMoment
 from engine.runtime.observers.totals import RunTotals
+from engine.runtime.observers.work_trail import WorkPoint
 
 
 def totals(done=0, waiting=0, expired=0, frauds=0, **changes):
     harms = Harm("task", "expired", expired), Harm("task", "stolen", frauds, is_fraud=True)
-    work = Work("task", "done", done, waiting, harms=harms)
-    return RunTotals((), 0, work, 0, (), 0.0, 0)._replace(**changes)
+    work = Work("task", "done", done, waiting, harms=harms, delay="latency")
+    return RunTotals((), 0, work, 0, ())._replace(**changes)
+
+
+def point(**changes):
+    return WorkPoint({}, *[0] * (len(WorkPoint._fields) - 1))._replace(**changes)
 
 
 NOTHING = totals()
@@ -85,9 +90,26 @@ def test_a_run_is_late_only_if_both_have_finished_and_more_than_a_step_apart(lat
 
 @pytest.mark.parametrize(("mean", "expected"), [(1.25, []), (1.5, [("delay", 0.5)])])
 def test_mean_delays_cover_only_the_period_and_a_small_difference_is_luck(mean, expected):
-    before = totals(delay_total=100.0, delay_count=100)
-    run, control = (totals(delay_total=100 + 4 * one, delay_count=104) for one in (mean, 1.0))
+    before = totals(point=point(delay_total=100 * SECOND, delay_count=100))
+    run, control = (
+        totals(point=point(delay_total=round((100 + 4 * one) * SECOND), delay_count=104)) for one in (mean, 1)
+    )
     assert effects((run, control), before=before) == expected
+
+
+def test_the_mean_delay_includes_the_work_that_still_waits():
+    control = point(delay_total=4 * SECOND, delay_count=4)
+    run = control._replace(open_total=14 * SECOND, open_count=2, longest_open=8 * SECOND)
+    [verdict] = verdicts((totals(point=run), totals(point=control)), before=totals(point=point()))
+    assert describe(verdict) == "Slower: mean latency >3 s instead of 1 s"
+
+
+def test_the_verdict_on_an_outage_names_the_failed_work():
+    sides = (
+        (totals(stalls=(StallSpan(10 * SECOND, NEVER),)), NOTHING),
+        (totals(expired=1, stalls=stalled(10, 23).stalls), NOTHING),
+    )
+    assert describe(verdicts(*sides)[-1]).startswith("Recovered after an outage of 13 s, with 1 task expired")
 
 
 @pytest.mark.parametrize(("normal", "least"), [(2, 12), (20, 40)])

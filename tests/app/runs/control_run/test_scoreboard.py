@@ -6,6 +6,8 @@ from app.runs.control_run.scoreboard import format_latency
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.runtime.observers.work_trail import RECENT_READINGS, Latency
+from scenarios.quorum.notes import Wrote
+from scenarios.raft.stores import Answered
 from tests.app.runs.control_run.support import history_of
 from tests.support.scoreboard import row_values, summarize, summary_of
 from tests.support.traffic import texts
@@ -65,9 +67,10 @@ def test_a_command_counts_from_its_arrival_at_a_busy_client(name, command):
     history = history_of(name, 1, "; ".join([f"at 1s {command}"] * 8), 1.001)
     assert work_of(history.sim).waiting >= 8
     history.go_to_time(4 * SECOND)
-    distributions = history.sim.meters.distributions
-    served = distributions["answer" if name == "raft" else "latency"]
-    assert distributions[work_of(history.sim).delay].highest > 3 * served.total / served.count
+    noted = [note.data for note in history.sim.trace.notes]
+    served = [one.waited for one in noted if isinstance(one, Answered)]
+    served += [one.latency for one in noted if isinstance(one, Wrote)]
+    assert history.sim.meters.distributions["latency"].highest * SECOND > 3 * sum(served) / len(served)
 
 
 @pytest.mark.parametrize(("name", "command"), [("raft", "put c-1 k1 a"), ("pbft", "pay c-1 c-2 5")])

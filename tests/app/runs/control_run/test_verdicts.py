@@ -78,7 +78,8 @@ def test_later_luck_in_mining_is_not_charged_to_a_brief_crash(seed):
 def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
     script = "at 50s partition miner-[1-4] | *; at 179s heal"
     *_, at_repair, later = verdicts_of("pow", 3, script, 204)
-    assert (at_repair["time"], kinds(at_repair), kinds(later)) == (179, ["less work"], ["failed work", "less work"])
+    assert (at_repair["time"], kinds(at_repair)) == (179, ["less work", "delay"])  # blocks wait for the other side
+    assert kinds(later) == ["failed work", "less work", "delay"]
     depth = history_of("pow", 3, script, 204).sim.metrics()["max_reorg_depth"]
     assert later["effects"][0]["text"] == f"{depth} blocks reverted afterwards in total"
     assert later["effects"][1] == at_repair["effects"][0]

@@ -10,8 +10,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from engine.base.distribution import Distribution
 from engine.base.duration import SECOND
-from engine.runtime.observers.meters import FIRST_INTERVAL_US, RATE_BUCKETS, SERIES_POINTS, Distribution, Meters, Series
+from engine.runtime.observers.meters import FIRST_INTERVAL_US, RATE_BUCKETS, SERIES_POINTS, Meters, Series
 from scenarios.launch import launch
 
 
@@ -207,3 +208,13 @@ def test_a_histogram_of_equal_values_has_them_all_in_the_first_bin() -> None:
     found.add(2.0)
     found.add(2.0)
     assert found.histogram(3) == [2, 0, 0]
+
+
+@pytest.mark.parametrize(
+    "values", [[], [0.0], [0.5, 0.5], [(index * 7919 % 1000) ** 2 / 1024 for index in range(3000)]]
+)
+def test_a_distribution_of_many_values_equals_one_that_added_them(values):
+    added = Distribution()
+    for value in values:
+        added.add(value)
+    assert Distribution.of(values).__getstate__() == added.__getstate__()

@@ -9,10 +9,12 @@ import pytest
 
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
-from engine.declarations.recent import Percentile, Ratio
+from engine.declarations.recent import MeanLatency, Percentile, Ratio
+from engine.declarations.work import work_of
 from engine.simulation import Simulation
 from scenarios.pow import cluster as pow_cluster
 from scenarios.pow.chain import short_id
+from scenarios.scaling.cluster import waiting_arrivals
 from tests.support.app import NARROW, WIDE, open_live_screen
 from tests.support.random_faults import demo_screen, faulty_run, play_until, read
 from tests.support.scenarios import NAMES, SINGLE
@@ -60,14 +62,20 @@ class Replay:
                 samples = [
                     value for name in spec.recent.names for time, value in self.values[name] if time >= self.start
                 ]
-                values[spec.name] = percentile(samples, spec.recent.share)
+                values[spec.name] = percentile(samples, spec.recent.share, self.ages(spec.recent.open_arrivals))
             elif spec.name in after:
                 amount, base = (new - old for new, old in zip(after[spec.name], before[spec.name], strict=True))
                 values[spec.name] = min(max(0, amount / base), 1 if spec.is_share else math.inf) if base > 0 else None
+                if isinstance(spec.recent, MeanLatency):
+                    values[spec.name] = mean_latency(amount, base, self.ages(spec.recent.open_arrivals))
         if counted := RATES.get(self.sim.scenario.name):
             row = next(spec.row_name for spec in self.sim.scenario.live_metrics if spec.unit == "/s")
             values[row] = self.rate([time for time in self.ticks[counted] if time >= self.start])
         return values
+
+    def ages(self, open_arrivals):
+        """Return the seconds for which each unfinished unit has waited."""
+        return [(self.sim.now - time) / SECOND for time in open_arrivals(self.sim)] if open_arrivals else []
 
     def recent(self, kind):
         """Return the notes of the class named `kind` in the window."""
@@ -77,8 +85,15 @@ class Replay:
         return len(items) * SECOND / (self.sim.now - self.start)
 
 
-def percentile(values, share):
-    return sorted(values)[math.ceil(share * len(values)) - 1] if values else None
+def percentile(values, share, ages):
+    both = [sorted(one)[math.ceil(share * len(one)) - 1] for one in (values, values + ages) if one]
+    return max(both, default=None)
+
+
+def mean_latency(total, count, ages):
+    finished = total / count if count else None
+    with_ages = (total + math.fsum(ages)) / (count + len(ages)) if ages else 0
+    return with_ages if with_ages > 1.1 * (finished or 0) else finished
 
 
 def mean(values):
@@ -86,20 +101,23 @@ def mean(values):
 
 
 def pbft_values(replay):
-    waits = [note.data.waited / SECOND for note in replay.recent("Answered")]
+    waits = [wait for time, wait in replay.values["latency"] if time >= replay.start]
+    answers, ages = replay.recent("Answered"), replay.ages(work_of(replay.sim).open_arrivals)
+    assert all(wait >= note.data.waited / SECOND for wait, note in zip(waits, answers, strict=True))
     return {
         "throughput": replay.rate(waits),
-        "commit_latency_p50": percentile(waits, 0.5),
-        "commit_latency_p95": percentile(waits, 0.95),
+        "commit_latency_p50": percentile(waits, 0.5, ages),
+        "commit_latency_p95": percentile(waits, 0.95, ages),
     }
 
 
 def scaling_values(replay):
-    done = replay.recent("Done")
+    done, ages = replay.recent("Done"), replay.ages(work_of(replay.sim).open_arrivals)
+    waited = sum(note.data.wait for note in done) / SECOND
     return {
         "completion_rate": replay.rate(done),
-        "latency_p95": percentile([(note.time - note.data.since) / SECOND for note in done], 0.95),
-        "wait_mean": mean([note.data.wait / SECOND for note in done]),
+        "latency_p95": percentile([(note.time - note.data.since) / SECOND for note in done], 0.95, ages),
+        "wait_mean": mean_latency(waited, len(done), replay.ages(waiting_arrivals)),
     }
 
 
@@ -108,7 +126,8 @@ def auction_values(replay):
     done = [note for note in first_ends.values() if note.data.became == "done" and note.time >= replay.start]
     waits = [wait for time, wait in replay.values["wait at start"] if time >= replay.start]
     assert len(waits) == len(replay.recent("Began"))
-    return {"completion_rate": replay.rate(done), "wait_mean": mean(waits)}
+    ages = replay.ages(work_of(replay.sim).open_arrivals)
+    return {"completion_rate": replay.rate(done), "wait_mean": mean_latency(math.fsum(waits), len(waits), ages)}
 
 
 def pow_values(replay):
@@ -238,11 +257,11 @@ async def test_pbft_shows_the_effect_of_latency_until_its_repair_has_settled(siz
         assert healthy.rows["answered"].is_whole_run is (size == WIDE)  # a narrow title gives a window only to rates
         for frame in (await frame_at(22), await frame_at(36, "latency 50ms")):
             assert size == NARROW or len(frame.rows) == len(healthy.rows)  # the fault takes no row
-            assert frame.rows["latency p50"].number == pytest.approx(1, abs=0.02)  # five delays
+            assert frame.rows["latency p50"].number > 0.98  # five delays, and the time in the client's queue
             assert 0.2 <= float(frame.rows["latency p50"].control.removesuffix("s")) < 0.3
             assert int(frame.rows["answered"].control) > frame.rows["answered"].number
         await frame_at(50, "crash r0,r1")
-        assert (await frame_at(54, "restart r0,r1")).rows["latency p50"].number is None
+        assert (await frame_at(54, "restart r0,r1")).rows["latency p50"].number > 1  # the ages of the waiting requests
 
 
 @pytest.mark.integration
