@@ -33,7 +33,7 @@ def is_total(label: str, total: str, cells: Iterable[str]) -> bool:
         if is_mean:
             expected /= sum(1 for _ in cells)
         # A whole number below a column of fractions is more likely another row than a rounded sum.
-        tolerance = 0.51 * 10.0**-decimals if decimals or is_mean else 0.0
+        tolerance = 0.51 / 10**decimals if decimals or is_mean else 0.0
         if math.isclose(value, expected, abs_tol=tolerance):
             return True
     return False

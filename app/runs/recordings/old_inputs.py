@@ -108,7 +108,8 @@ def _without_totals(text: str) -> str:
     last = ""
     labelled = 0
     for line in iterate_lines(text):
-        if line.strip(BLANK) and not line.lstrip().startswith("#"):
+        is_repeated_header = labelled and not any(map(str.isdigit, line)) and not _starts_with_totals_label(line)
+        if line.strip(BLANK) and not line.lstrip().startswith("#") and not is_repeated_header:
             last = line
             labelled += _starts_with_totals_label(line)
     return text[: text.rindex(last)] if labelled == 1 and _starts_with_totals_label(last) else text

@@ -411,7 +411,7 @@ def test_a_sweep_guards_formulas_in_its_table(run_cli):
 @pytest.mark.parametrize(
     ("command", "limit"),
     [
-        ("run gossip --script big.soc", "a script is 20 MB"),
+        ("run gossip --script big.soc", "a script is 5 MB"),
         (f"run {SCALING}big.soc", "a trace is 100 MB"),
         ("run voting -p profile=big.soc", "a ballot file is 100 MB"),
         ("replay big.soc --verify", "a recording is 500 MB"),

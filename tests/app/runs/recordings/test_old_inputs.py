@@ -53,6 +53,13 @@ def test_an_input_in_another_encoding_is_converted(migrate, encoding):
     assert read_topology(path).size == 2
 
 
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-32"])
+def test_a_recording_that_an_editor_saved_in_another_encoding_opens(tmp_path, encoding):
+    saved = tmp_path / "saved.swarm"
+    saved.write_bytes(TASKS.read_text(encoding="utf-8").encode(encoding))
+    assert read(str(saved)) == read(str(TASKS))
+
+
 def test_a_file_that_the_users_own_code_reads_is_not_converted(migrate):
     data = "Zürich".encode("cp1252")
     assert Path(migrate(TASKS, "cities", data, scenario="./mine.py")).read_bytes() == data
@@ -63,6 +70,7 @@ def test_a_file_that_the_users_own_code_reads_is_not_converted(migrate):
     [
         ("time,duration\n1,0\n2,n/a\n", [(1, 0), (2, 0)]),
         ("time (ms),duration (weeks)\n1000,1\n", [(1, 0)]),
+        ("time\n45674\nTotal\ntime\n", [(45_674, 0)]),
         ("45674,2\n45675,\n", [(45_674, 2), (45_675, 0)]),
         ("time;service\n45674,0;1.000\n", [(45_674, 1000)]),
         ("name,time\na,1\nb,2\nTotal,2 requests\n\n", [(1, 0), (2, 0)]),
