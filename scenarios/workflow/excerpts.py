@@ -1,4 +1,4 @@
-"""What a run uses of its definition, its input and its mock file. A recording stores only that."""
+"""Excerpts of the definition, the input and the mock file: the parts that a run uses, and a recording stores."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 def excerpts_of(params: WorkflowParams) -> dict[str, str]:
     """Return the excerpt of each input, by parameter. Raises ParameterError or FileError."""
     data = params.load().data
-    excerpts = {}
+    excerpts: dict[str, str] = {}
     if params.definition not in BUILT_IN:
         value = without_comments(json.loads(data.definition.text))
         if stacks.is_template(document := read_definition(params.definition)):

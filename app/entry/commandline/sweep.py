@@ -98,9 +98,9 @@ def sweep(
     Every point uses the same seeds, so settings can be compared seed by seed. Ctrl+C stops the sweep and shows the
     finished runs. To resume a sweep that has --out, repeat the command, or pass the folder instead of the scenario.
 
-    Exit status: 0 on success, 1 if a run violated a safety invariant, raised an exception or hung without a fault, 2
-    for a usage error, if --out has rows from earlier code or if the remaining runs cannot be executed, 130 after
-    Ctrl+C.
+    Exit status: 0 on success, 1 if a run violated a safety invariant, raised an exception, had a workflow's evaluation
+    error or hung without a fault, 2 for a usage error, if --out has rows from earlier code or if the remaining runs
+    cannot be executed, 130 after Ctrl+C.
     """
     from app.base.reports.progress import ProgressLine
     from app.base.storage.temporary import temporary_folder

@@ -50,6 +50,7 @@ class SweepRows(list[Row]):
         exercised: Whether each invariant checked anything.
         failures: The number of exceptions.
         hang: Whether the run is [stuck](verdicts.md#hangs), although no fault explains that.
+        evaluation_error: Only if a workflow had an evaluation error: its text.
         theory: The theoretical value of each metric that has one for this run.
     """
 

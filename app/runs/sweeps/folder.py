@@ -41,6 +41,7 @@ class _StoredRow(TypedDict):
     events: int
     failures: int
     hang: NotRequired[bool]  # since 2.0.0
+    evaluation_error: NotRequired[str]  # since 2.0.0, if the run has one
     theory: dict[str, float | None]
 
 

@@ -89,6 +89,7 @@ class SweepReport:
             failures = [f"{BROKE_PREFIX}{name}" for name in safety if row["invariants"].get(name) is False]
             failures += ["raised an error"] if row["failures"] else []
             failures += ["hung without a fault"] if row.get("hang") else []
+            failures += ["had an evaluation error"] if "evaluation_error" in row else []
             self.broken.update(failures)
             self.undecided.update([name for name in safety if row["invariants"].get(name, True) is None])
             if failures and self.first_broken is None:
@@ -115,8 +116,8 @@ class SweepReport:
             figure: The name of the metric or invariant that the statistics describe.
             points: The [statistics of each point](#point-of-a-sweep).
             comparisons: The [differences between settings](#comparison-in-a-sweep).
-            broken: The number of runs with each failure, under the keys `broke INVARIANT`, `raised an error` and
-                `hung without a fault`.
+            broken: The number of runs with each failure, under the keys `broke INVARIANT`, `raised an error`,
+                `hung without a fault` and `had an evaluation error`.
             undecided: By safety invariant, the number of runs in which it has no verdict.
             warnings: The sweep's warnings.
             rows: A [row](python-api.md#sweeprows) for each run.

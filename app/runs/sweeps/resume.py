@@ -263,6 +263,8 @@ def _describe_difference(stored: Row, fresh: Row) -> str:
         return f"now has {plural(fresh['failures'], 'exception')} instead of {stored['failures']:,}"
     if fresh["hang"] and not stored.get("hang"):
         return "hangs, which its row does not say"
+    if "evaluation_error" in fresh and "evaluation_error" not in stored:
+        return "has an evaluation error, which its row does not say"
     for part in ("metrics", "invariants"):
         for name, value in stored[part].items():
             if name not in fresh[part]:

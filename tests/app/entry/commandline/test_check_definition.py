@@ -133,7 +133,13 @@ def catching_jsonata(error):
 
 
 @pytest.mark.parametrize(
-    "command", [["check"], ["run", "-p", "executions=2"], ["hunt", "--budget", "5", "--jobs", "1"]]
+    "command",
+    [
+        ["check"],
+        ["run", "-p", "executions=2"],
+        ["hunt", "--budget", "5", "--jobs", "1"],
+        ["sweep", "-p", "executions=2", "--seeds", "2", "--jobs", "1"],
+    ],
 )
 @pytest.mark.parametrize(
     ("definition", "status"),
