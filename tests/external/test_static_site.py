@@ -112,6 +112,18 @@ class TestEveryScenario:
         run_cli(f"replay {recording} --verify")
 
 
+def test_a_chosen_theme_is_stored(window, site):
+    tab = SiteTab(window, site)
+    tab.wait_for("Proof of work")
+    tab.press("Control+p", until="Search for commands")
+    tab.press(*"theme", until=r"(?s)\A(?!.*Run Auction).*Theme")
+    tab.press("Enter", until="Search for themes")
+    tab.press(*"nord", until=r"(?s)\A(?!.*catppuccin).*nord.*nord")
+    tab.press("Enter")
+    tab.wait_until(lambda: any(file.endswith("settings.toml") for file in tab.stored_files()))
+    assert tab.errors == []
+
+
 @pytest.mark.slow
 def test_a_tutorial_and_a_dropped_recording_survive_a_reload(window, site, tmp_path, run_cli):
     run_cli(f"run raft --seed 41 --until 1 --record {tmp_path}/raft.swarm")
