@@ -180,9 +180,13 @@ def _load_module(path: Path, source: bytes) -> ModuleType:
     try:
         with tracking_imports():
             exec(compile(source, str(resolved), "exec", dont_inherit=True), vars(module))
-    except BaseException as error:  # everything except Ctrl+C is an error in the user's file, even SystemExit
+    except (
+        BaseException
+    ) as error:  # all but Ctrl+C and a lack of memory is an error in the user's file, even SystemExit
         del sys.modules[name]
-        if isinstance(error, KeyboardInterrupt) or (isinstance(error, DefinitionError) and error.location):
+        if isinstance(error, KeyboardInterrupt | MemoryError) or (
+            isinstance(error, DefinitionError) and error.location
+        ):
             raise
         raise ScenarioError(f"{path}{_error_location(error, resolved)}: {_describe_error(error)}") from error
     return module

@@ -12,6 +12,8 @@ Location = tuple[str | int, ...]
 Position = tuple[int, int]
 """A line and a column, both from 1."""
 
+MAX_LOCATIONS = 100_000  # each takes about 200 bytes; a later value has the position of the one that encloses it
+
 
 class Document:
     """The `value` of a document that messages call `label`. The position of an object's member is that of its key."""
@@ -27,7 +29,8 @@ class Document:
         """Record the position of a value. Raises DocumentError if it is nested too deeply."""
         if len(location) > MAX_DEPTH:
             raise self.syntax_error(position, f"the nesting is too deep: the limit is {MAX_DEPTH} levels")
-        self._positions[location] = position
+        if len(self._positions) < MAX_LOCATIONS:
+            self._positions[location] = position
 
     def part(self, location: Location, value: Any) -> Document:
         """Return a document for the value at `location`, which has been changed to `value`."""

@@ -1,6 +1,7 @@
 """The memory of a reader follows the size of its file, and a lack of memory is reported in one line."""
 
 import gzip
+import json
 import subprocess
 import sys
 import tracemalloc
@@ -12,6 +13,8 @@ from app.runs.recordings.loader import open_own
 from app.runs.recordings.replay import start_replay
 from scenarios.common import traces
 from scenarios.voting.preflib import read_preflib
+from scenarios.workflow.asl.documents import read_document
+from scenarios.workflow.mocks import MOCK_FILE
 from tests.support.paths import RELEASES, ROOT
 
 pytestmark = pytest.mark.integration
@@ -78,3 +81,18 @@ def test_a_lack_of_memory_gives_one_line_and_status_2(write):
     result = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     [line] = result.stderr.splitlines()
     assert (result.returncode, line.partition(";")[0]) == (2, "swarmscope: out of memory")
+
+
+def test_a_lack_of_memory_in_a_handler_is_not_a_failure_of_the_agent(run_cli, write):
+    source = (RELEASES / "2678727d/scenarios/mailer.py").read_text("utf-8")
+    hungry = "\ndef fail(self):\n    raise MemoryError\nMailer.on_start = fail\n"
+    [line] = run_cli(f"run {write('hungry.py', source + hungry)}", 2).err.splitlines()
+    assert line.startswith("swarmscope: out of memory;")
+
+
+def test_a_json_document_takes_little_memory(write, monkeypatch):
+    text = json.dumps(50_000 * [0])
+    monkeypatch.setattr("scenarios.workflow.asl.source.MAX_LOCATIONS", 1_000)
+    document, factor = read_measuring_memory(lambda path: read_document(path, MOCK_FILE), write("mocks.json", text))
+    assert document.value == json.loads(text)
+    assert factor < 10
