@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 import click
-from rich import filesize
 
 from app.base.reports.plaintext import print_text
 from app.base.system.platforms import cpu_time
@@ -112,6 +111,8 @@ def measure(new_simulation: Callable[[], Simulation], until: float | None) -> di
 
 
 def _format_results(results: dict[str, Any]) -> str:
+    from rich import filesize
+
     from app.base.reports.formatting import format_page, format_table
 
     handlers = [

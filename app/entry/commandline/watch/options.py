@@ -7,7 +7,6 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 import click
-from rich import filesize
 
 from app.base.config.watch_limits import (
     DEFAULT_BODY_CHARS,
@@ -55,6 +54,8 @@ class BodySize(click.ParamType[int]):
             self.fail(f"{abbreviate(str(value))!r} is not a size; write it as in 500kB or 2MB", param, ctx)
         size = round(float(match[1]) * _BYTES_PER_UNIT[match[2]])
         if not MAX_EXCERPT_CHARS <= size <= MAX_MESSAGE_BYTES:
+            from rich import filesize
+
             low, high = (filesize.decimal(limit, precision=0) for limit in (MAX_EXCERPT_CHARS, MAX_MESSAGE_BYTES))
             self.fail(f"{value} is out of range; give a size from {low} to {high}", param, ctx)
         return size
@@ -87,8 +88,7 @@ body_limit_option = click.option(
     type=BodySize(),
     default=DEFAULT_BODY_CHARS,
     metavar="SIZE",
-    help="Show and record this much of each body, such as 2MB "
-    f"(default: {filesize.decimal(DEFAULT_BODY_CHARS, precision=0)}).",
+    help=f"Show and record this much of each body, such as 2MB (default: {DEFAULT_BODY_CHARS // 1_000} kB).",
 )
 history_limit_option = click.option(
     "--history-limit",
