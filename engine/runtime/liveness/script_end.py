@@ -38,7 +38,7 @@ def later_end(sim: Simulation) -> int | None:
 
 
 def _next_command_time(sim: Simulation) -> int | None:
-    """Return a time (µs) until which the run must go on for its next command, or None if that never runs."""
+    """Return a time (µs) until which the run must continue for its next command, or None if that never runs."""
     if sim.next_command_time < NEVER:
         return sim.next_command_time
     if not sim.calendar:
