@@ -23,18 +23,18 @@ def input_excerpts(scenario: Scenario, skipped: Collection[str] = ()) -> dict[st
     """Return the excerpts of the inputs of `scenario`, by parameter. Raises ParameterError or FileError.
 
     The files of the parameters in `skipped` are not read. A user's scenario may read any part of its own files, so
-    those have no excerpts.
+    those have no excerpts. The inputs that it inherits from a built-in scenario have them.
     """
     params, kind = scenario.params, type(scenario)
     excerpts: dict[str, str] = {}
-    is_built_in = f"{kind.__module__}:{kind.__name__}" in BUILT_IN.values()
+    built_in = next((base for base in kind.__mro__ if f"{base.__module__}:{base.__name__}" in BUILT_IN.values()), None)
     own_files = params.file_parameters()
     if params.has_topology_file and "topology" not in (*own_files, *skipped):
         from scenarios.inputs.topology import format_topology
 
         # Only a user's scenario reads the labels of nodes.
-        excerpts["topology"] = format_topology(read_graph(params.topology), with_labels=not is_built_in)
-    if not is_built_in or any(name in skipped for name in own_files):
+        excerpts["topology"] = format_topology(read_graph(params.topology), with_labels=kind is not built_in)
+    if built_in is None or any(name in skipped for name in own_files):
         return excerpts
     if isinstance(params, LoadParams) and "trace" in own_files:
         from scenarios.common.traces import trace_excerpt

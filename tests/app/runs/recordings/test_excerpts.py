@@ -198,3 +198,13 @@ def test_a_users_scenario_keeps_its_own_file_whole_and_the_labels_of_its_topolog
     assert stored["trace"] == Path(params["trace"]).read_bytes()
     assert b"PRIVATE" not in stored["topology"]
     assert read_topology(str(write("copy.csv", stored["topology"].decode()))).labels == ("a", 'Zürich & "b"', "c")
+
+
+def test_a_variant_of_a_built_in_scenario_stores_only_what_its_reader_used(run_cli, tmp_path):
+    variant, trace, recording = (tmp_path / name for name in ("variant.py", "t.csv", "r.swarm"))
+    variant.write_text("from scenarios.scaling.scenario import Scaling\nclass Mine(Scaling):\n    pass\n", "utf-8")
+    trace.write_text(TRACE, encoding="utf-8")
+    run_cli(f"run {variant} -p trace={trace} --until 5 --record {recording}")
+    stored = open_recording(str(recording), Trust(str(variant)))[0].inputs["trace"]
+    assert b"PRIVATE" not in zlib.decompress(b64decode(stored.data))
+    run_cli(f"replay {recording} --scenario {variant} --verify")
