@@ -78,6 +78,7 @@ def test_a_tutorial_keeps_its_step_and_has_one_saved_run(window, site):
         tab.wait_for(r"(?s)seed 7 .*5 of 6.*Resumed")
 
     tab.choose_action("New seed", until="Your place with seed 7 is kept")
+    tab.press("Space")
     go_to_step(tab, 2)
     seed = re.search(r"seed (\d+)", tab.text)[1]
     assert saved_runs(tab) == [
