@@ -93,7 +93,7 @@ class AuctionMetrics(AuctionObservers):
 
     @metric(unit="s", recent=MeanLatency(Ratio.mean_of("wait at start").totals, cluster.open_arrivals))
     def wait_mean(self, sim: AuctionRun) -> float | None:
-        """mean time from a task's arrival until it starts"""
+        """mean time from a task's arrival until it starts or expires"""
         waits = sim.meters.distributions.get("wait at start", Distribution())
         return mean_with_open(sim, waits.mean, waits.count, cluster.open_arrivals(sim))
 

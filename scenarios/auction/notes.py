@@ -290,6 +290,8 @@ class Ended(Quiet):
 
     task: str
     became: str
+    released: int
+    """The time (µs) at which it arrived."""
 
 
 class Done(Note):

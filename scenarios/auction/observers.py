@@ -42,6 +42,8 @@ class AuctionObservers(Scenario):
             sim.meters.count("ended")
             sim.meters.count(f"tasks_{noted.data.became}")
             sim.meters.tick(noted.data.became, noted.time)
+            if noted.data.became == "expired" and noted.data.task not in sim.meters.records[TaskTally].began:
+                sim.meters.observe("wait at start", seconds(max(0, noted.time - noted.data.released)))
 
     @hears(notes.Paid)
     def count_faked_task(self, sim: AuctionRun, noted: Noted[notes.Paid]) -> None:

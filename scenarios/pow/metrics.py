@@ -89,6 +89,8 @@ class PowMetrics(Scenario):
     def record_propagation_time(self, sim: PowRun, noted: Noted[notes.Adopted | notes.Aside]) -> None:
         """Measure the propagation delay of a block that just arrived, if an honest miner found it."""
         node = miner(sim, noted.agent)
+        if not node.arrivals:
+            return
         block_id, arrived = next(reversed(node.arrivals.items()))
         record = node.tree.records.get(block_id)
         if record is None or arrived != noted.time or short_id(block_id) != noted.data.block:

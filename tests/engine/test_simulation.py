@@ -144,10 +144,13 @@ def test_finish_stops_at_the_horizon_with_events_pending() -> None:
     sim.agent(0).ctx.set_timer("tea", 11 * S)
     sim.finish()
     assert (sim.now, sim.over) == (10 * S, "")
-    other = puppet_run(2)
-    other.schedule("at 12s crash p-1")
-    other.finish()
-    assert (other.now, other.over, other.commands) == (10 * S, "", [])
+
+
+def test_finish_runs_a_command_that_is_due_after_the_horizon() -> None:
+    sim = puppet_run(2)
+    sim.schedule("at 12s crash p-1")
+    sim.finish()
+    assert (sim.now, sim.commands) == (12 * S, ["at 12s crash p-1"])
 
 
 def test_events_at_the_horizon_are_included() -> None:

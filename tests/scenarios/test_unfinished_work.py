@@ -104,3 +104,10 @@ def test_the_queue_of_scaling_is_the_same_in_json_and_on_the_screen():
     for second in range(1, 15):
         sim.run(until=second)
         assert sim.metrics()["queue"] == shown(sim, "queue") == sim.scenario.sample(sim)["queue"]
+
+
+@pytest.mark.parametrize("seed", [0, 1, 2])
+def test_the_mean_wait_of_the_auction_includes_the_tasks_that_expired_without_starting(seed):
+    during, after = (simulate("auction", seed=seed, script="at 2s crash c-*", until=until) for until in (14, None))
+    assert after.metrics()["tasks_expired"] > during.metrics()["tasks_expired"]
+    assert after.metrics()["wait_mean"] > during.metrics()["wait_mean"] > 1

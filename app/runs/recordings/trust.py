@@ -16,7 +16,7 @@ import click
 from app.base.system.platforms import is_terminal, spellings_of_stored_path
 from app.runs.recordings.recording import RecordingError
 from app.runs.recordings.source import is_same_source
-from engine.base.errors import abbreviate
+from engine.base.errors import SwarmscopeError, abbreviate
 from engine.base.printable import clean
 from scenarios.registry import BUILT_IN, find, is_file_name, load_file, read_file
 
@@ -100,6 +100,15 @@ class Trust:
         except (OSError, ValueError):  # The path contains NUL or a symlink loop.
             return False
         return any(file.is_relative_to(os.path.realpath(folder)) for folder in self._folders)
+
+
+def has_changed(name: str, recording: str, source: str) -> bool:
+    """Return whether the scenario file `name`, which `recording` stores, exists and lacks the hash `source`."""
+    path = Path(_resolve(name, recording))
+    try:
+        return not is_same_source(read_file(path), (Path(name).name, path.resolve().name), source)
+    except SwarmscopeError:
+        return False
 
 
 def _resolve(name: str, recording: str) -> str:

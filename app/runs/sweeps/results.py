@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Literal
 from msgspec.structs import replace
 
 from app.base.config.settings_file import trusted_folders
-from app.runs.recordings.trust import Trust
+from app.runs.recordings.trust import Trust, has_changed
 from app.runs.sweeps.execution import Sweep
 from app.runs.sweeps.spec import SPEC_FILE, SweepSpec, read_spec
 from engine.base.errors import ScenarioError, SwarmscopeError
@@ -96,10 +96,15 @@ def plan_stored_sweep(folder: SweepFolder, spec: SweepSpec) -> Sweep:
             str(folder.path / SPEC_FILE), spec.scenario, spec.source
         )
     except SwarmscopeError:
+        if has_changed(spec.scenario, str(folder.path / SPEC_FILE), spec.source):
+            raise UntrustedScenarioError(
+                f"the rows in {folder.path} are from earlier code: the scenario file {spec.scenario} has changed. "
+                f"To run the sweep in a new folder: {spec.as_command(folder.unused_name(), str(folder.script))}"
+            ) from None
         command = spec.as_command(str(folder.path), str(folder.script))
         raise UntrustedScenarioError(
             f"{folder.path} uses the Python file {spec.scenario}, which was not run: it is outside the trusted "
-            f"folders, changed or missing. To check or resume the sweep, name the file: {command}"
+            f"folders, or missing. To check or resume the sweep, name the file: {command}"
             + "".join([f"\n{warning}" for warning in warnings])
         ) from None
     return Sweep(replace(spec, scenario=path))

@@ -439,9 +439,9 @@ def test_a_scenario_without_custom_views_shows_its_metrics() -> None:
     assert 60 <= len(flowers.series) <= 130
 
 
-def test_the_default_main_view_shows_the_description_if_the_agents_pane_has_the_attributes() -> None:
+def test_the_default_main_view_shows_the_description_if_the_agents_pane_has_the_attributes(monkeypatch) -> None:
     sim = puppet_run(2)
-    sim.scenario.columns = (Column("fame", "fame"),)
+    monkeypatch.setattr(type(sim.scenario), "columns", (Column("fame", "fame"),))
     messages, words = Framer(sim).main_view().parts
     assert isinstance(messages, SpaceTime) and len(messages.lanes) == 2
     assert [text for text, _ in words.lines] == [  # type: ignore[union-attr]

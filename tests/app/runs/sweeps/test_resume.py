@@ -331,3 +331,14 @@ def test_a_failed_write_keeps_every_file_and_names_the_one_that_failed(sweep, se
     process = subprocess.run(["sh", "-c", f"ulimit -f 0; {command}"], capture_output=True, text=True, check=False)
     assert (process.returncode, process.stderr) == (2, f"swarmscope: kept/{failed} cannot be written: File too large\n")
     assert {path: path.read_bytes() for path in Path("kept").iterdir()} == before
+
+
+@pytest.mark.integration
+def test_a_folder_says_that_its_scenario_file_has_changed(sweep):
+    sweep(*OWN)
+    rows = stored()
+    edit("relay.py", "A ring", "One ring")
+    _, output, error = sweep("kept", "--json")
+    assert json.loads(output)["rows"] == rows and "the rows in kept are from earlier code" in error
+    sweep(*offered(error))
+    assert len(list(SweepFolder(Path("kept-2")))) == len(rows) and stored() == rows

@@ -29,7 +29,7 @@ _SECRET_NAME = re.compile(  # without separators
     r"|codeverifier|authorizationcode|clientassertion|(?:seed|recovery|secret)phrase)"
     r"(?:value|string|b64|base64|json|hex|pem|hash|digest|confirmation|prod|production|staging|dev|live|old)?\d*$"
 )
-_SECRET_WORDS = frozenset(("auth", "pass", "pwd", "pat", "otp", "dsn", "sig"))  # only as the last word of a name
+_SECRET_WORDS = frozenset(("auth", "pass", "pwd", "pat", "pin", "otp", "dsn", "sig"))  # only as the last word of a name
 _PASSWORD = re.compile(r"passw|passphrase|passcode|pwd|secret|phrase|mnemonic|[_.-]pass$", re.IGNORECASE)
 
 # These patterns match the words of a name, joined by spaces.
