@@ -7,7 +7,7 @@ from typing import Any
 from msgspec import field
 
 from engine.declarations.agent import Agent
-from engine.declarations.misbehaviour import Misbehaviour, world_of
+from engine.declarations.misbehaviour import QUEUED, Misbehaviour, world_of
 from scenarios.membership.run import MembershipRun
 
 PERIODS_TO_FAILURE = 15
@@ -22,13 +22,14 @@ class Overloaded(Misbehaviour):
     def begins(self, agent: Agent) -> None:
         self.queue.clear()  # a crash loses the queue
 
-    def incoming(self, agent: Agent, sender: int, message: Any) -> None:
+    def incoming(self, agent: Agent, sender: int, message: Any) -> object:
         sim: MembershipRun = world_of(agent)
         params = sim.params
         delay = params.backlog * params.period_us
         if not self.queue:
             self.wake(agent, delay)
         self.queue.append((agent.ctx.steady + delay, sender, message))
+        return QUEUED
 
     def on_wake(self, agent: Agent) -> None:
         _, sender, message = self.queue.pop(0)
