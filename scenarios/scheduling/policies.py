@@ -11,7 +11,7 @@
 - `work-stealing` takes the newest task in the worker's own queue. An idle worker steals the oldest task of a random
   other. In Blumofe and Leiserson's version, all work starts on one worker and tasks spawn others. Here new tasks are
   dealt to the workers in turn, and a task that waited for others goes to the worker that finished the last of them.
-  A task that the scheduler has taken back from a worker goes to the next idle one, before any queued task.
+  A task that the scheduler has reclaimed from a worker goes to the next idle one, before any queued task.
 
 With `objective=cost`, a task waits for the cheapest worker that still meets its deadline, and `optimal` minimizes the
 total cost of each matching. A worker's price is charged for each busy second. A policy passes over at most 200 ready
@@ -218,7 +218,7 @@ class WorkStealing(Policy):
 
     A task joins the queue of the worker that finished its last dependency, or else of the next worker in turn. The
     owner takes its newest task, like a call stack, and a thief takes the oldest. A reclaimed task joins no queue: under
-    load, newer tasks would keep it at the bottom for ever. The next idle worker takes it first.
+    load, newer tasks would keep it at the bottom forever. The next idle worker takes it first.
     """
 
     def __init__(self, params: SchedulingParams, tasks: dict[str, TaskRecord], workers: list[WorkerRecord]) -> None:

@@ -30,7 +30,7 @@ class TaskRecord(Struct):
     inputs: dict[str, Output] = field(default_factory=dict)  # the outputs of its finished dependencies
     moves: int = 0  # how often it was taken from a slow worker
     finished_at: int | None = None
-    is_reclaimed: bool = False  # the scheduler has taken it back from a worker
+    is_reclaimed: bool = False  # the scheduler has reclaimed it from a worker
 
     def inputs_ready(self, worker: int, expected: dict[str, Output] | None = None) -> int:
         """Return when all inputs can be at `worker`. `expected` has the outputs of unfinished dependencies."""
