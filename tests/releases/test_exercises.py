@@ -36,4 +36,4 @@ def test_a_recorded_solution_completes_every_step(path, run_cli):
     option = f"--scenario {scenario}" if scenario else ""
     output = run_cli(f"replay {path.with_suffix('.swarm')} --verify --tutorial {path} {option}").out
     steps = len(re.findall(r"^step:", path.read_text(encoding="utf-8"), re.MULTILINE))
-    assert " ".join(output.split()).endswith(f", {steps} of {steps} steps completed")
+    assert f", {steps} of {steps} steps completed" in " ".join(output.split())

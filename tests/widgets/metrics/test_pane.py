@@ -437,8 +437,7 @@ async def test_a_narrow_table_with_a_control_keeps_every_row_and_warns_of_luck()
 )
 async def test_a_row_shows_the_value_without_the_fault_unless_it_is_equal(width, corner, rows):
     delay = replace(RISING, label="latency p50", value="1.01", control="0.24", unit="s", window=3_000_000)
-    delay = replace(delay, since_fault=True)  # accepted, and not drawn
-    total = replace(RISING, label="committed", value="64", control="64", cumulative=True, earlier="12")
+    total = replace(RISING, label="committed", value="64", control="64", cumulative=True)
     pane = MetricsPane()
     async with without_box(pane, size=(width, 6)) as (_, pilot):
         pane.show((delay, total, replace(delay, label="latency p95", value=NO_VALUE, control="0.30")))

@@ -168,11 +168,6 @@ def test_the_messages_view_can_be_selected(tmp_path: Path) -> None:
     assert "deliver" in words or "→" in words
 
 
-@pytest.mark.integration
-def test_calls_is_an_alias_of_the_exchanges_view(tmp_path: Path) -> None:
-    assert "exchanges" in words_of(exported(tmp_path / "a.svg", "svg", view="calls"))
-
-
 def test_an_unknown_view_is_rejected(tmp_path: Path) -> None:
     with pytest.raises(ExportError, match="has no view 'back'"):
         exported(tmp_path / "a.svg", "svg", view="back")

@@ -120,7 +120,7 @@ CASES = {
     "tasks-as-jobs": ("negotiation -p mode=resources -p tasks={}/t.csv", {"t.csv": "size,owner\n1,PRIVATE\n2,PRIVATE"}),
     "ballots": ("voting -p profile={}/b.toi", {"b.toi": BALLOTS}),
     "edge-list": ("gossip -p topology={}/ring", {"ring": EDGES}),
-    "graphml": ("gossip -p topology={}/net.graphml", {"net.graphml": GRAPHML}),
+    "graphml": ("gossip -p protocol=rumour -p topology={}/net.graphml", {"net.graphml": GRAPHML}),
     "dataset": ("knowledge -p dataset={}/d.ttl", {"d.ttl": TURTLE}),
 }
 

@@ -122,7 +122,8 @@ def test_a_finished_folder_does_not_pass_for_an_edited_scenario(sweep, is_locked
 
 
 @pytest.mark.integration
-def test_a_change_to_an_imported_module_makes_the_rows_stale(sweep, monkeypatch, tmp_path):
+def test_a_change_to_an_imported_module_makes_the_rows_stale(sweep, monkeypatch, tmp_path, request):
+    request.addfinalizer(lambda: sys.modules.pop("relay_limits", None))  # or later tests would see an edited module
     monkeypatch.syspath_prepend(tmp_path)
     Path("relay_limits.py").write_text("UNUSED = 1")
     Path("relay.py").write_text(f"{RELAY}\nimport relay_limits\n", encoding="utf-8")
@@ -215,7 +216,7 @@ def test_a_folder_shows_its_rows_without_running_the_file_that_it_names(sweep):
     Path("relay.py").write_text("open('ran', 'w')")
     status, output, error = sweep("kept")
     assert status == 1 and "2 of 4 runs violated limit kept" in output
-    assert offered(error) == OWN and not Path("ran").exists()
+    assert offered(error) == [*OWN[:-1], "kept-2"] and not Path("ran").exists()
 
 
 @pytest.mark.integration

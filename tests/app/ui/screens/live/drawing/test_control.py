@@ -8,6 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from app.entry.commandline.cli import main
+from app.runs.control_run.frames import without_compared_delays
 from app.runs.control_run.lines import closing_lines
 from app.runs.links.reader import read_link
 from app.runs.links.writer import write_link
@@ -17,10 +18,11 @@ from app.ui.screens.live.several_runs.compare import CompareScreen
 from app.ui.settings.settings import Settings
 from engine.base.commands.grammar import parse_script
 from engine.base.duration import SECOND
+from engine.declarations.recent import Percentile
 from engine.declarations.work import work_of
 from scenarios.launch import read_script
 from scenarios.registry import find
-from swarmscope import simulate
+from swarmscope import MetricSpec, MetricView, simulate
 from tests.support.app import (
     NARROW,
     WIDE,
@@ -119,11 +121,18 @@ async def test_a_second_fault_is_not_blamed_for_the_first():
             )
 
 
-async def test_the_table_compares_no_delay_while_work_has_stopped():
+async def test_while_work_has_stopped_the_table_compares_a_delay_that_includes_the_waiting_work():
     async with demo_screen("scaling", 911, WIDE, script=script("at 8s crash coordinator")) as (screen, pilot):
         lines = (await frame_at(screen, pilot, 12.5)).metrics
         assert "no fault" in "".join(lines)
-        assert re.findall(r"[\d.]+s\b", next(line for line in lines if "latency p95" in line)) == ["2.31s"]
+        own, control = re.findall(r"([\d.]+)s\b", next(line for line in lines if "latency p95" in line))
+        assert float(own) > 12.5 - 8 > float(control)
+
+
+def test_while_work_has_stopped_the_table_compares_no_delay_that_omits_the_waiting_work():
+    row = MetricView("delay", "delay", "0.2", unit="s", window=3_000_000, control="0.3")
+    [shown] = without_compared_delays((row,), [MetricSpec("delay", "", recent=Percentile(0.5, "delay"))])
+    assert (shown.value, shown.control) == ("0.2", "")
 
 
 def answered(frame):
