@@ -75,16 +75,25 @@ class Distribution:
         """Return the percentile `share` (0 to 1) by nearest rank, or None if there are no values."""
         if not self.count:
             return None
-        buckets, ranks = self._ranks
-        if not ranks or ranks[-1] != self.count:  # values have been added
-            if len(buckets) != len(self.buckets):
-                buckets = sorted(self.buckets)
-            ranks = list(accumulate(map(self.buckets.__getitem__, buckets)))
-            self._ranks = buckets, ranks
+        buckets, ranks = self._current_ranks()
         index = bisect_left(ranks, share * self.count)
         if index == len(buckets):
             return self.highest
         return min(max(_bucket_midpoint(buckets[index]), self.lowest), self.highest)
+
+    def rank(self, value: float) -> int:
+        """Return the number of values up to the end of the bucket of `value`."""
+        buckets, ranks = self._current_ranks()
+        index = bisect_right(buckets, _bucket_of(value))
+        return ranks[index - 1] if index else 0
+
+    def _current_ranks(self) -> _Ranks:
+        buckets, ranks = self._ranks
+        if not ranks or ranks[-1] != self.count:  # values have been added
+            if len(buckets) != len(self.buckets):
+                buckets = sorted(self.buckets)
+            self._ranks = buckets, list(accumulate(map(self.buckets.__getitem__, buckets)))
+        return self._ranks
 
     @property
     def mean(self) -> float | None:

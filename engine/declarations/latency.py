@@ -6,6 +6,7 @@ are younger than the finished ones, so they count only if they raise the result.
 
 from __future__ import annotations
 
+from bisect import bisect_right
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
@@ -43,7 +44,11 @@ def distribution_with_open(
     value, now = finished.percentile(share) or 0.0, sim.now
     if not arrivals or (now - min(arrivals)) / SECOND <= value:
         return finished
-    with_open = Distribution.of([(now - arrival) / SECOND for arrival in arrivals])
+    ages = sorted([(now - arrival) / SECOND for arrival in arrivals])
+    rank = finished.rank(value) + bisect_right(ages, value)
+    if value < finished.highest and rank >= share * (finished.count + len(ages)):
+        return finished  # too few are older, so the costly merge is not needed
+    with_open = Distribution.of(ages)
     if finished.count:
         with_open.merge(finished)
     return with_open if (with_open.percentile(share) or 0.0) > value else finished
