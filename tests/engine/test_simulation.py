@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import re
 from typing import Any
 
 import pytest
@@ -414,7 +415,8 @@ def test_failures_are_kept_with_agent_event_time_and_error() -> None:
     (failure,) = sim.failures
     found = sim.trace.event(failure.event)
     assert found is not None
-    assert (failure.agent, failure.time, failure.error) == ("p-2", found.time, "ValueError: stumbled")
+    assert (failure.agent, failure.time) == ("p-2", found.time)
+    assert re.fullmatch(r"ValueError: stumbled \(engine.py, line \d+\)", failure.error)
     checkpoint = sim.checkpoint()
     other = puppet_run(3)
     other.restore(checkpoint)
@@ -455,6 +457,6 @@ def test_an_agent_fails_on_system_exit_or_an_unprintable_exception() -> None:
         sim.agent(0).ctx.send(agent, message)
     sim.run(until=5.0)
     errors = {one.agent: one.error for one in sim.failures}
-    assert errors["p-1"] == "SystemExit: 0"
+    assert errors["p-1"].startswith("SystemExit: 0 (test_simulation.py, line ")
     assert errors["p-2"].startswith("UnspeakableError")
-    assert len(errors["p-3"]) <= 500
+    assert len(errors["p-3"].partition(" (test_simulation.py")[0]) <= 500

@@ -103,7 +103,7 @@ def test_a_control_fails_only_by_an_exception_after_the_fault(later, problem):
     assert history.sim.failure_count == 1
     control = ControlRun(history, history.sim.fault_log.open_period)
     assert follow(control, history)
-    assert control.problem == problem
+    assert control.problem.partition(" (engine.py, line ")[0] == problem
 
 
 class Frame(Message):
