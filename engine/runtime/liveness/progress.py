@@ -14,9 +14,10 @@ from types import CodeType, FunctionType
 from typing import TYPE_CHECKING, Any
 
 from engine.base.streams import Stream
-from engine.declarations.agent import ENGINE_ATTRIBUTES, Agent
+from engine.declarations.agent import Agent, flat_state
 from engine.declarations.decorators import method_named
 from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.parts import parts_of_agent
 from engine.runtime.context import Context
 from engine.runtime.events import KIND, MESSAGE, SENT, TARGET, TIME
 
@@ -40,8 +41,8 @@ def state_marks(sim: Simulation, names: Collection[str] | None = None, deadlines
     """
     freezer = _Freezer(names, range(sim.now + 1, sim.now + 1 + deadlines) if sim.now > deadlines else range(0))
     for agent in sim.agents:
-        for name, value in vars(agent).items():
-            if name not in ENGINE_ATTRIBUTES and (names is None or name in names):
+        for name, value in flat_state(agent).items():
+            if names is None or name in names:
                 yield agent.id, name, freezer.freeze(value)
 
 
@@ -66,7 +67,10 @@ def names_used_by(sim: Simulation, invariants: Collection[str]) -> frozenset[str
 
     They include the attributes that the invariants read, such as `jobs`, but not a counter of retries beside them.
     """
-    classes = [type(sim.scenario), *{type(agent) for agent in sim.agents}]
+    classes = [
+        type(sim.scenario),
+        *{type(one) for agent in sim.agents for one in (agent, *parts_of_agent(agent).values())},
+    ]
     to_visit = [method_named(sim.scenario, one.method) for one in sim.scenario.invariants if one.name in invariants]
     visited: set[FunctionType] = set()
     names: set[str] = set()

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import TableCell, TextTable
 from engine.base.viewdata.panes import Item
-from engine.declarations.agent import Agent
+from engine.declarations.agent import Agent, flat_state
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.trace.value_text import ValueFormatter, is_shown
 from engine.views.parts.collection_text import CollectionText, shorten
@@ -93,7 +93,7 @@ class AttributeTable:
                 yield self._name_cell(agent), self._value_cell(agent, own, widths, has_names=False)
 
     def _values(self, agent: Agent, items: Sequence[Item]) -> Values:
-        formatter, state = ValueFormatter.for_agent(self._sim, agent.id), agent.state()
+        formatter, state = ValueFormatter.for_agent(self._sim, agent.id), flat_state(agent)
         values: Values = {}
         for item in items:
             if item.is_many and not item.is_summarized:
@@ -138,7 +138,7 @@ class AttributeTable:
 
     def _items(self, agent_id: int, agent: Agent) -> dict[str, Item]:
         formatter = ValueFormatter.for_agent(self._sim, agent_id)
-        shown = [(name, value) for name, value in agent.state().items() if is_shown(name, value)]
+        shown = [(name, value) for name, value in flat_state(agent).items() if is_shown(name, value)]
         return {name: value_item(formatter, name, value) for name, value in shown}
 
 

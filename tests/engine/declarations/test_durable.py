@@ -53,7 +53,7 @@ def test_a_former_name_survives_a_restart(names, count, totals, marked):
 
     agent = simulate(Counters, script="at 3.5s crash c1\nat 4s restart c1", until=4.5).agents[0]
     assert (agent.count, agent.totals) == (count, totals)
-    assert set(durable_attributes(kind)) == marked
+    assert set(durable_attributes(agent)) == marked
 
 
 def test_a_part_that_the_fresh_agent_lacks_is_kept_whole():

@@ -12,6 +12,7 @@ from engine.base.errors import CommandError
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.metric_rows import metric_views
 from engine.declarations.notes import Note, template_fields
+from engine.declarations.parts import read_attribute
 from engine.runtime.execution.conditions import NoteCondition
 from engine.simulation import Simulation
 
@@ -34,7 +35,7 @@ def measure(texts: Iterable[str], sim: Simulation) -> Measurements:
     values = {}
     for name in names:
         agent, _, attribute = name.rpartition(".")
-        value = getattr(sim.agents[sim.ids[agent]], attribute, "") if agent in sim.ids else metrics.get(name, "")
+        value = read_attribute(sim.agents[sim.ids[agent]], attribute, "") if agent in sim.ids else metrics.get(name, "")
         if not isinstance(value, int | float | None):
             raise CommandError(f"{name!r} is not a numeric metric or agent attribute{suggest(name, metrics)}")
         values[name] = value or 0
