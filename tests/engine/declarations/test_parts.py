@@ -68,6 +68,17 @@ def test_a_restart_keeps_only_the_durable_attributes_of_a_part():
     assert (keeper.clock.ticks, keeper.clock.since_start, keeper.diary.entries) == (3, 1, [1, 2, 3])
 
 
+def test_a_durable_part_keeps_all_its_attributes_and_stays_shared(monkeypatch):
+    monkeypatch.setattr(Keeper, "durable", ("clock",))
+    keeper = simulate(Keepers, script="at 2.5s crash k1\nat 3s restart k1", until=4.5).agents[0]
+    assert (keeper.clock.since_start, keeper.diary.entries) == (3, [3])
+
+
+def test_an_attribute_of_a_part_is_durable_although_the_agent_forwards_it(monkeypatch):
+    monkeypatch.setattr(Keeper, "entries", property(lambda keeper: keeper.diary.entries), raising=False)
+    assert simulate(Keepers, script="at 2.5s crash k1\nat 3s restart k1", until=3.5).agents[0].entries == [1, 2]
+
+
 def test_a_former_name_can_be_assigned():
     keeper = simulate(Keepers, until=1).agents[0]
     keeper.beats, keeper.uptime = 7, 8
