@@ -3,8 +3,8 @@
     pip install --no-deps --target FOLDER botocore
     python docs/tools/make_aws_results.py FOLDER
 
-`scenarios/workflow/asl/aws/shapes.py` describes the output. Newer models can change generated data, so list an update
-in the changelog under Corrected digests.
+`scenarios/workflow/protocol/asl/aws/shapes.py` describes the output. Newer models can change generated data, so list
+an update in the changelog under Corrected digests.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Any
 from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
-ARCHIVE = Path(__file__).parents[2] / "scenarios/workflow/asl/aws/results.zip"
+ARCHIVE = Path(__file__).parents[2] / "scenarios/workflow/protocol/asl/aws/results.zip"
 MAX_ENUM_VALUES = 20  # longer lists, such as instance types, grow too often to check against
 
 SCALARS = {

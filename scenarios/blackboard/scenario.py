@@ -14,24 +14,25 @@ from engine.base.viewdata.panes import Column, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command
 from engine.declarations.partitions import ProposedPartition
-from scenarios.blackboard import stories, views
-from scenarios.blackboard.board import MAX_CHANGES, PAUSE_S, Board
-from scenarios.blackboard.cluster import board_of
-from scenarios.blackboard.controller import Controller
-from scenarios.blackboard.entries import Claim, Entry, Proposal
-from scenarios.blackboard.faults import MISBEHAVIOURS
-from scenarios.blackboard.identification import Fuser, IdentificationBoard, Sensor
-from scenarios.blackboard.invariants import BlackboardInvariants
-from scenarios.blackboard.messages import BOARD
-from scenarios.blackboard.metrics import BlackboardMetrics
-from scenarios.blackboard.params import BlackboardParams
-from scenarios.blackboard.protocol import PROTOCOL
-from scenarios.blackboard.run import BlackboardRun
-from scenarios.blackboard.source import Source
-from scenarios.blackboard.sudoku.agents import SudokuBoard, new_source
-from scenarios.blackboard.sudoku.grid import grid_of
-from scenarios.blackboard.sudoku.puzzles import DIGITS, HARD, cell_name, parse_cell, parse_puzzle
-from scenarios.blackboard.tutorials import EXPERIMENTS
+from scenarios.blackboard import screen
+from scenarios.blackboard.checks.faults import MISBEHAVIOURS
+from scenarios.blackboard.checks.invariants import BlackboardInvariants
+from scenarios.blackboard.checks.metrics import BlackboardMetrics
+from scenarios.blackboard.commentary import stories
+from scenarios.blackboard.commentary.tutorials import EXPERIMENTS
+from scenarios.blackboard.protocol.board import MAX_CHANGES, PAUSE_S, Board
+from scenarios.blackboard.protocol.controller import Controller
+from scenarios.blackboard.protocol.entries import Claim, Entry, Proposal
+from scenarios.blackboard.protocol.identification import Fuser, IdentificationBoard, Sensor
+from scenarios.blackboard.protocol.messages import BOARD
+from scenarios.blackboard.protocol.params import BlackboardParams
+from scenarios.blackboard.protocol.source import Source
+from scenarios.blackboard.protocol.spec import PROTOCOL
+from scenarios.blackboard.protocol.sudoku.agents import SudokuBoard, new_source
+from scenarios.blackboard.protocol.sudoku.grid import grid_of
+from scenarios.blackboard.protocol.sudoku.puzzles import DIGITS, HARD, cell_name, parse_cell, parse_puzzle
+from scenarios.blackboard.queries.cluster import board_of
+from scenarios.blackboard.queries.run import BlackboardRun
 from scenarios.common.outcomes import list_outcomes
 
 HORIZON_MARGIN = 4  # faults and retractions may stretch an identification by this factor
@@ -216,7 +217,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
             for row in rows
         )
 
-    stage = staticmethod(views.main_view)
-    detail = staticmethod(views.detail)
-    agent_row = staticmethod(views.agent_row)
-    headlines = staticmethod(views.headlines)
+    stage = staticmethod(screen.main_view)
+    detail = staticmethod(screen.detail)
+    agent_row = staticmethod(screen.agent_row)
+    headlines = staticmethod(screen.headlines)

@@ -13,16 +13,17 @@ from engine.base.viewdata.panes import Column, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TIME
-from scenarios.crdt import stories, views
-from scenarios.crdt.commands import CrdtCommands
-from scenarios.crdt.faults import MISBEHAVIOURS
-from scenarios.crdt.invariants import CrdtInvariants
-from scenarios.crdt.metrics import CrdtMetrics
-from scenarios.crdt.params import CrdtParams
-from scenarios.crdt.protocol import PROTOCOL
-from scenarios.crdt.replica import REPLICAS, Replica
-from scenarios.crdt.run import CrdtRun
-from scenarios.crdt.tutorials import EXPERIMENTS
+from scenarios.crdt import screen
+from scenarios.crdt.checks.faults import MISBEHAVIOURS
+from scenarios.crdt.checks.invariants import CrdtInvariants
+from scenarios.crdt.checks.metrics import CrdtMetrics
+from scenarios.crdt.commentary import stories
+from scenarios.crdt.commentary.tutorials import EXPERIMENTS
+from scenarios.crdt.protocol.params import CrdtParams
+from scenarios.crdt.protocol.replica import REPLICAS, Replica
+from scenarios.crdt.protocol.spec import PROTOCOL
+from scenarios.crdt.queries.commands import CrdtCommands
+from scenarios.crdt.queries.run import CrdtRun
 
 SETTLING_TIME_S = 1800.0  # a run that cannot converge stops this long after its last generated update
 SETTLING_ROUNDS = 200  # or after this many anti-entropy rounds, if they take longer
@@ -112,9 +113,9 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
             for row in super().metric_views(sim)
         )
 
-    stage = staticmethod(views.main_view)
-    detail = staticmethod(views.detail)
-    item_event = staticmethod(views.item_event)
-    agent_row = staticmethod(views.agent_row)
-    headlines = staticmethod(views.headlines)
+    stage = staticmethod(screen.main_view)
+    detail = staticmethod(screen.detail)
+    item_event = staticmethod(screen.item_event)
+    agent_row = staticmethod(screen.agent_row)
+    headlines = staticmethod(screen.headlines)
     _choose_story = staticmethod(stories.choose)

@@ -13,21 +13,23 @@ from engine.declarations.decorators import Role, arg, command, hears
 from engine.declarations.partitions import ProposedPartition
 from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
-from scenarios.interop import stories, theory, views
-from scenarios.interop.a2a_server import A2aServer
-from scenarios.interop.adapter import Adapter
-from scenarios.interop.client import Client
-from scenarios.interop.faults import MISBEHAVIOURS
-from scenarios.interop.invariants import InteropInvariants
-from scenarios.interop.legacy_agent import LegacyAgent
-from scenarios.interop.metrics import client_of
-from scenarios.interop.params import MAX_TASKS, InteropParams
-from scenarios.interop.profiles import SKILLS, offered_skills
-from scenarios.interop.protocol import PROTOCOL
-from scenarios.interop.remote_agent import RemoteAgent
-from scenarios.interop.run import InteropRun
-from scenarios.interop.tool_server import ToolServer
-from scenarios.interop.tutorials import EXPERIMENTS
+from scenarios.interop.checks import theory
+from scenarios.interop.checks.faults import MISBEHAVIOURS
+from scenarios.interop.checks.invariants import InteropInvariants
+from scenarios.interop.checks.metrics import client_of
+from scenarios.interop.commentary import stories
+from scenarios.interop.commentary.tutorials import EXPERIMENTS
+from scenarios.interop.protocol.a2a_server import A2aServer
+from scenarios.interop.protocol.adapter import Adapter
+from scenarios.interop.protocol.client import Client
+from scenarios.interop.protocol.legacy_agent import LegacyAgent
+from scenarios.interop.protocol.params import MAX_TASKS, InteropParams
+from scenarios.interop.protocol.profiles import SKILLS, offered_skills
+from scenarios.interop.protocol.remote_agent import RemoteAgent
+from scenarios.interop.protocol.spec import PROTOCOL
+from scenarios.interop.protocol.tool_server import ToolServer
+from scenarios.interop.queries import InteropRun
+from scenarios.interop.screen import views
 
 HORIZON_TIMEOUTS = 200  # per call of a task; the time that a run has after its last arrival
 

@@ -16,18 +16,20 @@ from engine.base.viewdata.panes import Column
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, split_by_role
 from engine.runtime.events import TIME
-from scenarios.knowledge import notes, queries, stories, views
-from scenarios.knowledge.cluster import disagreement
-from scenarios.knowledge.datasets import initial_facts
-from scenarios.knowledge.facts import Fact, fact_text
-from scenarios.knowledge.faults import MISBEHAVIOURS
-from scenarios.knowledge.invariants import KnowledgeInvariants
-from scenarios.knowledge.metrics import KnowledgeMetrics
-from scenarios.knowledge.params import KnowledgeParams
-from scenarios.knowledge.peer import Peer
-from scenarios.knowledge.protocol import PROTOCOL
-from scenarios.knowledge.run import KnowledgeRun
-from scenarios.knowledge.tutorials import EXPERIMENTS
+from scenarios.knowledge import screen
+from scenarios.knowledge.checks.faults import MISBEHAVIOURS
+from scenarios.knowledge.checks.invariants import KnowledgeInvariants
+from scenarios.knowledge.checks.metrics import KnowledgeMetrics
+from scenarios.knowledge.commentary import stories
+from scenarios.knowledge.commentary.tutorials import EXPERIMENTS
+from scenarios.knowledge.protocol import notes, queries
+from scenarios.knowledge.protocol.datasets import initial_facts
+from scenarios.knowledge.protocol.facts import Fact, fact_text
+from scenarios.knowledge.protocol.params import KnowledgeParams
+from scenarios.knowledge.protocol.peer import Peer
+from scenarios.knowledge.protocol.spec import PROTOCOL
+from scenarios.knowledge.queries.cluster import disagreement
+from scenarios.knowledge.queries.run import KnowledgeRun
 
 # After the last generated fact, a run waits for late commands, or for a partition to heal, for the longer of:
 SETTLING_AGENT_SECONDS = 24_000.0  # divided among the agents, so that a large run that never converges ends as soon
@@ -172,10 +174,10 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
 
     # Views
 
-    stage = staticmethod(views.main_view)
-    detail = staticmethod(views.detail)
-    agent_row = staticmethod(views.agent_row)
-    headlines = staticmethod(views.headlines)
+    stage = staticmethod(screen.main_view)
+    detail = staticmethod(screen.detail)
+    agent_row = staticmethod(screen.agent_row)
+    headlines = staticmethod(screen.headlines)
     _choose_story = staticmethod(stories.choose)
 
 

@@ -15,17 +15,19 @@ from engine.base.viewdata.panes import AgentRow, Column, Headline, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
-from scenarios.market import maker, solver_views, solvers, stories, views
-from scenarios.market.cluster import aggregator_of, maker_of
-from scenarios.market.faults import MISBEHAVIOURS
-from scenarios.market.invariants import MarketInvariants
-from scenarios.market.messages import HOST, ORDER_TOPICS, Side
-from scenarios.market.metrics import SOLVER_METRICS, MarketMetrics
-from scenarios.market.params import MarketParams
-from scenarios.market.protocol import PROTOCOL
-from scenarios.market.run import MarketRun
-from scenarios.market.trader import Buyer, Seller, Trader
-from scenarios.market.tutorials import EXPERIMENTS
+from scenarios.market.checks.faults import MISBEHAVIOURS
+from scenarios.market.checks.invariants import MarketInvariants
+from scenarios.market.checks.metrics import SOLVER_METRICS, MarketMetrics
+from scenarios.market.commentary import stories
+from scenarios.market.commentary.tutorials import EXPERIMENTS
+from scenarios.market.protocol import maker, solvers
+from scenarios.market.protocol.messages import HOST, ORDER_TOPICS, Side
+from scenarios.market.protocol.params import MarketParams
+from scenarios.market.protocol.spec import PROTOCOL
+from scenarios.market.protocol.trader import Buyer, Seller, Trader
+from scenarios.market.queries.cluster import aggregator_of, maker_of
+from scenarios.market.queries.run import MarketRun
+from scenarios.market.screen import solver_views, views
 
 MAX_QUANTITY = 1000
 TRADING_ROLES = (

@@ -11,21 +11,23 @@ from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command, hears, one_of
 from engine.runtime.trace.trace import Noted
-from scenarios.membership import notes, stories, views
-from scenarios.membership.client import Client
-from scenarios.membership.faults import MISBEHAVIOURS
-from scenarios.membership.heartbeat import HeartbeatMember
-from scenarios.membership.history import MembershipHistory
-from scenarios.membership.invariants import MembershipInvariants
-from scenarios.membership.lifeguard import MAX_TIMEOUT_FACTOR, LifeguardMember
-from scenarios.membership.member import Member
-from scenarios.membership.metrics import MembershipMetrics
-from scenarios.membership.params import SERVICES, MembershipParams
-from scenarios.membership.peer import suspicion_timeout
-from scenarios.membership.protocol import PROTOCOL
-from scenarios.membership.run import MembershipRun
-from scenarios.membership.swim import SwimMember
-from scenarios.membership.tutorials import EXPERIMENTS
+from scenarios.membership import screen
+from scenarios.membership.checks.faults import MISBEHAVIOURS
+from scenarios.membership.checks.invariants import MembershipInvariants
+from scenarios.membership.checks.metrics import MembershipMetrics
+from scenarios.membership.commentary import stories
+from scenarios.membership.commentary.tutorials import EXPERIMENTS
+from scenarios.membership.protocol import notes
+from scenarios.membership.protocol.client import Client
+from scenarios.membership.protocol.heartbeat import HeartbeatMember
+from scenarios.membership.protocol.lifeguard import MAX_TIMEOUT_FACTOR, LifeguardMember
+from scenarios.membership.protocol.member import Member
+from scenarios.membership.protocol.params import SERVICES, MembershipParams
+from scenarios.membership.protocol.peer import suspicion_timeout
+from scenarios.membership.protocol.spec import PROTOCOL
+from scenarios.membership.protocol.swim import SwimMember
+from scenarios.membership.queries.history import MembershipHistory
+from scenarios.membership.queries.run import MembershipRun
 
 MEMBER_CLASSES: dict[str, type[Member]] = {
     "swim": SwimMember,
@@ -171,11 +173,11 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
 
     # Views
 
-    stage = staticmethod(views.main_view)
-    detail = staticmethod(views.detail)
-    item_event = staticmethod(views.item_event)
-    agent_row = staticmethod(views.agent_row)
-    headlines = staticmethod(views.headlines)
+    stage = staticmethod(screen.main_view)
+    detail = staticmethod(screen.detail)
+    item_event = staticmethod(screen.item_event)
+    agent_row = staticmethod(screen.agent_row)
+    headlines = staticmethod(screen.headlines)
     _choose_story = staticmethod(stories.choose)
 
 

@@ -17,18 +17,20 @@ from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, first_half, running_agents
 from engine.declarations.theory import Theory
 from scenarios.common.outcomes import with_failures
-from scenarios.quorum import stories, theory, views
-from scenarios.quorum.client import MAX_FALLBACK_ROUNDS, Call, Client
-from scenarios.quorum.cluster import current_ring, divergent_keys, known_keys, latest_versions
-from scenarios.quorum.faults import MISBEHAVIOURS, IntermittentNode
-from scenarios.quorum.invariants import QuorumInvariants
-from scenarios.quorum.metrics import MAX_STALENESS, share_within
-from scenarios.quorum.node import MAINTENANCE_INTERVAL, Node
-from scenarios.quorum.params import QuorumParams
-from scenarios.quorum.protocol import PROTOCOL
-from scenarios.quorum.run import QuorumRun
-from scenarios.quorum.tutorials import EXPERIMENTS
-from scenarios.quorum.versions import live_values
+from scenarios.quorum.checks import theory
+from scenarios.quorum.checks.faults import MISBEHAVIOURS, IntermittentNode
+from scenarios.quorum.checks.invariants import QuorumInvariants
+from scenarios.quorum.checks.metrics import MAX_STALENESS, share_within
+from scenarios.quorum.commentary import stories
+from scenarios.quorum.commentary.tutorials import EXPERIMENTS
+from scenarios.quorum.protocol.client import MAX_FALLBACK_ROUNDS, Call, Client
+from scenarios.quorum.protocol.node import MAINTENANCE_INTERVAL, Node
+from scenarios.quorum.protocol.params import QuorumParams
+from scenarios.quorum.protocol.spec import PROTOCOL
+from scenarios.quorum.protocol.versions import live_values
+from scenarios.quorum.queries.cluster import current_ring, divergent_keys, known_keys, latest_versions
+from scenarios.quorum.queries.run import QuorumRun
+from scenarios.quorum.screen import views
 
 MAX_KEY_LENGTH = 64
 MAX_VALUE_LENGTH = 256

@@ -14,25 +14,27 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
 from scenarios.common.outcomes import with_failures
-from scenarios.security import compliance, stories, views
-from scenarios.security import messages as m
-from scenarios.security.adversary import CompromisedBroker
-from scenarios.security.auditor import Auditor
-from scenarios.security.authority import Authority
-from scenarios.security.broker import Broker
-from scenarios.security.client import RECORDS_PER_WORKER, Client
-from scenarios.security.cluster import adversary_of, auditor_of, authority_of, computed_totals
-from scenarios.security.evidence import Score, evidence_of
-from scenarios.security.faults import MISBEHAVIOURS, rewrite_entry
-from scenarios.security.invariants import SecurityInvariants
-from scenarios.security.metrics import LAST_ACTIVITY, LAST_AUDIT, SecurityMetrics
-from scenarios.security.params import ATTACKS, MPC_ATTACKS, Attack, SecurityParams
-from scenarios.security.party import Party
-from scenarios.security.principal import Principal
-from scenarios.security.protocol import PROTOCOL
-from scenarios.security.run import SecurityRun
-from scenarios.security.tutorials import EXPERIMENTS
-from scenarios.security.worker import Worker
+from scenarios.security import screen
+from scenarios.security.checks import compliance
+from scenarios.security.checks.adversary import CompromisedBroker
+from scenarios.security.checks.evidence import Score, evidence_of
+from scenarios.security.checks.faults import MISBEHAVIOURS, rewrite_entry
+from scenarios.security.checks.invariants import SecurityInvariants
+from scenarios.security.checks.metrics import LAST_ACTIVITY, LAST_AUDIT, SecurityMetrics
+from scenarios.security.commentary import stories
+from scenarios.security.commentary.tutorials import EXPERIMENTS
+from scenarios.security.protocol import messages as m
+from scenarios.security.protocol.auditor import Auditor
+from scenarios.security.protocol.authority import Authority
+from scenarios.security.protocol.broker import Broker
+from scenarios.security.protocol.client import RECORDS_PER_WORKER, Client
+from scenarios.security.protocol.params import ATTACKS, MPC_ATTACKS, Attack, SecurityParams
+from scenarios.security.protocol.party import Party
+from scenarios.security.protocol.principal import Principal
+from scenarios.security.protocol.spec import PROTOCOL
+from scenarios.security.protocol.worker import Worker
+from scenarios.security.queries.cluster import adversary_of, auditor_of, authority_of, computed_totals
+from scenarios.security.queries.run import SecurityRun
 
 HORIZON_MARGIN_S = 600.0  # for faults and late commands; a run with a limited load normally ends by itself
 MAX_HORIZON_S = 1_000_000.0
@@ -233,11 +235,11 @@ class Security(SecurityMetrics, SecurityInvariants):
 
     # Views
 
-    stage = staticmethod(views.main_view)
-    detail = staticmethod(views.detail)
-    item_event = staticmethod(views.item_event)
-    agent_row = staticmethod(views.agent_row)
-    headlines = staticmethod(views.headlines)
+    stage = staticmethod(screen.main_view)
+    detail = staticmethod(screen.detail)
+    item_event = staticmethod(screen.item_event)
+    agent_row = staticmethod(screen.agent_row)
+    headlines = staticmethod(screen.headlines)
     _choose_story = staticmethod(stories.choose)
 
 

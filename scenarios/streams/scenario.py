@@ -23,25 +23,28 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, Title, arg, command
 from engine.declarations.partitions import ProposedPartition
 from scenarios.common.outcomes import with_failures
-from scenarios.streams import cluster, headlines, notes, stories, views
-from scenarios.streams.avro import SchemaError
-from scenarios.streams.broker import Broker
-from scenarios.streams.config import Config
-from scenarios.streams.consumer import Consumer
-from scenarios.streams.controller import Controller
-from scenarios.streams.coordinator import Coordinator
-from scenarios.streams.faults import MISBEHAVIOURS
-from scenarios.streams.invariants import StreamsInvariants
-from scenarios.streams.log import PartitionLog
-from scenarios.streams.metrics import StreamsMetrics
-from scenarios.streams.orchestrator import Orchestrator
-from scenarios.streams.params import StreamsParams
-from scenarios.streams.protocol import PROTOCOL
-from scenarios.streams.records import Position
-from scenarios.streams.run import StreamsRun
-from scenarios.streams.schema_input import CHANGE_SYNTAX, evolve
-from scenarios.streams.schema_registry import Registry
-from scenarios.streams.tutorials import EXPERIMENTS
+from scenarios.streams import screen
+from scenarios.streams.checks.faults import MISBEHAVIOURS
+from scenarios.streams.checks.invariants import StreamsInvariants
+from scenarios.streams.checks.metrics import StreamsMetrics
+from scenarios.streams.commentary import headlines, stories
+from scenarios.streams.commentary.tutorials import EXPERIMENTS
+from scenarios.streams.protocol import notes
+from scenarios.streams.protocol.avro import SchemaError
+from scenarios.streams.protocol.broker import Broker
+from scenarios.streams.protocol.config import Config
+from scenarios.streams.protocol.consumer import Consumer
+from scenarios.streams.protocol.controller import Controller
+from scenarios.streams.protocol.coordinator import Coordinator
+from scenarios.streams.protocol.log import PartitionLog
+from scenarios.streams.protocol.orchestrator import Orchestrator
+from scenarios.streams.protocol.params import StreamsParams
+from scenarios.streams.protocol.records import Position
+from scenarios.streams.protocol.schema_input import CHANGE_SYNTAX, evolve
+from scenarios.streams.protocol.schema_registry import Registry
+from scenarios.streams.protocol.spec import PROTOCOL
+from scenarios.streams.queries import cluster
+from scenarios.streams.queries.run import StreamsRun
 
 A = TypeVar("A", bound=Agent)
 
@@ -256,13 +259,13 @@ class Streams(StreamsMetrics, StreamsInvariants):
 
     # Views
 
-    agent_row = staticmethod(views.agent_row)
-    node_style = staticmethod(views.node_style)
-    message_kinds = views.MESSAGE_KINDS
+    agent_row = staticmethod(screen.agent_row)
+    node_style = staticmethod(screen.node_style)
+    message_kinds = screen.MESSAGE_KINDS
     phases = "produce", "fetch-response", "produce-response"
-    stage = staticmethod(views.main_view)
-    states = staticmethod(views.states)
-    detail = staticmethod(views.detail)
+    stage = staticmethod(screen.main_view)
+    states = staticmethod(screen.states)
+    detail = staticmethod(screen.detail)
     headlines = staticmethod(headlines.headlines)
 
 

@@ -19,7 +19,7 @@ from engine.runtime.trace.ring import CAPACITY
 from engine.tools.explanation.histories.item_entries import mention_in_message
 from scenarios.catalog import FEATURED
 from scenarios.launch import read_script
-from scenarios.pow.miner import Miner
+from scenarios.pow.protocol.miner import Miner
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.benchmarks.figures import Figure, cpu_seconds, interleaved, median_ratio

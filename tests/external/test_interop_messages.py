@@ -13,8 +13,8 @@ from google.protobuf.json_format import ParseDict, ParseError
 from mcp_types import CallToolResult, JSONRPCError, JSONRPCNotification, JSONRPCRequest, JSONRPCResponse, methods
 
 from engine.declarations.messages import Message
-from scenarios.interop.messages import a2a, acp, anp, envelopes, mcp
-from scenarios.interop.messages.envelopes import body_of
+from scenarios.interop.protocol.messages import a2a, acp, anp, envelopes, mcp
+from scenarios.interop.protocol.messages.envelopes import body_of
 from tests.scenarios.interop.support import run, traffic
 
 FAULTS = """

@@ -10,7 +10,7 @@ from tests.support.selection import is_for_scenario
 
 
 def test_a_scenario_has_its_folder_and_the_generic_tests_that_name_it():
-    assert is_for_scenario("tests/scenarios/pow/test_chain.py::test_a", "pow")
+    assert is_for_scenario("tests/scenarios/pow/protocol/test_chain.py::test_a", "pow")
     assert is_for_scenario("tests/scenarios/test_demos.py::test_a[crash-pow]", "pow")
     assert not is_for_scenario("tests/scenarios/test_demos.py::test_a[hashpower]", "pow")
     assert not is_for_scenario("tests/scenarios/test_demos.py::test_pow", "pow")

@@ -3,7 +3,7 @@
 import pytest
 
 from engine.views.framing import Framer
-from scenarios.pow.chain import short_id
+from scenarios.pow.protocol.chain import short_id
 from tests.support.demos import demo, partition_command, watch
 from tests.support.scenarios import SINGLE
 

@@ -3,8 +3,8 @@
 import pytest
 
 from scenarios.launch import launch
-from scenarios.pow import cluster as pow_cluster
-from scenarios.raft.cluster import current_leader
+from scenarios.pow.queries import cluster as pow_cluster
+from scenarios.raft.queries.cluster import current_leader
 from tests.support.app import NARROW, open_live_screen, press, screen_text
 from tests.support.demos import assert_safe, demo, finality_demo, partition_command, watch
 from tests.support.examples import COMMIT

@@ -3,7 +3,7 @@
 import pytest
 
 from engine.views.messages.traffic import message_of
-from scenarios.paxos import views as paxos_views
+from scenarios.paxos import screen as paxos_views
 from tests.support.countdowns import drawn_lines
 from tests.support.demos import demo
 from tests.widgets.main_view.support import text_lines

@@ -6,7 +6,7 @@ from engine.declarations.work import work_of
 from scenarios.launch import launch_side
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
-from scenarios.streams.cluster import config_of
+from scenarios.streams.queries.cluster import config_of
 from tests.support.demos import assert_safe
 from tests.support.handlers import agent_named
 

@@ -61,7 +61,7 @@ def test_teams_do_not_retry_tasks_whose_results_are_in_flight():
 
 
 def test_a_result_is_valid_after_its_worker_has_evicted_it(monkeypatch):
-    monkeypatch.setattr("scenarios.scaling.worker.MAX_STORED_RESULTS", 1)
+    monkeypatch.setattr("scenarios.scaling.protocol.worker.MAX_STORED_RESULTS", 1)
     sim = launch("scaling", {"routing": "random", "horizon": 5, "service_rate": 20, "latency": 1}, 1)
     sim.finish()
     assert all(report["holds"] for report in sim.invariants())

@@ -9,7 +9,7 @@ from engine.declarations.work import work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.views.headline import headline
 from scenarios.launch import launch
-from scenarios.pbft.views import main_view
+from scenarios.pbft.screen.views import main_view
 from scenarios.registry import find
 from tests.support.demos import recorded_demo
 from tests.support.scenarios import NAMES, SINGLE

@@ -4,8 +4,9 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.views.framing import Framer
-from scenarios.messaging import journeys, outcomes, traffic
-from scenarios.scheduling.invariants import measure_work
+from scenarios.messaging.queries import traffic
+from scenarios.messaging.screen import journeys, outcomes
+from scenarios.scheduling.checks.invariants import measure_work
 from tests.support.demos import recorded_demo
 from widgets.kit.viewport import Viewport
 from widgets.main_view.kinds import allocations, convergence

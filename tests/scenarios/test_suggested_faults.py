@@ -18,7 +18,7 @@ from engine.runtime.topology.placement import size_parameters
 from scenarios.catalog import FEATURED
 from scenarios.guides import declared_faults, demo_runs, suggested_faults
 from scenarios.launch import launch_sides, read_script
-from scenarios.pow.cluster import hash_power_shares
+from scenarios.pow.queries.cluster import hash_power_shares
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find, names
 from tests.support.app import Clock

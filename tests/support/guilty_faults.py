@@ -21,7 +21,7 @@ from engine.runtime.events import KIND, NOBODY, SOURCE, TARGET, Kind
 from engine.tools.explanation.shared.trace_queries import named_agents
 from engine.views.events import event_line
 from scenarios.launch import launch_sides
-from scenarios.pow.chain import short_id
+from scenarios.pow.protocol.chain import short_id
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 

@@ -6,7 +6,7 @@ from scenarios.registry import names
 from tests.support.paths import ROOT
 from widgets.kit.text import wrap
 
-EXPLAINED = [name for name in names() if (ROOT / "scenarios" / name / "why").is_dir()]
+EXPLAINED = [name for name in names() if (ROOT / "scenarios" / name / "commentary" / "why").is_dir()]
 DIALOG_CELLS = 76  # at 80×24
 MAX_POINT_ROWS = 4
 MAX_ROWS = 10  # of all points, which leaves the title, the cause and a part of the list their rows

@@ -6,7 +6,7 @@ from itertools import groupby, takewhile
 from app.ui.guides.walkthrough import Walkthrough
 from engine.declarations.work import work_of
 from engine.views.events import lines_of_event
-from scenarios.scaling.cluster import count_queued
+from scenarios.scaling.queries.cluster import count_queued
 from tests.support.fault_answers import Demo
 from widgets.status.line import compose_status
 

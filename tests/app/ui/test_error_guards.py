@@ -120,7 +120,7 @@ async def test_a_view_that_raises_shows_an_error_only_in_its_pane(
 async def test_an_agent_in_an_endless_loop_fails_and_the_screen_responds(tmp_path: Path) -> None:
     file = tmp_path / "circle.py"
     file.write_text(
-        "from scenarios.gossip.gossiper import Gossiper\n"
+        "from scenarios.gossip.protocol.gossiper import Gossiper\n"
         "from scenarios.gossip.scenario import Gossip\n"
         "class Circling(Gossiper):\n"
         "    def on_timer(self, name):\n"

@@ -1,9 +1,9 @@
 """Planted bugs in the board, the controller and the sources, for `hunt` to find."""
 
-from scenarios.blackboard.board import Board
-from scenarios.blackboard.controller import Controller
-from scenarios.blackboard.messages import Change
-from scenarios.blackboard.source import Source
+from scenarios.blackboard.protocol.board import Board
+from scenarios.blackboard.protocol.controller import Controller
+from scenarios.blackboard.protocol.messages import Change
+from scenarios.blackboard.protocol.source import Source
 
 
 class AcceptsStaleContributions(Board):

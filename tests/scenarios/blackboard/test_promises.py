@@ -2,8 +2,8 @@
 
 import pytest
 
-from scenarios.blackboard import messages
-from scenarios.blackboard.board import Board
+from scenarios.blackboard.protocol import messages
+from scenarios.blackboard.protocol.board import Board
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -1,6 +1,6 @@
 """Planted bugs in the three kinds of replica, for `hunt` to find."""
 
-from scenarios.crdt.replica import DeltaReplica, OperationReplica, Replica
+from scenarios.crdt.protocol.replica import DeltaReplica, OperationReplica, Replica
 from tests.support.planted import without
 
 

@@ -3,9 +3,9 @@
 import pytest
 
 from engine.base.streams import Stream
-from scenarios.crdt.params import PAYLOADS
-from scenarios.crdt.replica import REPLICAS
-from scenarios.crdt.workload import random_request
+from scenarios.crdt.protocol.params import PAYLOADS
+from scenarios.crdt.protocol.replica import REPLICAS
+from scenarios.crdt.protocol.workload import random_request
 from scenarios.launch import launch
 from tests.support.demos import assert_safe
 

@@ -2,8 +2,8 @@
 
 import pytest
 
-from scenarios.crdt import notes
-from scenarios.crdt.replica import Replica
+from scenarios.crdt.protocol import notes
+from scenarios.crdt.protocol.replica import Replica
 from tests.support.planted import Planted, assert_violates
 
 

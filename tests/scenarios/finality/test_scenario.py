@@ -22,8 +22,8 @@ from engine.base.viewdata.main_view import Chain, Ledgers, StageView
 from engine.simulation import Simulation
 from scenarios.common.side_by_side import SideBySide
 from scenarios.finality.scenario import Finality
-from scenarios.finality.views import LEGEND, NEVER_SENT, PENDING, REINCLUDED, RESETTLED, REVERTED, SETTLED
-from scenarios.hybrid.faults import Silent as SilentValidator
+from scenarios.finality.screen import LEGEND, NEVER_SENT, PENDING, REINCLUDED, RESETTLED, REVERTED, SETTLED
+from scenarios.hybrid.checks import Silent as SilentValidator
 from scenarios.launch import launch_sides
 from tests.support.app import Clock, open_live_screen, press, screen_text
 from widgets.inspector.pane import Inspector

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from scenarios.generals.general import General
-from scenarios.generals.messages import Order, OrderMessage, Path
+from scenarios.generals.protocol.general import General
+from scenarios.generals.protocol.messages import Order, OrderMessage, Path
 
 
 class StopsEarly(General):

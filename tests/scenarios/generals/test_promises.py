@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.generals.general import General
+from scenarios.generals.protocol.general import General
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

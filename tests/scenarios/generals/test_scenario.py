@@ -12,9 +12,9 @@ from engine.base.viewdata.main_view import walk
 from engine.declarations.misbehaviour import Misbehaviour
 from engine.simulation import Simulation
 from engine.views.causes import causes_of
-from scenarios.generals import views
-from scenarios.generals.invariants import generals_to_blame, has_verdict, participating_generals
-from scenarios.generals.messages import Attack, OrderMessage, Path, Retreat
+from scenarios.generals import screen
+from scenarios.generals.checks.invariants import generals_to_blame, has_verdict, participating_generals
+from scenarios.generals.protocol.messages import Attack, OrderMessage, Path, Retreat
 from scenarios.generals.scenario import Generals
 from scenarios.launch import launch
 from tests.scenarios.generals.support import FOUR, run_campaign
@@ -171,7 +171,7 @@ def test_lost_messages_are_blamed_on_the_fewest_generals(algorithm: str, fault: 
     assert [general.name for general in participating_generals(sim, "omission", "down")] == faulty
     assert sim.metrics()["agreed"] and sim.metrics()["valid"]
     assert [report["holds"] for report in sim.invariants()] == [True] * 4
-    assert f"; {', '.join(faulty)} count" in next(views.headlines(sim)).texts[0]
+    assert f"; {', '.join(faulty)} count" in next(screen.headlines(sim)).texts[0]
 
 
 def test_a_general_is_not_blamed_if_others_explain_all_of_its_failed_links() -> None:
@@ -182,7 +182,7 @@ def test_a_partition_of_more_than_m_generals_voids_the_guarantee() -> None:
     sim = run_campaign("at 0s partition g5,g6 | *", generals=7)
     assert (sim.metrics()["agreed"], sim.metrics()["valid"]) == (False, False)
     assert [report["holds"] for report in sim.invariants()] == [None, None, True, True]
-    assert "g5, g6 count as faulty (lost or late messages)" in next(views.headlines(sim)).texts[0]
+    assert "g5, g6 count as faulty (lost or late messages)" in next(screen.headlines(sim)).texts[0]
 
 
 def test_no_general_decides_before_the_last_round() -> None:
@@ -208,7 +208,7 @@ def test_impossible_parameters_are_refused(params: dict[str, Any]) -> None:
 
 def test_a_traitor_follows_typed_rules_and_is_otherwise_honest() -> None:
     sim = run_campaign('at 0s byzantine g3 "says retreat to g1 about g0 g2, nothing to g2"', generals=5, m=2)
-    nodes = walk(views.message_tree(sim).roots)
+    nodes = walk(screen.message_tree(sim).roots)
     assert {node.key: node.value.meaning for node in nodes if node.agent == 3 and node.value.tone == "bad"} == {
         "g1 ← g3 ← g2": "retreat, a lie",
         **dict.fromkeys(["g2 ← g3", "g2 ← g3 ← g1", "g2 ← g3 ← g4"], "nothing"),
@@ -223,26 +223,26 @@ def test_invalid_traitor_rules_are_refused(words: str) -> None:
 
 @pytest.mark.integration
 async def test_rules_are_typed_in_the_dialog_and_keys_collapse_the_tree() -> None:
-    async with open_live_screen(FOUR, scenario="generals") as (screen, pilot):
+    async with open_live_screen(FOUR, scenario="generals") as (live, pilot):
         await press(pilot, "b", "end", "enter", *"attac", "enter")
-        assert "invalid traitor rule 'attac'" in screen_text(screen.app)
+        assert "invalid traitor rule 'attac'" in screen_text(live.app)
         await press(pilot, "k", "enter")
-        assert screen.sim.agents[0].mode == "says attack"
-        assert screen_text(screen.app).count("g2 says g0 said") == 2  # below g1 and g3
+        assert live.sim.agents[0].mode == "says attack"
+        assert screen_text(live.app).count("g2 says g0 said") == 2  # below g1 and g3
         await press(pilot, "1", "down", "left")
-        assert screen_text(screen.app).count("g2 says g0 said") == 1
+        assert screen_text(live.app).count("g2 says g0 said") == 1
 
 
 def test_the_causes_of_an_order_follow_its_path() -> None:
     sim = run_campaign(generals=5, m=2)
-    causes = causes_of(sim, views.message_tree(sim), "g1 ← g3 ← g2", 0, sim.trace.event)
+    causes = causes_of(sim, screen.message_tree(sim), "g1 ← g3 ← g2", 0, sim.trace.event)
     assert [cause.way for cause in causes] == [(0, 2), (2, 3), (3, 1)]
 
 
 def test_the_tree_has_a_node_for_each_message_unless_they_are_too_many() -> None:
-    assert len([*walk(views.message_tree(run_campaign(generals=7, m=2)).roots[1:])]) == 156
-    large = views.message_tree(run_campaign(generals=60))
-    assert len([*walk(large.roots)]) <= views.MAX_NODES and len(large.roots) + large.more == 60
+    assert len([*walk(screen.message_tree(run_campaign(generals=7, m=2)).roots[1:])]) == 156
+    large = screen.message_tree(run_campaign(generals=60))
+    assert len([*walk(large.roots)]) <= screen.MAX_NODES and len(large.roots) + large.more == 60
 
 
 def test_unquoted_rules_get_a_hint_about_quotes() -> None:
@@ -253,13 +253,13 @@ def test_unquoted_rules_get_a_hint_about_quotes() -> None:
 def test_a_commander_that_is_down_is_marked_before_the_verdict() -> None:
     sim = launch("generals", {"traitors": 0}, 1, "crash g0")
     sim.run(until=0.2)
-    assert views.message_tree(sim).roots[0].label == "g0 ✕ gave no order"
+    assert screen.message_tree(sim).roots[0].label == "g0 ✕ gave no order"
 
 
 def test_a_narrow_tree_still_marks_lies() -> None:
     sim = launch("generals", {"strategy": "flip", "commander": "loyal"}, 1)
     sim.finish()
-    lines = compose(views.main_view(sim).parts, 58, 14).lines
+    lines = compose(screen.main_view(sim).parts, 58, 14).lines
     assert "▽ a lie" in "".join(text for line in lines for text, _ in line)
 
 
@@ -274,6 +274,6 @@ def test_the_heading_counts_the_lies_of_each_order():
             given = traitor.campaign.received[(0,)][0].order
             lies = sum(general.campaign.received[0, traitor.id][0].order != given for general in loyal)
             expected = ("No lie", "1 lie", "2 lies")[lies]
-            assert views.message_tree(sim).title == f"{expected} about this order"
+            assert screen.message_tree(sim).title == f"{expected} about this order"
             counts.add(lies)
     assert {0, 1} <= counts

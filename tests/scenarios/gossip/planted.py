@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import SECOND
-from scenarios.gossip.gossiper import Gossiper
-from scenarios.gossip.membership import Member
-from scenarios.gossip.messages import Answer, Entry, Hello, Push
+from scenarios.gossip.protocol.gossiper import Gossiper
+from scenarios.gossip.protocol.membership import Member
+from scenarios.gossip.protocol.messages import Answer, Entry, Hello, Push
 
 
 class ForgetsFacts(Gossiper):

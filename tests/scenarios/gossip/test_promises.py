@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.gossip.gossiper import Gossiper
+from scenarios.gossip.protocol.gossiper import Gossiper
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -2,7 +2,8 @@
 
 import re
 
-from scenarios.gossip import propagation, views
+from scenarios.gossip.queries import propagation
+from scenarios.gossip.screen import views
 
 PARAMS = [
     {"mode": "push"},

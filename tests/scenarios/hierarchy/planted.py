@@ -1,8 +1,8 @@
 """Planted bugs in the hierarchy."""
 
-from scenarios.hierarchy.member import Member
-from scenarios.hierarchy.root import Root
-from scenarios.hierarchy.worker import Worker
+from scenarios.hierarchy.protocol.member import Member
+from scenarios.hierarchy.protocol.root import Root
+from scenarios.hierarchy.protocol.worker import Worker
 from tests.support.planted import without
 
 

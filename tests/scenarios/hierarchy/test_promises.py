@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.hierarchy.root import Root
+from scenarios.hierarchy.protocol.root import Root
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from scenarios.hybrid.casper import CheckpointLink, Vote
-from scenarios.hybrid.gadget import GadgetNode
-from scenarios.hybrid.statements import GetStatements
-from scenarios.pow.chain import BlockRecord
+from scenarios.hybrid.protocol.casper import CheckpointLink, Vote
+from scenarios.hybrid.protocol.gadget import GadgetNode
+from scenarios.hybrid.protocol.statements import GetStatements
+from scenarios.pow.protocol.chain import BlockRecord
 from tests.support.planted import without
 
 

@@ -11,14 +11,14 @@ from app.runs.live.tutorials.headless import play_headless
 from engine.protocols.replicated import Request
 from engine.simulation import Simulation
 from engine.views.headline import headline
-from scenarios.hybrid import views
-from scenarios.hybrid.casper import Vote
-from scenarios.hybrid.cluster import canonical_node, nodes, proven_offences
-from scenarios.hybrid.committee import STOP_CLIENT, CommitteeNode, Entry
+from scenarios.hybrid.commentary.tutorials import PARTITION
+from scenarios.hybrid.protocol.casper import Vote
+from scenarios.hybrid.protocol.committee import STOP_CLIENT, CommitteeNode, Entry
+from scenarios.hybrid.queries import canonical_node, nodes, proven_offences
 from scenarios.hybrid.scenario import Hybrid
-from scenarios.hybrid.tutorials import PARTITION
+from scenarios.hybrid.screen import views
 from scenarios.launch import launch
-from scenarios.pbft.embedded import embedded_params
+from scenarios.pbft.protocol.embedded import embedded_params
 from tests.scenarios.hybrid.planted import FollowsWork, HalfIsEnough, VotesAgain
 from tests.scenarios.hybrid.support import QUICK, played
 from tests.support.invariants import violated

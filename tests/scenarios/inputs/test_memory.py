@@ -12,9 +12,9 @@ import pytest
 from app.runs.recordings.loader import open_own
 from app.runs.recordings.replay import start_replay
 from scenarios.common import traces
-from scenarios.voting.preflib import read_preflib
-from scenarios.workflow.asl.documents import read_document
-from scenarios.workflow.mocks import MOCK_FILE
+from scenarios.voting.protocol.preflib import read_preflib
+from scenarios.workflow.protocol.asl.documents import read_document
+from scenarios.workflow.protocol.mocks import MOCK_FILE
 from tests.support.paths import RELEASES, ROOT
 
 pytestmark = pytest.mark.integration
@@ -92,7 +92,7 @@ def test_a_lack_of_memory_in_a_handler_is_not_a_failure_of_the_agent(run_cli, wr
 
 def test_a_json_document_takes_little_memory(write, monkeypatch):
     text = json.dumps(50_000 * [0])
-    monkeypatch.setattr("scenarios.workflow.asl.source.MAX_LOCATIONS", 1_000)
+    monkeypatch.setattr("scenarios.workflow.protocol.asl.source.MAX_LOCATIONS", 1_000)
     document, factor = read_measuring_memory(lambda path: read_document(path, MOCK_FILE), write("mocks.json", text))
     assert document.value == json.loads(text)
     assert factor < 10

@@ -1,9 +1,9 @@
 """Planted bugs in the client, the A2A servers and the tool server."""
 
-from scenarios.interop.a2a_server import A2aServer
-from scenarios.interop.client import Client
-from scenarios.interop.remote_agent import RemoteAgent
-from scenarios.interop.tool_server import ToolServer
+from scenarios.interop.protocol.a2a_server import A2aServer
+from scenarios.interop.protocol.client import Client
+from scenarios.interop.protocol.remote_agent import RemoteAgent
+from scenarios.interop.protocol.tool_server import ToolServer
 from tests.support.planted import without
 
 

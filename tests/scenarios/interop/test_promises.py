@@ -2,8 +2,8 @@
 
 import pytest
 
-from scenarios.interop.client import Client
-from scenarios.interop.remote_agent import RemoteAgent
+from scenarios.interop.protocol.client import Client
+from scenarios.interop.protocol.remote_agent import RemoteAgent
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -1,8 +1,8 @@
 """Planted bugs in the agents' gossip and reasoning, for `hunt` to find."""
 
-from scenarios.knowledge.beliefs import Beliefs
-from scenarios.knowledge.peer import Peer
-from scenarios.knowledge.reasoner import Reasoner
+from scenarios.knowledge.protocol.beliefs import Beliefs
+from scenarios.knowledge.protocol.peer import Peer
+from scenarios.knowledge.protocol.reasoner import Reasoner
 
 
 class ShallowReasoner(Reasoner):

@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.knowledge.peer import Peer
+from scenarios.knowledge.protocol.peer import Peer
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -2,9 +2,9 @@
 
 from msgspec.structs import replace
 
-from scenarios.market.maker import Maker
-from scenarios.market.messages import Trade
-from scenarios.market.trader import Trader
+from scenarios.market.protocol.maker import Maker
+from scenarios.market.protocol.messages import Trade
+from scenarios.market.protocol.trader import Trader
 
 
 class AcceptsLateOrders(Maker):

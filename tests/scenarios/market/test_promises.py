@@ -2,8 +2,8 @@
 
 import pytest
 
-from scenarios.market.maker import Maker
-from scenarios.market.trader import Trader
+from scenarios.market.protocol.maker import Maker
+from scenarios.market.protocol.trader import Trader
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -1,8 +1,8 @@
 """Planted bugs in members and clients, for `hunt` to find."""
 
-from scenarios.membership.client import Client
-from scenarios.membership.member import Member
-from scenarios.membership.peer import Peer
+from scenarios.membership.protocol.client import Client
+from scenarios.membership.protocol.member import Member
+from scenarios.membership.protocol.peer import Peer
 from tests.support.planted import without
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.membership.member import Member
+from scenarios.membership.protocol.member import Member
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from scenarios.messaging import messages
-from scenarios.messaging.broker import Broker
-from scenarios.messaging.endpoint import Endpoint
+from scenarios.messaging.protocol import messages
+from scenarios.messaging.protocol.broker import Broker
+from scenarios.messaging.protocol.endpoint import Endpoint
 from tests.support.planted import without
 
 

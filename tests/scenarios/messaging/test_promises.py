@@ -2,9 +2,9 @@
 
 import pytest
 
-from scenarios.messaging import messages
-from scenarios.messaging.endpoint import Endpoint
-from scenarios.messaging.pipeline import Aggregator
+from scenarios.messaging.protocol import messages
+from scenarios.messaging.protocol.endpoint import Endpoint
+from scenarios.messaging.protocol.pipeline import Aggregator
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

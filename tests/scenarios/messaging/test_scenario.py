@@ -11,8 +11,8 @@ from engine.base.errors import CommandError
 from engine.declarations.params import specs
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.messaging import messages, notes
-from scenarios.messaging.broker import QUEUE_CAPACITY, Broker
+from scenarios.messaging.protocol import messages, notes
+from scenarios.messaging.protocol.broker import QUEUE_CAPACITY, Broker
 from scenarios.messaging.scenario import Messaging
 from tests.scenarios.messaging.support import event_text, notes_of, play
 from tests.support.fidelity import agree, mean

@@ -1,10 +1,10 @@
 """Planted bugs in the processes, owners and bargainers."""
 
-from scenarios.negotiation.banker import Banker
-from scenarios.negotiation.bargaining import Bargainer
-from scenarios.negotiation.fair_share import FairShareOwner
-from scenarios.negotiation.owner import Owner
-from scenarios.negotiation.process import Process
+from scenarios.negotiation.protocol.banker import Banker
+from scenarios.negotiation.protocol.bargaining import Bargainer
+from scenarios.negotiation.protocol.fair_share import FairShareOwner
+from scenarios.negotiation.protocol.owner import Owner
+from scenarios.negotiation.protocol.process import Process
 from tests.support.planted import without
 
 

@@ -1,8 +1,8 @@
 """Helpers for the tests of the `negotiation` scenario."""
 
 from scenarios.launch import launch
-from scenarios.negotiation.amounts import UNIT
-from scenarios.negotiation.process import Process
+from scenarios.negotiation.protocol.amounts import UNIT
+from scenarios.negotiation.protocol.process import Process
 
 TABLE = {"mode": "philosophers", "jobs": 1}
 

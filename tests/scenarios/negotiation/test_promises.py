@@ -2,8 +2,8 @@
 
 import pytest
 
-from scenarios.negotiation.bargaining import Bargainer
-from scenarios.negotiation.process import Process
+from scenarios.negotiation.protocol.bargaining import Bargainer
+from scenarios.negotiation.protocol.process import Process
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -7,11 +7,11 @@ from typing import Any
 from msgspec.structs import asdict
 
 from engine.declarations.agent import Agent
-from scenarios.paxos import messages as m
-from scenarios.paxos.acceptor import Acceptor
-from scenarios.paxos.learner import Learner
-from scenarios.paxos.params import PaxosParams
-from scenarios.paxos.proposer import Proposer
+from scenarios.paxos.protocol import messages as m
+from scenarios.paxos.protocol.acceptor import Acceptor
+from scenarios.paxos.protocol.learner import Learner
+from scenarios.paxos.protocol.params import PaxosParams
+from scenarios.paxos.protocol.proposer import Proposer
 from tests.support.planted import Planted, Reproduction, without
 
 

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from scenarios.paxos.messages import Promise
-from scenarios.paxos.proposer import Proposer
+from scenarios.paxos.protocol.messages import Promise
+from scenarios.paxos.protocol.proposer import Proposer
 from tests.support.planted import Planted, Report
 
 

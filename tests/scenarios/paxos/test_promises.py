@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.paxos.proposer import Proposer
+from scenarios.paxos.protocol.proposer import Proposer
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -10,12 +10,12 @@ from engine.base.errors import CommandError, ParameterError
 from engine.base.viewdata.main_view import Polls
 from engine.views.framing import Framer
 from scenarios.launch import launch
-from scenarios.paxos.acceptor import Acceptor
-from scenarios.paxos.headlines import headlines
-from scenarios.paxos.learner import Learner
-from scenarios.paxos.proposer import LEADING, PREPARING, Proposer
+from scenarios.paxos.commentary.headlines import headlines
+from scenarios.paxos.protocol.acceptor import Acceptor
+from scenarios.paxos.protocol.learner import Learner
+from scenarios.paxos.protocol.proposer import LEADING, PREPARING, Proposer
 from scenarios.paxos.scenario import Paxos
-from scenarios.paxos.views import CHOSEN, agent_row, ballot_table
+from scenarios.paxos.screen import CHOSEN, agent_row, ballot_table
 from swarmscope import simulate
 from tests.support.invariants import violated
 

@@ -6,11 +6,11 @@ from typing import Any
 
 from msgspec.structs import asdict
 
-from scenarios.pbft import messages as m
-from scenarios.pbft.client import Client
-from scenarios.pbft.new_view import NewViewDecision
-from scenarios.pbft.params import PbftParams
-from scenarios.pbft.replica import Replica
+from scenarios.pbft.protocol import messages as m
+from scenarios.pbft.protocol.client import Client
+from scenarios.pbft.protocol.new_view import NewViewDecision
+from scenarios.pbft.protocol.params import PbftParams
+from scenarios.pbft.protocol.replica import Replica
 from tests.support.planted import without
 
 

@@ -3,7 +3,7 @@
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.statements import Statement
-from scenarios.pbft.why.hooks import REASONS
+from scenarios.pbft.commentary.why.hooks import REASONS
 from tests.support.guilty_faults import history_of
 
 PARAMS = {"f": 2, "rate": 0.0, "latency_model": "constant", "timeout": 0.8, "checkpoint_interval": 3}

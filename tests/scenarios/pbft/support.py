@@ -18,8 +18,7 @@ from engine.protocols.replicated import Request, Snapshot, digest_of
 from engine.protocols.wellformed import is_well_formed
 from engine.runtime.events import IN_FLIGHT
 from engine.simulation import Simulation
-from scenarios.pbft import cluster
-from scenarios.pbft.messages import (
+from scenarios.pbft.protocol.messages import (
     Checkpoint,
     Commit,
     Committed,
@@ -30,7 +29,8 @@ from scenarios.pbft.messages import (
     Reply,
     ViewChange,
 )
-from scenarios.pbft.replica import Replica
+from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.queries import cluster
 from tests.support.handlers import (
     receive,
     started_run,

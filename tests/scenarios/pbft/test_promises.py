@@ -3,7 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from scenarios.pbft.replica import Replica
+from scenarios.pbft.protocol.replica import Replica
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -2,9 +2,11 @@
 
 import re
 
-from scenarios.pbft import cluster, notes, views
-from scenarios.pbft.faults import MISBEHAVIOURS
-from scenarios.pbft.votes import PHASES, phase_cells
+from scenarios.pbft.checks.faults import MISBEHAVIOURS
+from scenarios.pbft.protocol import notes
+from scenarios.pbft.queries import cluster
+from scenarios.pbft.screen import views
+from scenarios.pbft.screen.votes import PHASES, phase_cells
 
 PARAMS = [
     {"f": 2},

@@ -6,10 +6,10 @@ from typing import Any
 
 from msgspec.structs import astuple, replace
 
-from scenarios.pow.chain import BLOCK_REWARD, Block, BlockRecord, validate_header
-from scenarios.pow.messages import NotFound
-from scenarios.pow.miner import Miner
-from scenarios.pow.wallet import Wallet
+from scenarios.pow.protocol.chain import BLOCK_REWARD, Block, BlockRecord, validate_header
+from scenarios.pow.protocol.messages import NotFound
+from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.protocol.wallet import Wallet
 
 
 class NeverAsksAgain(Miner):

@@ -10,8 +10,8 @@ from engine.declarations.misbehaviour import world_of
 from engine.protocols.ledger import Transfer
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.pow.chain import Block, BlockRecord, Header, merkle_root_of, sampled_nonce, validate_block
-from scenarios.pow.miner import Miner
+from scenarios.pow.protocol.chain import Block, BlockRecord, Header, merkle_root_of, sampled_nonce, validate_block
+from scenarios.pow.protocol.miner import Miner
 from tests.support.handlers import agent_named, expire, receive, started_run
 
 PEER = 0

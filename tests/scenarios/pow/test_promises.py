@@ -2,8 +2,8 @@
 
 import pytest
 
-from scenarios.pow import notes
-from scenarios.pow.miner import Miner
+from scenarios.pow.protocol import notes
+from scenarios.pow.protocol.miner import Miner
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

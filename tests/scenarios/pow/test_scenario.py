@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from scenarios.pow.cluster import hash_power_shares, miners
-from scenarios.pow.params import PowParams
+from scenarios.pow.protocol.params import PowParams
+from scenarios.pow.queries.cluster import hash_power_shares, miners
 from tests.scenarios.pow.support import mine_blocks, quiet_run
 
 

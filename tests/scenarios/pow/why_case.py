@@ -2,7 +2,8 @@
 
 import re
 
-from scenarios.pow import notes, views
+from scenarios.pow.protocol import notes
+from scenarios.pow.screen import views
 
 PARAMS = [
     {"relay": "direct", "mining": "sampled"},

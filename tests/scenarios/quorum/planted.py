@@ -1,7 +1,7 @@
 """Planted bugs in the nodes and clients."""
 
-from scenarios.quorum.client import Client
-from scenarios.quorum.node import Node
+from scenarios.quorum.protocol.client import Client
+from scenarios.quorum.protocol.node import Node
 from tests.support.planted import without
 
 

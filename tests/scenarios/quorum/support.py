@@ -1,8 +1,8 @@
 """Helpers for the tests of the `quorum` scenario."""
 
 from scenarios.launch import launch
-from scenarios.quorum.cluster import current_ring
-from scenarios.quorum.versions import live_values
+from scenarios.quorum.protocol.versions import live_values
+from scenarios.quorum.queries.cluster import current_ring
 
 
 def run(script="", *, until=None, seed=1, scenario="quorum", **params):

@@ -2,8 +2,8 @@
 
 import pytest
 
-from scenarios.quorum.client import Client
-from scenarios.quorum.node import Node
+from scenarios.quorum.protocol.client import Client
+from scenarios.quorum.protocol.node import Node
 from tests.support.planted import Planted, assert_violates
 
 SIBLINGS = "put c1 k1 milk\nput c2 k1 tea\nat 1s get c3 k1"

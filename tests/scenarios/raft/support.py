@@ -9,12 +9,12 @@ from engine.base.duration import MILLISECOND
 from engine.base.streams import Stream
 from engine.protocols.log import Entry, Log
 from engine.protocols.store import Command
-from scenarios.raft import messages as m
-from scenarios.raft.membership import Membership
-from scenarios.raft.messages import Snapshot
-from scenarios.raft.params import RaftParams
-from scenarios.raft.server import Server
-from scenarios.raft.stores import NOBODY, Ask
+from scenarios.raft.protocol import messages as m
+from scenarios.raft.protocol.membership import Membership
+from scenarios.raft.protocol.messages import Snapshot
+from scenarios.raft.protocol.params import RaftParams
+from scenarios.raft.protocol.server import Server
+from scenarios.raft.protocol.stores import NOBODY, Ask
 from tests.support.handlers import (
     expire,
     receive,

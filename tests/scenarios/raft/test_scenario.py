@@ -15,10 +15,10 @@ from engine.views.causal_chains import first_event_about
 from engine.views.framing import Framer
 from engine.views.messages.traffic import spacetime
 from scenarios.launch import launch
-from scenarios.raft.cluster import current_leader, servers
-from scenarios.raft.messages import Snapshot, Vote
-from scenarios.raft.tutorials import FIGURE_8_SCRIPT
-from scenarios.raft.views import agent_row, logs_view, main_view
+from scenarios.raft.commentary.tutorials import FIGURE_8_SCRIPT
+from scenarios.raft.protocol.messages import Snapshot, Vote
+from scenarios.raft.queries.cluster import current_leader, servers
+from scenarios.raft.screen.views import agent_row, logs_view, main_view
 from swarmscope import simulate
 from tests.scenarios.raft.support import TIMEOUT, Cluster
 from tests.support.invariants import violated

@@ -2,9 +2,9 @@
 
 import re
 
-from scenarios.raft import cluster
-from scenarios.raft.faults import MISBEHAVIOURS
-from scenarios.raft.views import logs_view
+from scenarios.raft.checks.faults import MISBEHAVIOURS
+from scenarios.raft.queries import cluster
+from scenarios.raft.screen.views import logs_view
 
 PARAMS = [
     {"servers": 3, "snapshot_every": 4},

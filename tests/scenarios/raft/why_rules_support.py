@@ -4,8 +4,8 @@ from engine.base.duration import MILLISECOND
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import HarmPeriod, ReportedHarm
-from scenarios.raft import messages
-from scenarios.raft.why.hooks import REASONS
+from scenarios.raft.commentary.why.hooks import REASONS
+from scenarios.raft.protocol import messages
 from tests.support.guilty_faults import history_of
 from tests.support.moments import run_until
 from tests.support.stated_rules import arrivals, text_of

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from scenarios.scaling import messages
-from scenarios.scaling.client import Client
-from scenarios.scaling.coordinator import Coordinator
-from scenarios.scaling.records import Task, WorkerRecord
-from scenarios.scaling.worker import Worker
+from scenarios.scaling.protocol import messages
+from scenarios.scaling.protocol.client import Client
+from scenarios.scaling.protocol.coordinator import Coordinator
+from scenarios.scaling.protocol.records import Task, WorkerRecord
+from scenarios.scaling.protocol.worker import Worker
 from tests.support.planted import without
 
 

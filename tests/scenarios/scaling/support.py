@@ -10,10 +10,10 @@ from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from scenarios.scaling.messages import NORMAL, Heartbeat, Result, Submit
-from scenarios.scaling.records import WorkerRecord
-from scenarios.scaling.why.agents import running_agent, stopped_agent
-from scenarios.scaling.why.attacks import attack
+from scenarios.scaling.commentary.why.agents import running_agent, stopped_agent
+from scenarios.scaling.commentary.why.attacks import attack
+from scenarios.scaling.protocol.messages import NORMAL, Heartbeat, Result, Submit
+from scenarios.scaling.protocol.records import WorkerRecord
 from tests.support.guilty_faults import history_of
 from tests.support.handlers import agent_named, receive, set_time, started_run
 from tests.support.stated_rules import text_of

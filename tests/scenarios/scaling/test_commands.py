@@ -13,8 +13,8 @@ from engine.base.commands.grammar import parse
 from engine.base.errors import CommandError, StateError
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.scaling import cluster
-from scenarios.scaling.params import POLICIES
+from scenarios.scaling.protocol.params import POLICIES
+from scenarios.scaling.queries import cluster
 from scenarios.scaling.scenario import Scaling
 from tests.support.engine import puppet_run
 

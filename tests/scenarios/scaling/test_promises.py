@@ -3,8 +3,8 @@
 import pytest
 from msgspec.structs import replace
 
-from scenarios.scaling.client import Client
-from scenarios.scaling.coordinator import Coordinator
+from scenarios.scaling.protocol.client import Client
+from scenarios.scaling.protocol.coordinator import Coordinator
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -3,8 +3,9 @@
 import re
 from statistics import fmean
 
-from scenarios.scaling import cluster, notes
-from scenarios.scaling.views import agent_row
+from scenarios.scaling.protocol import notes
+from scenarios.scaling.queries import cluster
+from scenarios.scaling.screen.views import agent_row
 
 PARAMS = [
     {"policy": "fixed", "detector": "timeout", "retries": 0},

@@ -1,8 +1,8 @@
 """Planted bugs in the scheduler and its workers."""
 
-from scenarios.scheduling import notes
-from scenarios.scheduling.scheduler import Scheduler
-from scenarios.scheduling.worker import Worker
+from scenarios.scheduling.protocol import notes
+from scenarios.scheduling.protocol.scheduler import Scheduler
+from scenarios.scheduling.protocol.worker import Worker
 from tests.support.planted import without
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from scenarios.scheduling.messages import SCHEDULER, Result
-from scenarios.scheduling.scheduler import Scheduler
-from scenarios.scheduling.worker import Worker
+from scenarios.scheduling.protocol.messages import SCHEDULER, Result
+from scenarios.scheduling.protocol.scheduler import Scheduler
+from scenarios.scheduling.protocol.worker import Worker
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

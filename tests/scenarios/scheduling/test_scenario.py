@@ -3,8 +3,8 @@
 import pytest
 
 from engine.base.errors import CommandError, ParameterError
-from scenarios.scheduling.params import POLICIES
-from scenarios.scheduling.policies import ListScheduling
+from scenarios.scheduling.protocol.params import POLICIES
+from scenarios.scheduling.protocol.policies import ListScheduling
 from tests.scenarios.scheduling.planted import CountsEveryResult, ReliesOnResults
 from tests.scenarios.scheduling.support import notes, run, task_file
 from tests.support.invariants import violated
@@ -97,13 +97,13 @@ def test_a_lost_result_violates_liveness_if_it_is_never_repeated():
 
 
 def test_ignoring_capabilities_violates_an_invariant(monkeypatch):
-    monkeypatch.setattr("scenarios.scheduling.policies._may_run", lambda record, worker: True)
+    monkeypatch.setattr("scenarios.scheduling.protocol.policies._may_run", lambda record, worker: True)
     assert violated(run(count=60)) == ["capabilities-match"]
 
 
 def test_ignoring_dependencies_violates_an_invariant(monkeypatch):
     monkeypatch.setattr(ListScheduling, "add", lambda self, records, now: [*map(self.enqueue, records[-1:])])
-    monkeypatch.setattr("scenarios.scheduling.records.TaskRecord.inputs_ready", lambda *args: 0)
+    monkeypatch.setattr("scenarios.scheduling.protocol.records.TaskRecord.inputs_ready", lambda *args: 0)
     assert "dependencies-first" in violated(run(workload="dag", count=4, until=0.2))
 
 

@@ -1,11 +1,11 @@
 """Planted bugs in the clients, the workers, the auditor and the parties, for `hunt` to find."""
 
-from scenarios.security import identity
-from scenarios.security import messages as m
-from scenarios.security.auditor import Auditor
-from scenarios.security.client import Client
-from scenarios.security.party import Party
-from scenarios.security.worker import Worker
+from scenarios.security.protocol import identity
+from scenarios.security.protocol import messages as m
+from scenarios.security.protocol.auditor import Auditor
+from scenarios.security.protocol.client import Client
+from scenarios.security.protocol.party import Party
+from scenarios.security.protocol.worker import Worker
 from tests.support.planted import without
 
 

@@ -1,7 +1,7 @@
 """Helpers for the tests of the `security` scenario."""
 
 from scenarios.launch import launch
-from scenarios.security.params import DEFENCES
+from scenarios.security.protocol.params import DEFENCES
 
 UNDEFENDED = dict.fromkeys(DEFENCES, False)
 

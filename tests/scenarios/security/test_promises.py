@@ -2,8 +2,8 @@
 
 import pytest
 
-from scenarios.security import messages
-from scenarios.security.worker import Worker
+from scenarios.security.protocol import messages
+from scenarios.security.protocol.worker import Worker
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

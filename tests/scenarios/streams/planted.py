@@ -2,10 +2,10 @@
 
 from msgspec.structs import replace
 
-from scenarios.streams.broker import Broker
-from scenarios.streams.consumer import Consumer
-from scenarios.streams.controller import Controller
-from scenarios.streams.coordinator import Coordinator
+from scenarios.streams.protocol.broker import Broker
+from scenarios.streams.protocol.consumer import Consumer
+from scenarios.streams.protocol.controller import Controller
+from scenarios.streams.protocol.coordinator import Coordinator
 from tests.support.planted import without
 
 

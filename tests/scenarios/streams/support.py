@@ -1,7 +1,7 @@
 """Helpers for running the streams scenario and reading its state."""
 
 from scenarios.launch import launch
-from scenarios.streams import cluster
+from scenarios.streams.queries import cluster
 
 
 def run(script="", until=None, seed=1, **params):

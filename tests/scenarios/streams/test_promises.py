@@ -2,8 +2,8 @@
 
 import pytest
 
-from scenarios.streams.broker import Broker
-from scenarios.streams.orchestrator import Orchestrator
+from scenarios.streams.protocol.broker import Broker
+from scenarios.streams.protocol.orchestrator import Orchestrator
 from tests.scenarios.streams.planted import AcksBeforeReplicating
 from tests.support.planted import Planted, assert_violates
 

@@ -9,8 +9,8 @@ import pytest
 from engine.base.errors import CommandError, ParameterError
 from engine.tools.hunt.trial import repair_commands
 from scenarios.launch import launch
-from scenarios.streams.assignors import ASSIGNORS
-from scenarios.streams.schema_input import DEFAULT_SCHEMA
+from scenarios.streams.protocol.assignors import ASSIGNORS
+from scenarios.streams.protocol.schema_input import DEFAULT_SCHEMA
 from tests.scenarios.streams import planted
 from tests.scenarios.streams.support import agent, lost_commands, notes, run, stored_commands
 from tests.support.commands import try_command

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from scenarios.voting import messages as m
-from scenarios.voting.roles import Chair, Voter
+from scenarios.voting.protocol import messages as m
+from scenarios.voting.protocol.roles import Chair, Voter
 
 
 class CountsRepeats(Chair):

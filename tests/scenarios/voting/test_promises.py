@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.voting.roles import Chair
+from scenarios.voting.protocol.roles import Chair
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

@@ -1,9 +1,9 @@
 """Planted bugs in workflow orchestration."""
 
-from scenarios.workflow import messages
-from scenarios.workflow.orchestrator import Orchestrator
-from scenarios.workflow.service import Service
-from scenarios.workflow.worker import Worker
+from scenarios.workflow.protocol import messages
+from scenarios.workflow.protocol.orchestrator import Orchestrator
+from scenarios.workflow.protocol.service import Service
+from scenarios.workflow.protocol.worker import Worker
 from tests.support.planted import without
 
 

@@ -15,7 +15,7 @@ from engine.declarations.profile_spec import ProfileParams
 from engine.declarations.scenario import Scenario
 from engine.tools.profile.runner import ProfiledRun, encoded_size
 from scenarios.launch import read_script
-from scenarios.raft.messages import Vote
+from scenarios.raft.protocol.messages import Vote
 from scenarios.registry import find
 from tests.support.cli import command_error, command_output
 

@@ -14,7 +14,7 @@ from engine.base.plural import plural
 from engine.declarations.work import work_of
 from scenarios.catalog import CATALOG
 from scenarios.launch import launch
-from scenarios.pow.views import block_tree
+from scenarios.pow.screen.views import block_tree
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.fault_answers import Demo

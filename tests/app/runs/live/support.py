@@ -12,7 +12,7 @@ from engine.declarations.decorators import Experiment
 from engine.declarations.scenario import ComparedSide
 from engine.simulation import Simulation
 from scenarios.common.side_by_side import SideBySide
-from scenarios.gossip.params import GossipParams
+from scenarios.gossip.protocol.params import GossipParams
 from scenarios.gossip.scenario import Gossip
 from tests.support.chains import chain, line, main
 

@@ -9,9 +9,9 @@ from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.commands import command_headline
 from engine.views.events import lines_of_event
 from scenarios.launch import read_script
-from scenarios.pbft import notes
+from scenarios.pbft.commentary.why.hooks import REASONS
+from scenarios.pbft.protocol import notes
 from scenarios.pbft.scenario import Pbft
-from scenarios.pbft.why.hooks import REASONS
 from tests.support.guilty_faults import history_of
 from tests.support.questions import Moment
 

@@ -16,9 +16,9 @@ from scenarios.common.tasks import read_tasks
 from scenarios.common.traces import read_trace_file
 from scenarios.inputs.excerpts import input_excerpts
 from scenarios.inputs.topology import read_topology
-from scenarios.knowledge.datasets import initial_facts
+from scenarios.knowledge.protocol.datasets import initial_facts
 from scenarios.launch import launch
-from scenarios.voting.preflib import read_preflib
+from scenarios.voting.protocol.preflib import read_preflib
 from tests.scenarios.workflow.support import machine, state
 
 pytestmark = pytest.mark.integration

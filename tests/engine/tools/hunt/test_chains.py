@@ -11,7 +11,7 @@ from engine.tools.hunt.hunter import Hunter
 from engine.tools.hunt.search_space import SearchSpace
 from engine.tools.hunt.strategies import CHAIN_STRATEGIES, LOCAL, STRATEGIES, TITLE_STRATEGIES, TrialPlan, run_plan
 from engine.tools.hunt.trial import TrialResult
-from scenarios.raft.server import Server
+from scenarios.raft.protocol.server import Server
 from scenarios.registry import find
 from tests.scenarios.raft.planted import TruncatesOnlyInMemory
 from tests.scenarios.raft.reported import ChangesBeforeNoOp, KeepsLeaseDuringTransfer

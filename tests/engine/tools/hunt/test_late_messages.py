@@ -8,7 +8,7 @@ import pytest
 
 from engine.tools.hunt.hunter import Hunter
 from engine.tools.hunt.search_space import SearchSpace
-from scenarios.raft.server import Server
+from scenarios.raft.protocol.server import Server
 from scenarios.registry import find
 from tests.scenarios.raft.planted import ConfirmsReadsWithOldReplies, CountsOldReplies, CountsOldVotes
 from tests.support.planted import Planted, with_fault

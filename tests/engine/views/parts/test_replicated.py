@@ -4,7 +4,7 @@ import pytest
 
 from engine.views.parts.replicated import chain_view
 from scenarios.launch import launch
-from scenarios.pbft import cluster
+from scenarios.pbft.queries import cluster
 
 
 @pytest.mark.parametrize(("isolated", "sides"), [("r3", 2), ("r0", 1)])

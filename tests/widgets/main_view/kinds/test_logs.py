@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import LogRow, Logs
 from scenarios.launch import launch
-from scenarios.raft.views import main_view
+from scenarios.raft.screen.views import main_view
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.text import line_cells
 from widgets.kit.viewport import DEFAULT_VIEWPORT

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.viewdata.main_view import MatrixCell, Poll, Polls
 from scenarios.launch import launch
-from scenarios.paxos.views import main_view
+from scenarios.paxos.screen import main_view
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
 from widgets.main_view import layout

@@ -8,7 +8,7 @@ from app.ui.screens.live.controls.view_filter import filter_view
 from engine.base.viewdata.passages import Obstacle
 from engine.runtime.events import MESSAGE
 from engine.views.framing import Framer
-from scenarios.pow.messages import Inv
+from scenarios.pow.protocol.messages import Inv
 from tests.support.demos import demo, recorded_demo, watch
 from tests.support.traffic import arrow_rows, below_arrows, diagram_lines, message, network, texts
 from widgets.messages.flow.diagram import FlowDiagram

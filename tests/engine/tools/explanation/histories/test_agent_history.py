@@ -107,7 +107,7 @@ def test_no_fault_leaves_a_history_as_the_trace_drops_its_events(fault):
 
 
 def test_a_message_that_a_byzantine_mode_takes_is_not_lost(monkeypatch):
-    monkeypatch.setattr("scenarios.membership.faults.QUEUED", None)  # as a user's mode would return
+    monkeypatch.setattr("scenarios.membership.checks.faults.QUEUED", None)  # as a user's mode would return
     sim = history_of("membership", 15170, ["at 4s byzantine m4 overloaded"], 30).sim
     own, peer = (texts(history_of_agent(sim, sim.ids[name]))[0] for name in ("m4", "m1"))
     assert "69 of 75 messages to m4 were intercepted by the Byzantine mode: ack (30)" in own

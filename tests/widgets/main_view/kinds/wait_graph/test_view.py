@@ -7,7 +7,7 @@ import pytest
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import WaitEdge, WaitGraph, WaitNode
 from scenarios.launch import launch
-from scenarios.negotiation import views
+from scenarios.negotiation.screen import views
 from tests.widgets.main_view.support import inks_of, text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
 from widgets.main_view.kinds.wait_graph import view as wait_graph

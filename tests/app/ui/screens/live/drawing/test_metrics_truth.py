@@ -12,9 +12,9 @@ from engine.base.duration import SECOND
 from engine.declarations.recent import MeanLatency, Percentile, Ratio
 from engine.declarations.work import work_of
 from engine.simulation import Simulation
-from scenarios.pow import cluster as pow_cluster
-from scenarios.pow.chain import short_id
-from scenarios.scaling.cluster import waiting_arrivals
+from scenarios.pow.protocol.chain import short_id
+from scenarios.pow.queries import cluster as pow_cluster
+from scenarios.scaling.queries.cluster import waiting_arrivals
 from tests.support.app import NARROW, WIDE, open_live_screen
 from tests.support.random_faults import demo_screen, faulty_run, play_until, read
 from tests.support.scenarios import NAMES, SINGLE

@@ -4,7 +4,7 @@ import pytest
 
 from app.ui.screens.live.why.why import StoryScreen, WhyScreen
 from engine.runtime.events import MESSAGE
-from scenarios.pbft.messages import Prepare
+from scenarios.pbft.protocol.messages import Prepare
 from tests.support.app import NARROW, press, selection_line, settle
 from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence
 

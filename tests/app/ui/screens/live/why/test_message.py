@@ -9,8 +9,8 @@ import pytest
 from app.ui.screens.live.why.message import MessageScreen, details_of_event, details_of_message
 from app.ui.screens.live.why.why import WhyScreen
 from engine.runtime.events import IN_FLIGHT, KIND, NUMBER
-from scenarios.pow.chain import decode_target
-from scenarios.pow.cluster import canonical_chain
+from scenarios.pow.protocol.chain import decode_target
+from scenarios.pow.queries.cluster import canonical_chain
 from tests.support.app import forward, open_live_screen, press, screen_text, settle
 from widgets.inspector.message_details import page_lines
 from widgets.kit.text import line_cells

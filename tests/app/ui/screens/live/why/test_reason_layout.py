@@ -4,8 +4,8 @@ import pytest
 
 from app.ui.screens.live.why.reason_pane import ReasonPane
 from engine.tools.explanation.reasons.statements import by_rule
-from scenarios.pbft import notes
-from scenarios.pbft.why.hooks import REASONS
+from scenarios.pbft.commentary.why.hooks import REASONS
+from scenarios.pbft.protocol import notes
 from tests.support.app import NARROW, WIDE, press, render_screen, resize, screen_text, settle
 from tests.support.why_dialogs import demo_at, dialog_text, select_sentence
 from widgets.messages.sequence import SequencePane

@@ -6,9 +6,9 @@ from app.ui.screens.live.why.why import StoryScreen, WhyScreen
 from engine.base.duration import NEVER, SECOND
 from engine.runtime.events import KIND, Kind
 from scenarios import reasons
-from scenarios.pbft import notes
+from scenarios.pbft.commentary.why.hooks import REASONS
+from scenarios.pbft.protocol import notes
 from scenarios.pbft.scenario import Pbft
-from scenarios.pbft.why.hooks import REASONS
 from tests.support.app import NARROW, press, screen_text, settle, within
 from tests.support.guilty_faults import history_of
 from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence

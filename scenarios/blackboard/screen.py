@@ -1,0 +1,191 @@
+"""The views of the blackboard scenario: the board, the agenda, the agent rows and the status line."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from msgspec.structs import replace
+
+from engine.base.plural import plural
+from engine.base.tone import Tone
+from engine.base.viewdata.formatting import format_percent
+from engine.base.viewdata.main_view import BarRow, Bars, Blackboard, BlackboardEntry, EntryStatus, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
+from engine.views.memoize import memoize
+from engine.views.messages.traffic import spacetime
+from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
+from scenarios.blackboard.commentary.stories import WrongGuess
+from scenarios.blackboard.protocol.controller import Controller
+from scenarios.blackboard.protocol.entries import FILLS_CELL, Entry, Kind, hypothesis_name, with_dependents
+from scenarios.blackboard.protocol.identification import latest_posterior
+from scenarios.blackboard.protocol.messages import BOARD, CONTROLLER, Change
+from scenarios.blackboard.protocol.source import MAX_RATING, Source
+from scenarios.blackboard.protocol.sudoku.grid import grid_of
+from scenarios.blackboard.protocol.sudoku.puzzles import CELLS
+from scenarios.blackboard.queries.cluster import board_of, controller_of
+from scenarios.blackboard.queries.run import BlackboardRun
+
+MAX_LANES = 12  # agents in the sequence diagram
+MAX_REMARKS = 60  # older ones are not shown
+RETRACTION_RECORDS = 2  # retracted entries stay visible for this many records
+PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
+OUTAGE_RANK = 45
+
+_STATUS_BY_KIND: dict[Kind, EntryStatus] = {"clue": "given", "guess": "assumed"}
+
+
+def main_view(sim: BlackboardRun) -> StageView:
+    """Return the main view: the board with its agenda, and the sequence diagram."""
+    is_sudoku = sim.params.problem == "sudoku"
+    title, problem = "Sudoku" if is_sudoku else "Identification", board_of(sim).topic.epoch
+    board = Blackboard(
+        f"{title} {problem:,}" if problem > 1 else title,
+        _entry_views(sim),
+        _agenda(sim),
+        beliefs=None if is_sudoku else _beliefs(sim),
+        host=BOARD,
+    )
+    story = sim.fault_log.stories.current
+    if isinstance(story, WrongGuess) and story.entry and board.find(f"entry {story.entry.number}"):
+        board = replace(board, subject=story.entry.number, dependents=story.dependents)
+    return StageView("Blackboard", (board, spacetime(sim, sim.present()[:MAX_LANES])))
+
+
+def _recently_retracted(sim: BlackboardRun) -> dict[int, Entry]:
+    changes = [record for record in board_of(sim).topic.records[-RETRACTION_RECORDS:] if isinstance(record, Change)]
+    return {entry.number: entry for change in changes for entry in change.retracted}
+
+
+@memoize(lambda sim: (sim.restores, board_of(sim).topic.end))
+def _entry_views(sim: BlackboardRun) -> tuple[BlackboardEntry, ...]:
+    """Return the entries on the board and those that were just retracted, oldest first."""
+    entries = board_of(sim).contents.entries
+    retracted = _recently_retracted(sim)
+    statuses: dict[int, EntryStatus] = dict.fromkeys(retracted, "retracted")
+    statuses |= dict.fromkeys(_contradiction(sim), "conflicting")
+    hidden = set([number for number, entry in entries.items() if entry.kind == "remark"][:-MAX_REMARKS])
+    return tuple(
+        BlackboardEntry(
+            number,
+            entry.text,
+            sim.names[entry.author],
+            entry.author,
+            statuses.get(number) or _STATUS_BY_KIND.get(entry.kind, "derived"),
+            entry.support,
+            cell=entry.cell if entry.kind in FILLS_CELL else None,
+            digit=entry.value,
+        )
+        for number, entry in sorted((entries | retracted).items())
+        if number not in hidden
+    )
+
+
+def _contradiction(sim: BlackboardRun) -> tuple[int, ...]:
+    return grid_of(board_of(sim).contents.entries).contradiction if sim.params.problem == "sudoku" else ()
+
+
+def _rating(sim: BlackboardRun, source: int) -> int:
+    """Return the rating of `source` on the agenda, or 0 if the source or the controller has stopped."""
+    is_current = sim.lifecycle.is_up(source) and sim.lifecycle.is_up(CONTROLLER)
+    return controller_of(sim).agenda.get(source, 0) if is_current else 0
+
+
+def _agenda(sim: BlackboardRun) -> Bars:
+    """Return a bar for each source's latest rating."""
+    controller = controller_of(sim)
+    rows = []
+    for agent in sim.present():
+        if isinstance(sim.agents[agent], Source):
+            rating = _rating(sim, agent)
+            text, tone = _agenda_label(sim, controller, agent)
+            rows.append(BarRow(sim.names[agent], rating, text, agent=agent, tone=tone))
+    return Bars("Agenda", tuple(rows), "ratings", full=MAX_RATING)
+
+
+def _agenda_label(sim: BlackboardRun, controller: Controller, source: int) -> tuple[str, Tone]:
+    """Return the text after a source's bar, and its tone. Short texts are padded, so the bars keep their scale."""
+    if stopped := stopped_label(sim, source):
+        return stopped
+    if not sim.lifecycle.is_up(CONTROLLER):
+        return "    ", "dim"
+    rating = _rating(sim, source)
+    if controller.activation is not None and controller.activation.assignee == source:
+        return "runs", "plain"
+    if controller.is_demoted(source):
+        return "last", "warn"
+    return (f"{rating:<4}", "plain") if rating else ("    ", "dim")
+
+
+def _beliefs(sim: BlackboardRun) -> Bars:
+    """Return a bar for the probability of each hypothesis."""
+    latest = latest_posterior(board_of(sim).contents.entries)
+    count = sim.params.hypotheses
+    probabilities = latest.probabilities if latest else (1 / count,) * count
+    rows = [
+        BarRow(hypothesis_name(index), value, format_percent(value), tone="good" if value > 0.5 else "plain")
+        for index, value in enumerate(probabilities)
+    ]
+    return Bars("Hypotheses", tuple(rows), full=1.0)
+
+
+def detail(sim: BlackboardRun, key: str) -> Words | None:
+    """Return the details of the selected entry: its author, its dependents and its support."""
+    entries = board_of(sim).contents.entries
+    known = entries | _recently_retracted(sim)
+    entry = next((entry for number, entry in known.items() if key == f"entry {number}"), None)
+    if entry is None:
+        return None
+    lines: list[tuple[str, Tone]] = [(_origin(sim, entry), "plain")]
+    if entry.number in entries:
+        dependents = len(with_dependents(entries, entry.number)) - 1
+        lines.append((f"supports {plural(dependents, 'entry')}, directly or not", "plain"))
+    else:
+        lines.append(("retracted", "bad"))
+    if entry.support:
+        lines.append(("rests on", "dim"))
+        support = [known[number] for number in entry.support if number in known]
+        lines += [(f"{other.number}: {other.text}, {_origin(sim, other)}", "plain") for other in support]
+    return Words(f"{key}: {entry.text}", tuple(lines))
+
+
+def _origin(sim: BlackboardRun, entry: Entry) -> str:
+    if entry.kind == "clue":
+        return "a clue"
+    return f"{'assumed' if entry.kind == 'guess' else 'posted'} by {sim.names[entry.author]}"
+
+
+def agent_row(sim: BlackboardRun, agent: Agent) -> AgentRow:
+    """Return the row of `agent` in the Agents pane."""
+    controller = controller_of(sim)
+    if isinstance(agent, Controller):
+        assignee = agent.activation.assignee if agent.activation else None
+        return row_of(sim, agent, "waiting" if assignee is None else f"→ {sim.names[assignee]}", tone="accent")
+    if not isinstance(agent, Source):
+        return row_of(sim, agent, "open" if board_of(sim).contents.is_open else "closed", tone="accent")
+    state = "working" if agent.is_working else "ready" if controller.agenda.get(agent.id) else "idle"
+    posted, strikes = sim.meters.value(f"entries by {agent.id}"), controller.strikes.get(agent.id, "")
+    cells = {"posted": posted, "strikes": strikes}
+    return row_of(sim, agent, state, cells, tone="good" if agent.is_working else "plain")
+
+
+def headlines(sim: BlackboardRun) -> Iterator[Headline]:
+    """Yield the status line: the progress on the problem, or why there is none."""
+    contents = board_of(sim).contents
+    if not contents.is_open:
+        return
+    if stopped := [sim.names[agent] for agent in (BOARD, CONTROLLER) if not sim.lifecycle.is_up(agent)]:
+        yield Headline((f"The {stopped[0]} is not running",), "warn", OUTAGE_RANK)
+    elif sim.network.blocks(BOARD, CONTROLLER) or sim.network.blocks(CONTROLLER, BOARD):
+        yield Headline(("The controller is cut off from the board",), "warn", OUTAGE_RANK)
+    elif sim.params.problem == "sudoku":
+        if contradiction := _contradiction(sim):
+            text = f"Contradiction between {plural(len(contradiction), 'entry')}, marked !"
+            yield Headline((text, "Contradiction"), "warn", OUTAGE_RANK)
+        else:
+            filled = len(grid_of(contents.entries).filled)
+            yield Headline((f"{filled} of {len(CELLS)} cells are filled",), "accent", PROGRESS_RANK)
+    elif latest := latest_posterior(contents.entries):
+        text = f"Leading hypothesis after {plural(len(latest.support), 'observation')}: {latest.text}"
+        yield Headline((text, latest.text), "accent", PROGRESS_RANK)

@@ -1,0 +1,102 @@
+"""The metrics of the CRDT scenario, the observers that feed them, and their theoretical values."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from msgspec import msgpack
+
+from engine.declarations.decorators import counter, hears, metric, sees
+from engine.declarations.scenario import Scenario
+from engine.declarations.theory import Theory
+from engine.runtime.trace.trace import Noted
+from scenarios.crdt.protocol import messages as m
+from scenarios.crdt.protocol import notes
+from scenarios.crdt.protocol.conflicts import Update, can_be_lost, explain, is_cancelled, is_conflict, subject_of
+from scenarios.crdt.protocol.params import CrdtParams
+from scenarios.crdt.queries.cluster import divergent_replicas, reference_replica, replica_of, replicas_of
+from scenarios.crdt.queries.history import history_of
+from scenarios.crdt.queries.run import CrdtRun
+
+_encode = msgpack.Encoder().encode
+
+
+class CrdtMetrics(Scenario):
+    """The updates, their conflicts, and the cost of replication."""
+
+    params: CrdtParams
+
+    @hears(notes.Updated)
+    def observe_update(self, sim: CrdtRun, noted: Noted[notes.Updated]) -> None:
+        replica, history = replica_of(sim, noted.agent), history_of(sim)
+        clock = replica.clock.copy()
+        request, operation = noted.data.request, noted.data.operation
+        update = Update(replica.id, clock[replica.id], clock, request, operation, subject_of(request, operation))
+        history.record(update)
+        sim.meters.count("updates")
+        if can_be_lost(update) and is_cancelled(update, replica.payload):  # an add after the element's removal
+            sim.note(replica.id, notes.Lost(notes.describe(update.request), update.origin))
+        elif history.register_conflicts(update):
+            sim.meters.count("conflicts")
+
+    @hears(notes.Merged)
+    def observe_merge(self, sim: CrdtRun, noted: Noted[notes.Merged]) -> None:
+        replica, history = replica_of(sim, noted.agent), history_of(sim)
+        for first, second in history.combined_pairs(noted.data.old_clock, replica.clock):
+            if history.add_merge(first, second, noted, len(replicas_of(sim))) and is_conflict(first, second):
+                updates = notes.describe(first.request), notes.describe(second.request)
+                sim.note(replica.id, notes.Resolved(*updates, explain(first, second)))
+        for update in history.take_lost(replica.clock, replica.payload):
+            sim.note(replica.id, notes.Lost(notes.describe(update.request), update.origin))
+
+    @sees(m.State, m.Delta)
+    def observe_payload(self, sim: CrdtRun, sender: int, message: m.State | m.Delta) -> None:
+        sim.meters.count("bytes sent", len(_encode((message.clock, message.payload.stored()))))
+
+    @sees(m.Operations)
+    def observe_operations(self, sim: CrdtRun, sender: int, message: m.Operations) -> None:
+        sim.meters.count("bytes sent", len(_encode((message.clock, message.operations))))
+
+    updates = counter("updates", "updates made at any replica, generated or by command", counts_operations=True)
+    conflicts = counter("conflicts", "updates that are concurrent with an earlier one, and do not commute with it")
+    lost_updates = counter(
+        notes.Lost,
+        "updates cancelled by one that had not observed them: writes to an lww-register, and adds to a 2p-set",
+        theory="k − 1 of k concurrent writes to an lww-register",
+    )
+
+    @metric(unit="replicas", theory="0 once all updates are delivered")
+    def divergent(self, sim: CrdtRun) -> int:
+        """Replicas whose value differs from that of the first running one, including those that are down."""
+        return len(divergent_replicas(sim))
+
+    @metric(is_name=True)
+    def value(self, sim: CrdtRun) -> str:
+        """Value of the first running replica, as text."""
+        return reference_replica(sim).value
+
+    @metric(unit="B")
+    def metadata_bytes(self, sim: CrdtRun) -> int:
+        """Size of the first replica's state and vector clock in MessagePack, minus the size of its value."""
+        replica = replicas_of(sim)[0]
+        return len(_encode((dict(replica.clock), replica.payload.stored()))) - len(_encode(replica.payload.values()))
+
+    bytes_sent = counter("bytes sent", "size of all states, deltas and operations sent, in MessagePack", unit="B")
+
+    def theories(self, sim: CrdtRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
+        first, *others = replicas_of(sim)
+        is_delivered = all(replica.clock == first.clock for replica in others)
+        return {
+            "divergent": Theory(0) if is_delivered else Theory(withheld="some replicas lack updates", trend=0),
+            "lost_updates": self._lost_updates_theory(sim),
+        }
+
+    def _lost_updates_theory(self, sim: CrdtRun) -> Theory:
+        if self.params.type == "2p-set":
+            return Theory(withheld="every add that no remove of its element has observed is lost")
+        if self.params.type != "lww-register":
+            return Theory(0)
+        if not history_of(sim).is_in_rounds:
+            return Theory(withheld="the writes do not form groups of k concurrent ones with different values")
+        return Theory(sim.meters.value("conflicts"))  # a group of k writes has k − 1 conflicts

@@ -1,0 +1,109 @@
+r"""The commands that update a replica.
+
+The text of a command is the rest of its line, up to 1,000 characters. Write it as a JSON string to keep spaces at its
+ends, a leading quote or a `#`, as in `insert r1 0 "say \"hi\" "`. Positions count Unicode code points from 0. Removing
+an element that the replica does not have changes nothing, and gives a warning.
+"""
+
+from __future__ import annotations
+
+from engine.base.errors import CommandError, abbreviate
+from engine.base.numbers import read_integer
+from engine.base.plural import plural
+from engine.declarations.decorators import arg, command
+from engine.declarations.scenario import Scenario
+from scenarios.crdt.protocol.datatypes.base import Request, Verb
+from scenarios.crdt.protocol.params import PAYLOADS, CrdtParams
+from scenarios.crdt.protocol.replica import Replica
+from scenarios.crdt.queries.cluster import replica_of
+from scenarios.crdt.queries.run import CrdtRun
+
+MAX_TEXT = 1000  # characters in one command
+MAX_AMOUNT = 10**12
+
+_REPLICA = arg("agent", "the replica that makes the update")
+_ELEMENT = arg("text", "an element of a set, or a whole number for a counter")
+_POSITION = arg("int", "the number of characters before it; 0 is the start")
+
+
+class CrdtCommands(Scenario):
+    """Commands that validate an update, and give it to a replica."""
+
+    params: CrdtParams
+
+    @command("add r1 milk", replica=_REPLICA, element=_ELEMENT)
+    def add(self, sim: CrdtRun, replica: int, element: str) -> None:
+        """Add an element to a set, or a number to a counter."""
+        self._target(sim, replica, "add").update(self._element_request("add", element))
+
+    @command("remove r1 milk", replica=_REPLICA, element=_ELEMENT)
+    def remove(self, sim: CrdtRun, replica: int, element: str) -> None:
+        """Remove an element from a set, or subtract a number from a counter."""
+        target, request = self._target(sim, replica, "remove"), self._element_request("remove", element)
+        if self.params.type == "pn-counter" or element in target.payload.values():
+            target.update(request)
+        else:
+            sim.warn(f"{target.name} does not have {abbreviate(element)!r}, so nothing is removed")
+
+    @command("set r1 blue", replica=_REPLICA, value=arg("text", "the new value"))
+    def set(self, sim: CrdtRun, replica: int, value: str) -> None:
+        """Write a value to a register."""
+        self._target(sim, replica, "set").update(Request("set", _checked_text(value)))
+
+    @command("insert r1 0 hello", replica=_REPLICA, position=_POSITION, text=arg("text", "the text to insert"))
+    def insert(self, sim: CrdtRun, replica: int, position: int, text: str) -> None:
+        """Insert text into an rga; position 0 is the start."""
+        target = self._target(sim, replica, "insert")
+        length = len(target.value)
+        if not 0 <= position <= length:
+            raise CommandError(f"cannot insert at {position}: {_length_of(target)}; give a position from 0 to {length}")
+        target.update(Request("insert", _checked_text(text), position=position))
+
+    @command("delete r1 0 2", replica=_REPLICA, position=_POSITION, count=arg("int", "how many characters; default 1"))
+    def delete(self, sim: CrdtRun, replica: int, position: int, count: int = 1) -> None:
+        """Delete characters from an rga: a position, and a count (default 1)."""
+        target = self._target(sim, replica, "delete")
+        if count < 1:
+            raise CommandError(f"the count must be at least 1, not {count}")
+        if not 0 <= position <= len(target.value) - count:
+            raise CommandError(
+                f"cannot delete {plural(count, 'character')} at {position}: {_length_of(target)}, counted from 0"
+            )
+        target.update(Request("delete", amount=count, position=position))
+
+    def _target(self, sim: CrdtRun, agent: int, verb: Verb) -> Replica:
+        """Return the replica for an update. Raise CommandError if it is not running, or its type lacks `verb`."""
+        verbs = PAYLOADS[self.params.type].verbs
+        if verb not in verbs:
+            types = " or ".join(name for name, payload in PAYLOADS.items() if verb in payload.verbs)
+            raise CommandError(f"type={self.params.type} has no {verb}; use {' or '.join(verbs)}, or type={types}")
+        if not sim.lifecycle.is_up(agent):
+            remedy = "thaw" if sim.lifecycle.is_frozen(agent) else "restart"
+            raise CommandError(f"{sim.names[agent]} is not running; {remedy} it first")
+        return replica_of(sim, agent)
+
+    def _element_request(self, verb: Verb, text: str) -> Request:
+        if self.params.type != "pn-counter":
+            return Request(verb, _checked_text(text))
+        try:
+            amount = read_integer(text)
+        except OverflowError:
+            amount = None
+        if amount is None or not 0 < abs(amount) <= MAX_AMOUNT:
+            raise CommandError(
+                f"a pn-counter needs a whole number other than 0, up to {MAX_AMOUNT:,}, as in '{verb} r1 5'; "
+                f"found {abbreviate(text)!r}"
+            )
+        return Request(verb, amount=amount)
+
+
+def _checked_text(text: str) -> str:
+    if not text:
+        raise CommandError("the text is empty; give at least one character")
+    if len(text) > MAX_TEXT:
+        raise CommandError(f"the text has {len(text):,} characters, but the limit is {MAX_TEXT:,}")
+    return text
+
+
+def _length_of(replica: Replica) -> str:
+    return f"the text at {replica.name} has {plural(len(replica.value), 'character')}"

@@ -1,8 +1,0 @@
-"""The declaration of the protocol of the Byzantine generals."""
-
-from __future__ import annotations
-
-from engine.declarations.compliance.declaration import ProtocolSpec, Sends
-from scenarios.generals import messages as m
-
-PROTOCOL = ProtocolSpec("Byzantine generals", Sends("general", "general", m.Attack, m.Retreat))

@@ -1,0 +1,8 @@
+"""The declaration of the protocol of the Byzantine generals."""
+
+from __future__ import annotations
+
+from engine.declarations.compliance.declaration import ProtocolSpec, Sends
+from scenarios.generals.protocol import messages as m
+
+PROTOCOL = ProtocolSpec("Byzantine generals", Sends("general", "general", m.Attack, m.Retreat))

@@ -1,0 +1,81 @@
+"""Byzantine behaviours of gossip agents."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
+from scenarios.gossip.protocol.gossiper import Gossiper
+from scenarios.gossip.protocol.messages import (
+    MAX_TEXT_LENGTH,
+    Answer,
+    Checksum,
+    Entry,
+    Feedback,
+    Hello,
+    Pull,
+    Push,
+    Welcome,
+)
+from scenarios.gossip.protocol.notes import Heard
+from scenarios.gossip.queries import cluster
+from scenarios.gossip.queries.run import GossipRun
+
+LIE_SEPARATOR = ", says "  # A Byzantine agent appends this and its own name to the text of an update
+INVENTED_KEY = "lie of "  # followed by the name of the Byzantine agent
+
+
+class Silent(Misbehaviour):
+    """will keep updates to itself; it still receives and requests them, but sends no replies"""
+
+    def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
+        """Keep the updates and the advertisement in a request, but remove the request for a reply."""
+        if isinstance(message, (Pull, Hello, Checksum)):
+            return Welcome(message.advert)
+        return message.but(asks=False) if isinstance(message, Push) else message
+
+    def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
+        """Remove updates from pushes and drop feedback, so that only the agent's own requests remain."""
+        if isinstance(message, Push):
+            world_of(agent).meters.count("updates", -len(message.entries))
+            return message.but(entries=()) if message.asks else None
+        return None if isinstance(message, Feedback) else message
+
+
+class Falsifier(Misbehaviour):
+    """will alter the text of updates that it forwards; it keeps their versions"""
+
+    name: str = "liar"
+
+    def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
+        if not isinstance(message, (Push, Answer)):
+            return message
+        lie = f"{LIE_SEPARATOR}{agent.name}"
+        return message.but(entries=tuple([_falsify(entry, lie) for entry in message.entries]))
+
+
+class Fabricator(Misbehaviour):
+    """will invent an update and spread it"""
+
+    def begins(self, agent: Agent) -> None:
+        assert isinstance(agent, Gossiper)
+        report_action(agent)
+        agent.publish(Entry(f"{INVENTED_KEY}{agent.name}", 1, agent.id, "the ferry has sunk"))
+
+
+def is_false(update: Heard) -> bool:
+    """Return whether `update` has the marks of a `Falsifier` or a `Fabricator`."""
+    return LIE_SEPARATOR in update.text or update.key.startswith(INVENTED_KEY)
+
+
+def holders_of_false_text(sim: GossipRun, key: str) -> set[int]:
+    """Return the live agents that hold a text for `key` that a `Falsifier` has altered."""
+    live = [agent.id for agent in cluster.live_agents(sim)] if sim.lifecycle.misbehaved else []
+    entries = zip(live, cluster.entries_of(sim, live, key), strict=True)
+    return {agent for agent, entry in entries if entry and LIE_SEPARATOR in entry.text}
+
+
+def _falsify(entry: Entry, lie: str) -> Entry:
+    """Return `entry` with the suffix `lie` in place of any suffix that another Byzantine agent added."""
+    return entry.but(text=entry.text.partition(LIE_SEPARATOR)[0][: MAX_TEXT_LENGTH - len(lie)] + lie)

@@ -1,5 +1,0 @@
-"""The stories of gossip's faults and repairs. Each follows one update."""
-
-from scenarios.gossip.stories.choice import choose
-
-__all__ = ["choose"]

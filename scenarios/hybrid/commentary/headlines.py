@@ -1,0 +1,59 @@
+"""The status line of a hybrid run: slashable validators, lagging finality and a committee's view change."""
+
+from collections.abc import Iterator
+
+from engine.base.plural import abbreviate_list
+from engine.base.viewdata.panes import Headline
+from engine.protocols.embedding import GuestTimer
+from engine.runtime.liveness.stalls import stall_of
+from engine.simulation import Simulation
+from engine.views.headline import BROKEN, CauseHeadline
+from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
+from scenarios.common.silence import is_silent
+from scenarios.hybrid.protocol.committee import CommitteeNode
+from scenarios.hybrid.queries import canonical_node, conflicting_checkpoints, proven_offences, slashable_share
+from scenarios.pbft.queries.waiting import late_after, view_change_timer_name, view_change_wait
+
+SLASHABLE_RANK = 50
+LAG_RANK = 55
+VIEW_CHANGE_RANK = 56
+
+
+def headlines(sim: Simulation) -> Iterator[Headline]:
+    """Yield headlines for slashable validators, for lagging finality, and for a committee that waits for a timer."""
+    offenders = abbreviate_list([sim.names[agent] for agent in proven_offences(sim)], 6)
+    if offenders:
+        brief = (
+            f"Slashable: {offenders} ({slashable_share(sim):.0%} of the {'stake' if sim.params.stakes else 'seats'})"
+        )
+        conflict = "Finalized checkpoints conflict. " if conflicting_checkpoints(sim) else ""
+        yield Headline((conflict + brief, brief), "bad", BROKEN + 1 if conflict else SLASHABLE_RANK)
+    node = canonical_node(sim)
+    unfinalized = node.tree.tip.height - node.final.height
+    if unfinalized > sim.params.min_finality_lag + sim.params.checkpoint_every and not stall_of(sim):
+        brief = f"Finality lags at height {node.final.height}"
+        texts = f"{brief}: {unfinalized} blocks are not finalized", brief
+        yield CauseHeadline(texts, "warn", LAG_RANK, causes=(brief,))
+    if isinstance(node, CommitteeNode):
+        yield from _view_change_headline(sim, node)
+
+
+def _view_change_headline(sim: Simulation, node: CommitteeNode) -> Iterator[Headline]:
+    """Yield a headline with the first view-change timer of the late seats in the committee that `node` knows."""
+    number, holders = node.committee.number, node.committee.holders
+    causes = {}
+    for member in sim.alive(CommitteeNode):
+        is_running = member.committee.number == number and sim.lifecycle.is_up(member.id)
+        for seat, replica in member.committee.seats.items() if is_running else ():
+            timer = timer_countdown(member, GuestTimer(number, seat, view_change_timer_name(replica)))
+            if timer is None or replica.is_primary:
+                continue
+            primary = holders[replica.primary_of(replica.view)]
+            wait = view_change_wait(member.name, replica, timer)
+            if is_silent(sim, primary, member.id):
+                causes[wait] = f"{member.name} does not hear its primary {sim.names[primary]}"
+            elif timer.duration - timer.remaining > late_after(member.group):
+                causes[wait] = "a request is late"
+    if first := soonest(causes):
+        brief = f"Committee {number} waits"
+        yield Headline(status_texts(f"{brief}: {causes[first]}", first, brief), "warn", VIEW_CHANGE_RANK)

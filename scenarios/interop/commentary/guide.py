@@ -1,0 +1,78 @@
+"""The guide to the interop scenario."""
+
+from collections.abc import Iterator
+
+from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
+from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import StoryStep
+from scenarios.common.agent_names import names_of
+from scenarios.interop.commentary.stories import LostResult
+from scenarios.interop.protocol.messages.mcp import WITH_SESSION
+from scenarios.interop.protocol.profiles import profile_of
+from scenarios.interop.queries import InteropRun
+
+GUIDE = Guide(
+    summary=(
+        "Agents from different frameworks cooperate over four protocols: A2A, ANP, MCP and ACP. A client discovers "
+        "the agents, and sends each task to one that has the right skill. That agent calls tools over MCP. A "
+        "caller that gets no reply retries, so servers must recognize repeated requests."
+    ),
+    main_view=(
+        "Each row is the route of a task: from the client to an agent, and on to the server that does the work. "
+        "Below it are the protocol by which the client found the agent, and the agent's skill. At the right is the "
+        "oldest open order, with the time until its next attempt.\n\n"
+        "Press {stage} and then {zoom} for the sequence diagram and the latest messages. Select a message there to "
+        "read its JSON. This is the body that the protocol sends over HTTP."
+    ),
+    symbols={
+        "─▶ ━▶": "a link, and one with an open request",
+        "[ ]": "the order that the status line follows",
+        "◆": "in the sequence diagram: a tool execution or an ACP run",
+        "!": "a repeated execution",
+        "=": "a retry that the server recognized",
+        "✗": "a link that a partition blocks; in the sequence diagram, a description with an invalid signature",
+        "→": "from the sender to the receiver; in `A2A→ACP`, a translation",
+    },
+    charts=(SEQUENCE_DIAGRAM,),
+)
+
+
+def faults(sim: InteropRun) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params, agents = sim.params, names_of(sim, "remote-agent")
+    if not agents or not names_of(sim, "tool-server"):
+        return
+    if params.deduplicate:
+        yield StoryStep(
+            title="Lose tool results",
+            command="loss 50% tools > *",
+            effect="Agents retry their calls. The server recognizes a retry by its key, and runs the tool once.",
+            causes="call-retried and call-deduplicated and repeated_executions = 0",
+            story=LostResult,
+        )
+    with_session = [
+        name for name in agents if profile_of(name, params.discovery, params.mcp).mcp_version == WITH_SESSION
+    ]
+    yield FaultToTry(
+        title="Crash the tool server",
+        command="crash tools",
+        effect="Tool calls time out, and the agents retry them.",
+        causes="call-retried 8 times",
+        then=_restart(with_session[0]) if with_session else None,
+    )
+    yield FaultToTry(
+        title="Drop the artifacts",
+        command=f"byzantine {agents[0]} drops-artifacts",
+        effect="Tasks complete without a result, so the client calls `GetTask`.",
+        causes=f"polled about {agents[0]}",
+    )
+
+
+def _restart(agent: str) -> FaultToTry:
+    """Return the restart of the tool server, with which `agent` has a session."""
+    return FaultToTry(
+        title="Restart the tool server",
+        command="restart tools",
+        effect=f"{agent} has lost its session, and initializes again. Only MCP {WITH_SESSION} has sessions.",
+        causes=f"{agent} session-lost and {agent} connected",
+    )

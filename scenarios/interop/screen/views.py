@@ -1,0 +1,173 @@
+"""The views of the interop scenario: the sequence diagram, decoded messages, agent rows and the status line."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from msgspec import json
+from msgspec.structs import replace
+
+from engine.base.duration import SECOND
+from engine.base.plural import abbreviate_list, noun_for, plural
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
+from engine.runtime.events import KIND, MESSAGE, NOBODY, NUMBER, SOURCE, TARGET, TIME, Event
+from engine.views.details import message_lines
+from engine.views.messages.traffic import FATES, spacetime
+from engine.views.rows import row_of
+from engine.views.stopped import running, stopped_label
+from scenarios.interop.checks.metrics import client_of
+from scenarios.interop.protocol.adapter import Adapter
+from scenarios.interop.protocol.client import Client
+from scenarios.interop.protocol.legacy_agent import LegacyAgent
+from scenarios.interop.protocol.messages.envelopes import HttpRequest, body_of, summarize
+from scenarios.interop.protocol.remote_agent import RemoteAgent
+from scenarios.interop.protocol.tool_server import ToolServer
+from scenarios.interop.queries import InteropRun
+from scenarios.interop.screen.routes import routes
+
+MAX_REMOTE_LANES = 16
+DECODED_MESSAGES = 8
+LABEL_GAP = 3
+REPEATED_RANK, WAITING_RANK, RETRY_RANK, SUMMARY_RANK = 50, 40, 20, 10
+
+_MARKS: dict[str, tuple[str, Tone]] = {
+    "executed": ("◆", "good"),
+    "executed-again": ("!", "bad"),
+    "ran-again": ("!", "warn"),
+    "call-deduplicated": ("=", "accent"),
+    "message-deduplicated": ("=", "accent"),
+    "run-finished": ("◆", "good"),
+    "bad-signature": ("✗", "bad"),
+}
+_MEANINGS = {"◆": "executed", "!": "repeated", "=": "deduplicated", "✗": "invalid signature"}
+
+
+def main_view(sim: InteropRun) -> StageView:
+    """Build the main view: the routes of the tasks. Zoomed, it has the sequence diagram and the decoded messages."""
+    by_role: dict[str, list[int]] = {}
+    for agent in sim.present():
+        by_role.setdefault(sim.agents[agent].role, []).append(agent)
+    # In this order, most arrows are between adjacent lanes.
+    roles = ("tool-server", "remote-agent", "client", "adapter", "legacy-agent")
+    lanes = [agent for role in roles for agent in by_role.get(role, [])[:MAX_REMOTE_LANES]]
+    diagram = spacetime(sim, lanes, marks=_MARKS, notes={agent: _lane_note(sim, agent) for agent in lanes})
+    marks = [replace(mark, meaning=_MEANINGS.get(mark.glyph, mark.meaning)) for mark in diagram.marks]
+    diagram = replace(diagram, marks=tuple(marks), label_gap=LABEL_GAP)
+    table, messages = routes(sim), _latest_messages(sim)
+    return StageView(
+        "Which protocols carry a task (━ open request)",
+        (table,),
+        height=1 + len(table.rows),
+        zoomed_parts=(diagram, messages),
+        zoomed_title="Agent protocols",
+        large_parts=(table, diagram, messages),
+    )
+
+
+def _lane_note(sim: InteropRun, agent: int) -> tuple[str, Tone, bool]:
+    if stopped := stopped_label(sim, agent):
+        return *stopped, False
+    return _protocols(sim.agents[agent]), "dim", False
+
+
+def _protocols(agent: Agent) -> str:
+    if isinstance(agent, RemoteAgent):
+        return "A2A+ANP" if agent.uses_anp else "A2A"
+    return {"client": "A2A", "adapter": "A2A→ACP", "legacy-agent": "ACP", "tool-server": "MCP"}[agent.role]
+
+
+def _latest_messages(sim: InteropRun) -> Words:
+    lines: list[tuple[str, Tone]] = []
+    for _, event in sim.trace.ring.newest():
+        if event[KIND] in FATES and event[SOURCE] != NOBODY:
+            lines.append(_describe(sim, event))
+            if len(lines) == DECODED_MESSAGES:
+                break
+    return Words("Latest messages", tuple(lines) or (("none yet", "dim"),))
+
+
+def _describe(sim: InteropRun, event: Event) -> tuple[str, Tone]:
+    summary, fate = summarize(event[MESSAGE]), FATES[event[KIND]]
+    route = f"{sim.names[event[SOURCE]]} → {sim.names[event[TARGET]]}"
+    text = f"{event[TIME] / SECOND:8.3f}s  {route:<18} {summary.description}"
+    if fate != "arrived":
+        return f"{text} ({fate})", "bad"
+    return text, "warn" if summary.failed else "plain"
+
+
+def message_detail(sim: InteropRun, number: int) -> Words | None:
+    """Return the outcome of the message `number`, its description and its JSON."""
+    details = message_lines(sim, number)
+    event = next((event for event in sim.trace.ring if event[NUMBER] == number), None) or sim.calendar.find(number)
+    if details is None or event is None:
+        return None
+    message = event[MESSAGE]
+    content: list[tuple[str, Tone]] = [(summarize(message).description, "accent")]
+    if isinstance(message, HttpRequest):
+        content.append((f"{message.verb} {message.path}", "plain"))
+    if body_of(message) is not None:
+        content.append((json.format(json.encode(message).decode(), indent=0), "plain"))
+    outcome, _, *causes = details.lines
+    return Words(details.title, (outcome, *content, *causes))
+
+
+def agent_row(sim: InteropRun, agent: Agent) -> AgentRow:
+    """Return the row of `agent`: its state, its protocols and its skills."""
+    state, category, tone = _state(agent)
+    skills = ",".join(agent.skills) if isinstance(agent, RemoteAgent | Adapter) else ""
+    version = agent.mcp_version if isinstance(agent, RemoteAgent) else ""
+    cells = {"protocols": _protocols(agent), "skills": skills, "mcp_version": version}
+    return row_of(sim, agent, state, cells, tone=tone, category=category)
+
+
+def _state(agent: Agent) -> tuple[str, str, Tone]:
+    """Return the `state`, `category` and `tone` of the agent's row."""
+    match agent:
+        case Client() if agent.directory.pending:
+            return "discovering", "", "warn"
+        case RemoteAgent(tool_server=None) | Adapter(acp_server=None):
+            return "connecting", "", "warn"
+        case Client():
+            count, noun = len(agent.workload.open), "order"
+        case RemoteAgent() | Adapter():
+            count, noun = len(agent.store.active), "task"
+        case ToolServer():
+            count, noun = len(agent.running), "call"
+        case _:
+            assert isinstance(agent, LegacyAgent)
+            count, noun = len(agent.runs), "run"
+    return (plural(count, noun), noun_for(count, noun), "good") if count else ("idle", "", "dim")
+
+
+def headlines(sim: InteropRun) -> Iterator[Headline]:
+    """Yield the status lines for repeated executions, for tasks that cannot be delegated, and for the usual state."""
+    value = sim.meters.value
+    tools = f"{plural(value('called'), 'tool call')}, {plural(value('executions'), 'execution')}"
+    if retries := value("call-retried"):
+        tools += f" · {plural(retries, 'call retry')}"
+    if repeated := value("repeats"):
+        brief = plural(repeated, "repeated execution")
+        yield Headline((f"{tools} · {brief}", brief), "bad", REPEATED_RANK)
+    if waiting := client_of(sim).workload.waiting:
+        brief = f"{plural(sum(waiting.values()), 'task')} waiting"
+        yield Headline(
+            (f"{brief} for an available agent with {abbreviate_list(list(waiting))}", brief), "warn", WAITING_RANK
+        )
+    if not sim.lifecycle.is_up(client_of(sim).id):
+        brief = "the client is not running"
+        yield Headline((f"{brief}: agents finish their tasks and get no new ones", brief), "warn", WAITING_RANK + 1)
+    for server in sim.agents:
+        if isinstance(server, ToolServer | LegacyAgent) and not sim.lifecycle.is_up(server.id):
+            brief = f"{server.name} is not running"
+            yield Headline((f"{brief}: its callers retry after every timeout", brief), "warn", WAITING_RANK + 1)
+    tasks = [task for agent in running(sim, RemoteAgent) for task in agent.store.active.values()]
+    if retried := sum([task.attempts > 1 for task in tasks]):
+        brief = f"retrying {plural(retried, 'tool call')}"
+        yield Headline((f"{brief} without a result · {tools}", brief), "warn", RETRY_RANK)
+    if recognized := value("deduplicated"):
+        tools += f" · {recognized:,} deduplicated"
+    progress = f"{value('completed'):,} of {plural(value('tasks'), 'task')} completed"
+    yield Headline((f"{progress} · {tools}", progress), "dim", SUMMARY_RANK)

@@ -1,0 +1,114 @@
+"""The metrics and result tables of the knowledge scenario, and their theoretical values."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+from engine.base.duration import seconds
+from engine.declarations.decorators import hears, metric
+from engine.declarations.scenario import Scenario
+from engine.declarations.theory import Theory
+from engine.runtime.trace.trace import Noted
+from scenarios.knowledge.checks.theory import chain_inferences, chain_rounds, find_chains
+from scenarios.knowledge.protocol import notes
+from scenarios.knowledge.protocol.facts import SUBCLASS, TYPE, fact_text
+from scenarios.knowledge.protocol.params import KnowledgeParams
+from scenarios.knowledge.queries.cluster import REVISIONS, census, groups, matches, query_results
+from scenarios.knowledge.queries.run import KnowledgeRun
+
+
+class KnowledgeMetrics(Scenario):
+    """The size of the shared graph, and what agents find in it."""
+
+    params: KnowledgeParams
+
+    @hears(notes.Revised)
+    def observe_revision(self, sim: KnowledgeRun, noted: Noted[notes.Revised]) -> None:
+        sim.meters.count(REVISIONS)
+        if noted.data.rounds > sim.meters.gauges.get("rounds", 0):
+            sim.meters.gauge("rounds", noted.data.rounds)
+
+    @metric()
+    def facts(self, sim: KnowledgeRun) -> int:
+        """Distinct stated facts that running agents accept: neither retracted nor overruled."""
+        return len(census(sim).stated)
+
+    @metric(theory="for chains of subclass facts")
+    def inferred(self, sim: KnowledgeRun) -> int:
+        """Distinct facts that running agents have derived, without stated and reflexive ones."""
+        return len(census(sim).inferred)
+
+    @metric()
+    def contradictions(self, sim: KnowledgeRun) -> int:
+        """Stated facts that are currently overruled by one with more weight."""
+        return len(census(sim).contradictions)
+
+    @metric()
+    def matched(self, sim: KnowledgeRun) -> int:
+        """Tasks with a provider that can do all that they need, and is not down."""
+        return sum([bool(able) for able in matches(sim).values()])
+
+    @metric(is_share=True)
+    def agreement(self, sim: KnowledgeRun) -> float | None:
+        """Largest share of the running agents that have the same statements."""
+        sizes = [len(group.members) for group in groups(sim)]
+        return max(sizes) / sum(sizes) if sizes else None
+
+    @metric(theory="for a chain that arrives at once", cumulative=True)
+    def rounds(self, sim: KnowledgeRun) -> int:
+        """Most rounds of forward chaining that one update has needed."""
+        return int(sim.meters.gauges.get("rounds", 0))
+
+    def theories(self, sim: KnowledgeRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
+        stated = census(sim).stated
+        is_taxonomy = bool(stated) and all(relation in (SUBCLASS, TYPE) for _, relation, _ in stated)
+        chains = find_chains(stated) if is_taxonomy else None
+        if chains is None:
+            return {"inferred": Theory(), "rounds": Theory()}
+        rounds = Theory()
+        if self.params.dataset == "chain" and not self.params.rate and not sim.disturbed:
+            rounds = Theory(chain_rounds(chains[0].classes, is_linear=self.params.joins == "stated"))
+        return {"inferred": Theory(sum(map(chain_inferences, chains))), "rounds": rounds}
+
+    def result_tables(self, sim: KnowledgeRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
+        """Return the answers to the queries, the providers of each task, and the facts that are overruled.
+
+        `run --json` lists these tables. `run` prints every query with its answers, and the first three records of the
+        other tables.
+
+        Keys:
+            queries: Records with `query`, `agent`, `time`, `count` and `answers`.
+            tasks: Records with `task` and `providers`.
+            overruled: Records with `fact`, `source`, `winner` and `winning_source`.
+        """
+        queries = [
+            {
+                "query": result.question,
+                "agent": sim.names[result.agent],
+                "time": seconds(result.time),
+                "count": len(result.answers),
+                "answers": list(result.answers),
+            }
+            for result in query_results(sim)
+        ]
+        overruled = [
+            {
+                "fact": fact_text(fact),
+                "source": sim.names[loser.source],
+                "winner": fact_text(winner.fact),
+                "winning_source": sim.names[winner.source],
+            }
+            for fact, (loser, winner) in sorted(census(sim).contradictions.items())
+        ]
+        tasks = [{"task": task, "providers": able} for task, able in matches(sim).items()]
+        return {"queries": queries, "tasks": tasks, "overruled": overruled}
+
+    def result_rows(self, sim: KnowledgeRun) -> Mapping[str, Sequence[Sequence[str]]]:
+        """Return every query with all of its answers, one per row."""
+        rows: list[tuple[str, ...]] = []
+        for result in query_results(sim):
+            first, *others = result.answers or ("no answers",)
+            rows.append((f"{seconds(result.time):.3f}s", sim.names[result.agent], result.question, first))
+            rows += [("", "", "", answer) for answer in others]
+        return {"queries": [("when", "agent", "query", "answers"), *rows] if rows else []}

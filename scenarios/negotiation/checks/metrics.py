@@ -1,0 +1,201 @@
+"""The metrics of the negotiation scenario, and the observers behind them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from math import fsum
+
+from engine.base.duration import seconds
+from engine.base.plural import abbreviate_list
+from engine.base.portable_math import power
+from engine.declarations.decorators import counter, hears, metric, one_of, percentile
+from engine.declarations.scenario import Scenario
+from engine.runtime.trace.trace import Noted
+from engine.views.memoize import memoize
+from scenarios.negotiation.protocol import notes
+from scenarios.negotiation.protocol.banker import Banker, count_safe_orders
+from scenarios.negotiation.protocol.bargaining import FIRST_PROPOSER
+from scenarios.negotiation.protocol.owner import Owner
+from scenarios.negotiation.protocol.params import NegotiationParams
+from scenarios.negotiation.protocol.process import RETRY_TIMER, Process
+from scenarios.negotiation.queries.run import NegotiationRun
+from scenarios.negotiation.queries.wait_for import knot_of
+
+MAX_COUNTED_PROCESSES = 10  # for `safe_orders`
+MAX_NAMED_MEMBERS = 6
+MAX_KEPT_OFFERS = 32
+MILLION = 1_000_000
+OPEN, REJECTED, ACCEPTED = range(3)  # the outcomes of an offer
+
+
+def jain_index(values: Sequence[float]) -> float | None:
+    """Return Jain's fairness index: 1 if all `values` are equal, 1/n if only one is above 0, and None if none is."""
+    squares = fsum([value * value for value in values])
+    return power(fsum(values), 2) / (len(values) * squares) if squares else None
+
+
+def current_deadlocks(sim: NegotiationRun) -> list[list[int]]:
+    """Return the processes of each deadlock that exists now."""
+    knots = {lowest: knot_of(sim, lowest) for lowest in sim.meters.tables.get("deadlocks", {})}
+    return [knot for lowest, knot in knots.items() if knot and min(knot) == lowest]
+
+
+def latest_offers(sim: NegotiationRun) -> list[tuple[int, ...]]:
+    """Return the deal, the round, the first proposer's share in millionths and the outcome of the latest offers."""
+    return list(sim.meters.tables.get("offers", {}).values())
+
+
+def _waiting_since(sim: NegotiationRun) -> dict[int, tuple[int, ...]]:
+    """Return the time (µs) of each process's request, until a grant. A retry of the job keeps the earlier time."""
+    return sim.meters.tables.setdefault("waiting since", {})
+
+
+def open_arrivals(sim: NegotiationRun) -> list[int]:
+    """Return since when (µs) each running process has waited for a grant, also while it waits to retry its job."""
+    since = sim.meters.tables.get("waiting since", {})
+    waiting = [one for one in sim.alive(Process) if one.pending is not None or RETRY_TIMER in one.ctx.timers]
+    return [since[one.id][0] for one in waiting if one.id in since]
+
+
+class NegotiationMetrics(Scenario):
+    """The part of the scenario that measures a run."""
+
+    params: NegotiationParams
+
+    # Observers of processes and owners
+
+    @hears(notes.JobStarted)
+    def record_job_start(self, sim: NegotiationRun, noted: Noted[notes.JobStarted]) -> None:
+        sim.meters.tables.setdefault("job started at", {})[noted.agent] = (noted.time,)
+        _waiting_since(sim).pop(noted.agent, None)
+
+    @hears(notes.Requested)
+    def start_waiting(self, sim: NegotiationRun, noted: Noted[notes.Requested]) -> None:
+        sim.meters.tables.setdefault("requesters", {})[noted.agent] = ()
+        since = _waiting_since(sim)
+        if noted.agent not in since or not one_of(Process, sim, noted.agent).failed_attempts:
+            since[noted.agent] = (noted.time,)
+
+    @hears(notes.Acquired)
+    def count_grant(self, sim: NegotiationRun, noted: Noted[notes.Acquired]) -> None:
+        meters = sim.meters
+        meters.count("granted")
+        meters.observe("waiting", seconds(noted.time - _waiting_since(sim).pop(noted.agent)[0]))
+        received = meters.tables.setdefault("received", {})
+        received[noted.agent] = (received.get(noted.agent, (0,))[0] + sum(noted.data.amounts.values()),)
+
+    @hears(notes.QueueBlocked)
+    def find_deadlock(self, sim: NegotiationRun, noted: Noted[notes.QueueBlocked]) -> None:
+        """Count a new deadlock at this owner. It would include every holder for which a request waits."""
+        owner = sim.agents[noted.agent]
+        assert isinstance(owner, Owner)
+        if owner.preempts:
+            return
+        # The banker has one queue for all resources, so only its newest request can have closed a cycle.
+        waiter = owner.table.queue[-1 if isinstance(owner, Banker) else 0]
+        blockers = owner.blockers(owner.table.sessions[waiter])
+        if blockers and (knot := knot_of(sim, blockers[0][1].process)):
+            self._record_deadlock(sim, knot)
+
+    def _record_deadlock(self, sim: NegotiationRun, knot: list[int]) -> None:
+        """Note the deadlock of the processes `knot`, unless they were found waiting for the same requests before."""
+        members = [agent for agent in map(sim.agent, sorted(knot)) if isinstance(agent, Process)]
+        identity = tuple([number for member in members for number in (member.id, member.attempt, member.serial)])
+        known = sim.meters.tables.setdefault("deadlocks", {})
+        if known.get(members[0].id) != identity:
+            known[members[0].id] = identity
+            sim.note(
+                None,
+                notes.Deadlock(len(members), abbreviate_list([member.name for member in members], MAX_NAMED_MEMBERS)),
+            )
+
+    # Observers of bargainers
+
+    @hears(notes.Proposed)
+    def record_offer(self, sim: NegotiationRun, noted: Noted[notes.Proposed]) -> None:
+        offer = noted.data
+        if offer.round == 1:
+            sim.meters.gauge("first offer at", noted.time)
+        else:
+            sim.meters.count("counter-offered")
+        first_share = 1 - offer.share if noted.agent == FIRST_PROPOSER else offer.share
+        number = sim.meters.count("offers")
+        offers = sim.meters.tables.setdefault("offers", {})
+        offers[number] = (offer.deal, offer.round, round(first_share * MILLION), OPEN)
+        offers.pop(number - MAX_KEPT_OFFERS, None)
+
+    @hears(notes.Rejected)
+    def count_rejection(self, sim: NegotiationRun, noted: Noted[notes.Rejected]) -> None:
+        sim.meters.count("denied")
+        self._close_offer(sim, REJECTED)
+
+    @hears(notes.Agreed)
+    def count_agreement(self, sim: NegotiationRun, noted: Noted[notes.Agreed]) -> None:
+        meters, agreed = sim.meters, noted.data
+        meters.count("granted")
+        meters.count("finished")
+        meters.observe("waiting", seconds(noted.time - int(meters.gauges["first offer at"])))
+        meters.gauge("proposer share", agreed.share if noted.agent == FIRST_PROPOSER else 1 - agreed.share)
+        meters.gauge("rounds", agreed.round)
+        self._close_offer(sim, ACCEPTED)
+
+    def _close_offer(self, sim: NegotiationRun, outcome: int) -> None:
+        offers, latest = sim.meters.tables["offers"], sim.meters.value("offers")
+        offers[latest] = (*offers[latest][:-1], outcome)
+
+    # Metrics
+
+    granted = counter("granted", "requests granted in full or as an accepted counter-offer; in bargaining, agreements")
+    denied = counter(notes.Denied, "requests refused, not counting those that wait; in bargaining, rejected offers")
+    deadlocks = counter(notes.Deadlock, "deadlocks that have formed, whether or not a process detected them")
+    aborted = counter(notes.Victim, "jobs aborted to break a deadlock")
+    waiting_p95 = percentile(
+        "waiting",
+        0.95,
+        "95th percentile of the time from a request to a grant, including retries",
+        open_arrivals=open_arrivals,
+    )
+
+    @metric(cumulative=True)
+    def fairness(self, sim: NegotiationRun) -> float | None:
+        """fairness index (Jain) of the total granted to each process; with demands, of the amounts held now"""
+        if self.params.mode == "bargaining":
+            share = self.proposer_share(sim)
+            return None if share is None else jain_index([share, 1 - share])
+        requested = sim.meters.tables.get("requesters", {})  # includes the processes that were denied
+        if self.params.has_demands:
+            demanding = [process for process in sim.alive(Process) if process.job and process.id in requested]
+            return jain_index([sum(process.held.values()) for process in demanding])
+        received = sim.meters.tables.get("received", {})
+        return jain_index([received.get(process, (0,))[0] for process in requested])
+
+    @metric(is_share=True, theory="(1 − δ₂) / (1 − δ₁δ₂)")
+    def proposer_share(self, sim: NegotiationRun) -> float | None:
+        """the first proposer's share in the latest agreement"""
+        return sim.meters.gauges.get("proposer share")
+
+    @metric(theory="1")
+    def rounds(self, sim: NegotiationRun) -> int | None:
+        """offers that the latest agreement took"""
+        return int(sim.meters.gauges["rounds"]) if "rounds" in sim.meters.gauges else None
+
+    done = counter(notes.Finished, "jobs, meals or deals completed", counts_operations=True)
+    counter_offers = counter(notes.CounterOffered, "counter-offers made")
+    deferred = counter(notes.Deferred, "requests that the banker delayed because they were available but unsafe")
+    leases_expired = counter(notes.LeaseExpired, "expired leases that freed resources")
+
+    @metric()
+    def safe_orders(self, sim: NegotiationRun) -> int | None:
+        """orders in which the processes can all finish; for the banker with up to 10 demands"""
+        return _safe_orders(sim) if self.params.has_demands and self.params.policy == "banker" else None
+
+
+def _banker(sim: NegotiationRun) -> Banker:
+    return next(agent for agent in sim.agents if isinstance(agent, Banker))
+
+
+@memoize(lambda sim: [(session.held, session.claim) for session in _banker(sim).table.sessions.values()])
+def _safe_orders(sim: NegotiationRun) -> int | None:
+    table = _banker(sim).table
+    sessions = list(table.sessions.values())
+    return count_safe_orders(table.free, sessions) if 0 < len(sessions) <= MAX_COUNTED_PROCESSES else None

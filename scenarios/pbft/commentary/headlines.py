@@ -1,0 +1,115 @@
+"""The status line of a PBFT run: a missing quorum, a view change in progress, a late request, or an attack."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from engine.base.plural import abbreviate_list, plural
+from engine.base.viewdata.panes import Headline
+from engine.runtime.liveness.stalls import stall_of
+from engine.runtime.observers.fault_kinds import HONEST
+from engine.tools.explanation.reasons.hooks import ExplainedHeadline
+from engine.views.behaviours import active_attackers, count_during_attack
+from engine.views.headline import ATTACK
+from engine.views.parts.countdowns import status_texts
+from engine.views.stopped import stopped_label
+from scenarios.pbft.commentary.why import status
+from scenarios.pbft.protocol.client import Client
+from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.queries import waiting
+from scenarios.pbft.queries.cluster import byzantine_warning, current_view, rejections_of, replicas, votes_at_primary
+from scenarios.pbft.queries.run import PbftRun
+
+NO_QUORUM_RANK = 55
+VIEW_CHANGE_RANK = 50
+LATE_REQUEST_RANK = 45
+OUTVOTED_RANK = 20
+
+
+def headlines(sim: PbftRun) -> Iterator[Headline]:
+    """Yield the headlines of `explained_headlines` without their reasons."""
+    return (explained.headline for explained in explained_headlines(sim))
+
+
+def explained_headlines(sim: PbftRun) -> Iterator[ExplainedHeadline]:
+    """Yield a headline if no replica can reach a quorum, a view change is in progress, or a request is late.
+
+    During a stall, the votes and timers of a view change promise nothing, and are left out.
+    """
+    up = [replica for replica in replicas(sim) if sim.lifecycle.is_up(replica.id)]
+    reachable = waiting.count_reachable(sim)
+    if reachable < sim.params.quorum:
+        yield _no_quorum_headline(sim, reachable)
+    elif stall_of(sim):
+        yield from _excess_faults_headline(sim)
+    elif outvoted := waiting.outvoted_replicas(sim):
+        yield _outvoted_headline(sim, outvoted)
+    elif changing := [replica for replica in up if replica.view_pending and replica.view > current_view(sim)]:
+        yield _view_change_headline(sim, changing)
+    elif late := waiting.late_clients(sim):
+        yield _late_request_headline(sim, late)
+    elif not byzantine_warning(sim):
+        yield from _tolerated_attack_headline(sim)
+
+
+def _tolerated_attack_headline(sim: PbftRun) -> Iterator[ExplainedHeadline]:
+    """Yield a headline if running Byzantine agents have acted, and no invariant is violated."""
+    attackers = active_attackers(sim)
+    names = [f"{agent.name} ({agent.mode})" for agent in attackers]
+    if names and not sim.invariant_checker.broken:
+        brief = f"Agreement holds despite {abbreviate_list(names, 2)}"
+        rejected = sum([count_during_attack(sim, agent, rejections_of(agent.id)) for agent in attackers])
+        detail = f"{plural(rejected, 'message')} rejected" if rejected else "requests still commit"
+        headline = Headline((f"{brief}: {detail}", brief, "Agreement holds"), "accent", ATTACK)
+        yield ExplainedHeadline(headline, partial(status.tolerated_attack, attackers=attackers))
+
+
+def _no_quorum_headline(sim: PbftRun, reachable: int) -> ExplainedHeadline:
+    is_partitioned = bool(sim.network.cuts)
+    state = "connected" if is_partitioned else "sending" if waiting.silent_replicas(sim) else "up"
+    brief = f"No quorum: {reachable} of {sim.params.replicas} replicas {state}"
+    texts = (f"{brief}, {sim.params.quorum} needed", brief, "No quorum")
+    return ExplainedHeadline(Headline(texts, "bad", NO_QUORUM_RANK, "heal" if is_partitioned else ""), status.no_quorum)
+
+
+def _excess_faults_headline(sim: PbftRun) -> Iterator[ExplainedHeadline]:
+    """Yield a headline if more than f replicas are faulty. PBFT is not live then (Castro & Liskov 1999, §3)."""
+    faulty = [one for one in replicas(sim) if one.mode != HONEST or not sim.lifecycle.is_up(one.id)]
+    if len(faulty) > sim.params.f:
+        brief = f"{plural(len(faulty), 'replica')} faulty"
+        headline = Headline((f"{brief}; PBFT tolerates {sim.params.f}", brief), "bad", NO_QUORUM_RANK)
+        yield ExplainedHeadline(headline, partial(status.excess_faults, faulty=faulty))
+
+
+def _view_change_headline(sim: PbftRun, changing: list[Replica]) -> ExplainedHeadline:
+    quorum = sim.params.quorum
+    view = waiting.most_wanted_view(changing)
+    votes = votes_at_primary(sim, view)
+    brief = f"View change to {view}: {votes} of {quorum} votes"
+    primary = sim.names[view % sim.params.replicas]
+    full = f"{brief} have reached the next primary {primary}"
+    if stopped := stopped_label(sim, view % sim.params.replicas):
+        full = f"View change to {view}: the next primary {primary} is {stopped.text}"
+        brief = f"Next primary {primary} is {stopped.text}"
+    elif view % sim.params.replicas in waiting.silent_replicas(sim):
+        full = brief = f"Next primary {primary} is silent"
+    headline = Headline(status_texts(full, waiting.next_timeout(sim), brief), "warn", VIEW_CHANGE_RANK)
+    return ExplainedHeadline(headline, partial(status.view_change, view=view, changing=changing))
+
+
+def _outvoted_headline(sim: PbftRun, outvoted: list[Replica]) -> ExplainedHeadline:
+    view = current_view(sim)
+    brief = f"Only {abbreviate_list([replica.name for replica in outvoted])} left view {view}"
+    headline = Headline((f"{brief}, so a quorum continues in that view", brief), "warn", OUTVOTED_RANK)
+    return ExplainedHeadline(headline, partial(status.outvoted, replica=outvoted[0]))
+
+
+def _late_request_headline(sim: PbftRun, late: list[Client]) -> ExplainedHeadline:
+    primary = current_view(sim) % sim.params.replicas
+    replies = "Too few replies" if any(client.results for client in late) else "No reply"
+    cause = f"{replies} to {abbreviate_list([client.name for client in late])}"
+    if stopped := stopped_label(sim, primary):
+        cause = f"Primary {sim.names[primary]} is {stopped.text}"
+    headline = Headline(status_texts(cause, waiting.next_timeout(sim, late)), "warn", LATE_REQUEST_RANK)
+    return ExplainedHeadline(headline, partial(status.late_request, late=late))

@@ -1,0 +1,136 @@
+"""Queries for the stories: which replicas can work together, what is in flight, and whether they agree."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from typing import Any, NamedTuple
+
+from engine.base.plural import join_with_and, plural
+from engine.declarations.stories import StoryStop
+from engine.protocols.replicated import Request
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
+from scenarios.common.silence import can_exchange
+from scenarios.pbft.protocol import messages as m
+from scenarios.pbft.protocol.client import Client
+from scenarios.pbft.protocol.log import Slot
+from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.queries import cluster, waiting
+from scenarios.pbft.queries.run import PbftRun
+
+MAX_NAMES = 3
+SETTLING_TIMEOUT_SHARE = 0.25  # the longest that a stop waits for its messages to arrive
+
+
+class RequestId(NamedTuple):
+    """Identifies a request by the id of its client."""
+
+    client: int
+    timestamp: int
+
+    @classmethod
+    def of(cls, message: Request | m.Reply) -> RequestId:
+        """Return the request that `message` is or answers."""
+        return cls(message.client, message.timestamp)
+
+    def describe(self, sim: PbftRun) -> str:
+        """Return a name such as `request 3 of c-1`."""
+        return f"request {self.timestamp} of {sim.names[self.client]}"
+
+
+def list_replicas(sim: PbftRun, ids: Collection[int]) -> str:
+    """Return `r1, r2 and r3`, or `5 replicas` if there are too many to name."""
+    if len(ids) > MAX_NAMES:
+        return plural(len(ids), "replica")
+    return join_with_and([sim.names[one] for one in sorted(ids)])
+
+
+def sides(sim: PbftRun) -> list[tuple[int, ...]] | None:
+    """Return the groups of running replicas that exchange messages, largest first. A silent replica is in none.
+
+    Return None if the partitions do not divide them into such groups, as when a cut has only one direction.
+    """
+    silent = waiting.silent_replicas(sim)
+    senders = [one for one in range(sim.params.replicas) if sim.lifecycle.is_up(one) and one not in silent]
+    if not sim.network.cuts:
+        return [tuple(senders)]
+    heard = {one: tuple([other for other in senders if not sim.network.blocks(other, one)]) for one in senders}
+    if any(heard[other] != side for side in heard.values() for other in side):
+        return None
+    return sorted(set(heard.values()), key=lambda side: (-len(side), side)) or [()]
+
+
+def describe_absence(sim: PbftRun, replica: int) -> str:
+    """Return why `replica` is not on the largest side, as a predicate such as `has crashed`."""
+    if replica not in sim.present():
+        return "has left"
+    if sim.lifecycle.is_down(replica):
+        return "has crashed"
+    if not sim.lifecycle.is_up(replica):
+        return "is frozen"
+    return "is silent" if replica in waiting.silent_replicas(sim) else "is cut off"
+
+
+def clients_of(sim: PbftRun, replicas: Collection[int]) -> list[Client]:
+    """Return the running honest clients that can exchange messages with all `replicas`."""
+    clients = [one for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) and one.mode == "honest"]
+    if not sim.network.cuts:
+        return clients
+    return [one for one in clients if all(can_exchange(sim, one.id, replica) for replica in replicas)]
+
+
+def oldest_request(clients: Collection[Client]) -> RequestId | None:
+    """Return the request that one of `clients` has waited for longest, or None."""
+    oldest = min([one for one in clients if one.pending], key=lambda one: one.sent_at, default=None)
+    return RequestId(oldest.id, oldest.timestamp) if oldest else None
+
+
+def is_pending(sim: PbftRun, request: RequestId) -> bool:
+    """Return whether the client of `request` still waits for its result."""
+    client = sim.agents[request.client]
+    return isinstance(client, Client) and client.pending is not None and client.timestamp == request.timestamp
+
+
+def slot_of(replica: Replica, request: RequestId) -> Slot | None:
+    """Return the slot in which `replica` has accepted a pre-prepare for `request`, or None."""
+    return next((slot for slot in replica.log.values() if slot.pre_prepare and _has(slot.pre_prepare, request)), None)
+
+
+def _has(proposal: m.PrePrepare, request: RequestId) -> bool:
+    return any(RequestId.of(one) == request for one in proposal.batch)
+
+
+def is_in_flight(sim: PbftRun, test: Callable[[Any], bool]) -> bool:
+    """Return whether a message that passes `test` is in flight."""
+    return any(event[KIND] in IN_FLIGHT and test(event[MESSAGE]) for event in sim.calendar)
+
+
+def is_moving(sim: PbftRun, request: RequestId) -> bool:
+    """Return whether `request`, a proposal of it, a vote for it or a reply to it is in flight."""
+    digests = {slot.digest for replica in cluster.replicas(sim) if (slot := slot_of(replica, request))}
+
+    def is_about_request(message: Any) -> bool:
+        if isinstance(message, (Request, m.Reply)):
+            return RequestId.of(message) == request
+        if isinstance(message, m.PrePrepare):
+            return _has(message, request)
+        return isinstance(message, (m.Prepare, m.Commit)) and message.digest in digests
+
+    return is_in_flight(sim, is_about_request)
+
+
+def has_settled(sim: PbftRun, since: int, is_moving: bool) -> bool:
+    """Return whether the messages of a step at `since` (µs) have arrived, or have had enough time for that."""
+    return not is_moving or bool(sim.now - since > SETTLING_TIMEOUT_SHARE * sim.params.timeout_us)
+
+
+def with_guarantee(sim: PbftRun, text: str, brief: str) -> StoryStop:
+    """Return a last stop, which adds the result of the safety checks in this run to `text` and `brief`."""
+    broken = sim.invariant_checker.broken
+    if "agreement" in broken:
+        result = "Agreement is broken: honest replicas executed different requests."
+        return StoryStop(f"{text} {result}", f"{brief} Agreement is broken.", tone="bad", is_ending=True)
+    if broken:
+        result = f"The invariant {next(iter(broken))} is violated."
+        return StoryStop(f"{text} {result}", f"{brief} An invariant is violated.", tone="bad", is_ending=True)
+    result = "The honest replicas executed requests in the same order."
+    return StoryStop(f"{text} {result}", f"{brief} The honest replicas agree.", tone="good", is_ending=True)

@@ -1,0 +1,118 @@
+"""The base of PBFT's stories, which follows one request and the view changes that it needs."""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+from typing import ClassVar
+
+from engine.base.duration import format_span
+from engine.declarations.notes import Note
+from engine.declarations.stories import Story, StoryStop
+from engine.runtime.trace.trace import Noted
+from scenarios.pbft.commentary.stories import group
+from scenarios.pbft.commentary.stories.group import RequestId
+from scenarios.pbft.protocol import messages as m
+from scenarios.pbft.protocol import notes
+from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries.run import PbftRun
+
+MAX_WAIT_TIMEOUTS = 18  # for one stage; each failed view change doubles the wait
+
+
+class Figure(Enum):
+    """The picture in the main view."""
+
+    PHASES = auto()
+    VIEW_CHANGE = auto()
+    LOGS = auto()
+
+
+class RequestStory(Story):
+    """A story whose subject is one request. `side` has the replicas of the largest group that can work together."""
+
+    hears: ClassVar[tuple[type[Note], ...]] = (notes.AsksAll, notes.Answered, notes.Executed, notes.NewView)
+    title: ClassVar[str]
+    """The title of the main view."""
+
+    def __init__(self, sim: PbftRun, side: tuple[int, ...], request: RequestId | None = None) -> None:
+        super().__init__(sim)
+        self.side = side
+        self.absent = [one for one in range(sim.params.replicas) if one not in side]
+        self.view = cluster.current_view(sim)
+        """The view at the start."""
+        self.primary = cluster.primary_of(sim, self.view)
+        self.request = request
+        self.resend: Noted[notes.AsksAll] | None = None
+        self.execution: Noted[notes.Executed] | None = None
+        """The first execution of the request by an honest replica since the start."""
+        self.answer: Noted[notes.Answered] | None = None
+        self.new_view: Noted[notes.NewView] | None = None
+        """The start of the latest view, up to the execution of the request."""
+        self.voters: list[int] = []
+        """The replicas whose view-changes started that view."""
+
+    def figure(self, stop: int) -> Figure:
+        """Return the picture on the way to the stop with this number, and at that stop."""
+        return Figure.PHASES
+
+    def stage_timeout(self, sim: PbftRun) -> int:
+        return max(super().stage_timeout(sim), MAX_WAIT_TIMEOUTS * int(sim.params.timeout_us))
+
+    def follow(self, sim: PbftRun) -> None:
+        """Keep the notes about the request, and discard the others, which a heavy load produces in great numbers."""
+        for note in self.heard.pop(notes.NewView, []):
+            message = cluster.replicas(sim)[note.agent].new_view
+            if message and note.data.view > self.view and self.execution is None:
+                self.new_view, self.voters = note, [change.replica for change in message.changes]
+        for note in self.heard.pop(notes.AsksAll, []):
+            if (note.agent, note.data.timestamp) == self.request:
+                self.resend = self.resend or note
+        for note in self.heard.pop(notes.Executed, []):
+            served = [(client, timestamp) for client, timestamp, _ in note.data.requests]
+            if self.request in served and sim.agents[note.agent].mode == "honest":
+                self.execution = self.execution or note
+        for note in self.heard.pop(notes.Answered, []):
+            if (note.agent, note.data.timestamp) == self.request:
+                self.answer = note
+
+    def open_request(self, sim: PbftRun) -> RequestId | None:
+        """Return the request, if its client runs and still waits for it."""
+        request = self.request
+        return request if request and sim.lifecycle.is_up(request.client) and group.is_pending(sim, request) else None
+
+    def choose_request(self, request: RequestId | None) -> None:
+        """Follow another request. A story does so only until a stop has named one."""
+        self.request, self.resend, self.execution, self.answer = request, None, None, None
+
+    def find_new_view(self, sim: PbftRun) -> StoryStop | None:
+        """Return the stop at a new view, once its new-view messages have arrived."""
+        note = self.new_view
+        if note is None:
+            return None
+        is_moving = group.is_in_flight(sim, lambda message: isinstance(message, m.NewView))
+        return self.describe_new_view(sim) if group.has_settled(sim, note.time, is_moving) else None
+
+    def describe_new_view(self, sim: PbftRun) -> StoryStop:
+        """Say how the latest view started."""
+        assert self.new_view is not None
+        view, heir, params = self.new_view.data.view, sim.names[self.new_view.agent], sim.params
+        failed = f"View {view - 1} failed too" if view > self.view + 1 else f"View {self.view} timed out"
+        return StoryStop(
+            f"{failed}, and {group.list_replicas(sim, self.voters)} voted for view {view}. A quorum of "
+            f"{params.quorum} votes made {heir} the primary, because {view} mod {params.replicas} = "
+            f"{self.new_view.agent}.",
+            f"{failed}. {params.quorum} votes made {heir} the primary (view {view} mod {params.replicas}).",
+            self.new_view,
+        )
+
+    def find_answer(self, sim: PbftRun, without: str = "") -> StoryStop | None:
+        """Return the last stop, once the client has its result. `without` names the replicas that took no part."""
+        answer, request = self.answer, self.request
+        if answer is None or request is None or not group.has_settled(sim, answer.time, group.is_moving(sim, request)):
+            return None
+        client, waited = sim.names[request.client], format_span(answer.data.waited)
+        text = f"{client} has the result of request {request.timestamp} after {waited}."
+        if self.execution:
+            text += f" It committed in view {self.execution.data.view}{without and ' without '}{without}."
+        stop = group.with_guarantee(sim, text, f"{client} has its result after {waited}.")
+        return stop._replace(note=answer)

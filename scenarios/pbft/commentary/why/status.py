@@ -1,0 +1,78 @@
+"""The reasons for the status lines of PBFT."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from engine.declarations.agent import Agent
+from engine.runtime.events import SENT
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.common.quorum_reasons import own_notes
+from scenarios.pbft.commentary.why import attacks, delays, ordering, requests, view_changes
+from scenarios.pbft.protocol import notes
+from scenarios.pbft.protocol.client import Client
+from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.queries import cluster, waiting
+
+if TYPE_CHECKING:
+    from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.pbft.queries.run import PbftEvidence
+
+
+def no_quorum(evidence: PbftEvidence) -> Points:
+    """Say which votes are missing, and why a view change does not help."""
+    yield requests.no_quorum(evidence)
+    yield by_rule(f"A view change cannot help, because it also needs {evidence.sim.params.quorum} replicas.")
+
+
+def excess_faults(evidence: PbftEvidence, faulty: list[Replica]) -> Points:
+    """Say why the correct replicas cannot do without the `faulty` ones, and what a request waits for."""
+    sim = evidence.sim
+    correct = sim.params.replicas - len(faulty)
+    names = evidence.names([replica.id for replica in faulty])
+    yield by_rule(ordering.quorum_rule(evidence), f"With {names} faulty, the correct ones have only {correct}.")
+    if late := waiting.late_clients(sim):
+        yield from requests.obstacle(evidence, requests.longest_waiting(late))
+
+
+def view_change(evidence: PbftEvidence, view: int, changing: list[Replica]) -> Points:
+    """Give the timeouts that made the `changing` replicas ask for `view`, and say what it waits for."""
+    sim = evidence.sim
+    start = min([client.sent_at for client in waiting.late_clients(sim)], default=sim.now)
+    yield from delays.waits_so_far(evidence, start) or view_changes.first_request(evidence, view)
+    yield from view_changes.new_view_wait(evidence, view, next(one for one in changing if one.view == view))
+
+
+def outvoted(evidence: PbftEvidence, replica: Replica) -> Points:
+    """Say why `replica` left its view, and why the others do not follow."""
+    yield from own_notes(evidence, notes.WantsView, replica.id)[-1:]
+    yield by_rule(
+        f"The others join a view change only once {replica.params.f + 1} replicas ask for one.",
+        f"{replica.name} cannot return to the old view, and does not vote until a new one starts.",
+    )
+
+
+def late_request(evidence: PbftEvidence, late: list[Client]) -> Points:
+    """Give the waits through which the oldest request of the `late` clients has passed, and then its pending step."""
+    sim, client = evidence.sim, requests.longest_waiting(late)
+    if waiting.count_reachable(sim) < sim.params.quorum:
+        yield from no_quorum(evidence)
+        return
+    backups = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id) and not one.is_primary]
+    timing = [(one.ctx.timers["progress"][SENT], one.id) for one in backups if "progress" in one.ctx.timers]
+    if waits := delays.waits_so_far(evidence, client.sent_at):
+        yield from waits
+    elif not timing:
+        yield requests.client_wait(evidence, client)
+    else:
+        start, first = min(timing)
+        if resends := evidence.notes(notes.AsksAll, since=client.sent_at + 1, until=start):
+            yield resends[0]
+            yield from view_changes.request_timer(evidence, cluster.replicas(sim)[first])
+    yield from requests.obstacle(evidence, client)
+
+
+def tolerated_attack(evidence: PbftEvidence, attackers: list[Agent]) -> Points:
+    """Say what the `attackers` do, and which rules stop them."""
+    for attacker in {attacker.mode: attacker for attacker in reversed(attackers)}.values():
+        yield from attacks.attack(evidence, attacker)

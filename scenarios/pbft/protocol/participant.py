@@ -1,0 +1,67 @@
+"""Message authentication, shared by replicas and clients."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TypeVar
+
+from engine.declarations.agent import Agent
+from engine.declarations.describe import kind_of
+from engine.declarations.display import AgentDisplay
+from engine.protocols.authentication import Authenticated, is_proven, make_authenticator
+from engine.protocols.replicated import Request
+from engine.protocols.wellformed import is_well_formed
+from scenarios.pbft.protocol import former_names, notes
+from scenarios.pbft.protocol.params import PbftParams
+
+M = TypeVar("M", bound=Authenticated)
+
+
+class Participant(Agent):
+    """A replica or a client. Replicas have the agent ids 0 to n−1."""
+
+    display = AgentDisplay(
+        formats={
+            "agent": "client replica",
+            "agent: _": "view_changes pending_requests assigned results replica_views replies",
+            "_: agent: _": "checkpoints commit_claims",
+            "agent, _": "timed_request",
+            "time": "time sent_at arrivals",
+            "duration": "waited",
+        }
+    )
+
+    def __init__(self, params: PbftParams) -> None:
+        self.params = params
+        self.n = params.replicas
+        self._replica_names: tuple[str, ...] = ()
+
+    def on_start(self) -> None:
+        self._replica_names = tuple([self.ctx.name_of(replica) for replica in range(self.n)])
+
+    def with_authentication(self, message: M, readers: Sequence[str] = ()) -> M:
+        """Return `message` with MACs or a signature for `readers` (default: all replicas), unless it has them."""
+        scheme = self.params.authentication
+        if scheme == "none" or message.auth:
+            return message
+        return message.but(
+            auth=make_authenticator(scheme, message, self.ctx.seed, self.name, readers or self._replica_names)
+        )
+
+    def is_authentic(self, message: Authenticated) -> bool:
+        """Return whether `message` is well formed, its author exists, and its MAC or signature is valid."""
+        if not is_well_formed(message):
+            return False
+        author = message.author
+        scheme = self.params.authentication
+        exists = self.ctx.role_of(author) == "client" if isinstance(message, Request) else author < self.n
+        if scheme == "none" or not exists:
+            return exists
+        mac_index = self.id if self.id < self.n else 0  # a reply has a single MAC, for its client
+        return is_proven(scheme, message, self.ctx.seed, self.ctx.name_of(author), self.name, mac_index)
+
+    def record_rejection(self, message: Authenticated) -> None:
+        """Record that an invalid message was discarded."""
+        self.ctx.note(notes.Rejects(kind_of(message), message.author))
+
+    renamed_attributes = former_names.PARTICIPANT

@@ -1,0 +1,163 @@
+"""Finds out whether a PBFT group is stalled, and which votes and timers it waits for."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+
+from engine.base.duration import SECOND
+from engine.base.viewdata.main_view import Countdown, Wait
+from engine.protocols.quorums import Votes
+from engine.views.parts.countdowns import soonest, timer_countdown
+from scenarios.common.quorum_margin import quorum_margin
+from scenarios.common.silence import can_exchange
+from scenarios.pbft.protocol.client import Client
+from scenarios.pbft.protocol.log import Slot
+from scenarios.pbft.protocol.params import PbftParams
+from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries.run import PbftRun
+
+LATE_AFTER_DELAYS = 10  # message delays; twice those of a request in the normal case
+LATE_TIMEOUT_SHARE = 0.75  # a request is late by then in any case, so that its timer shows before it expires
+
+
+def is_stalled(sim: PbftRun) -> bool:
+    """Return whether a request is late or cannot reach the primary, or the primary is being replaced."""
+    return bool(late_clients(sim)) or len(changing_replicas(sim)) > sim.params.f
+
+
+def changing_replicas(sim: PbftRun) -> list[Replica]:
+    """Return the running replicas that wait for a new-view."""
+    return [replica for replica in _up_replicas(sim) if replica.view_pending]
+
+
+def most_wanted_view(changing: list[Replica]) -> int:
+    """Return the view that most of the `changing` replicas wait for. Of several, return the highest."""
+    pending = Counter([replica.view for replica in changing])
+    return max(pending, key=lambda view: (pending[view], view))
+
+
+def silent_replicas(sim: PbftRun) -> list[int]:
+    """Return the ids of the running replicas that send nothing."""
+    return [replica.id for replica in _up_replicas(sim) if replica.mode == "silent"]
+
+
+def count_reachable(sim: PbftRun) -> int:
+    """Return the most replicas whose votes can reach one replica that can itself send, including its own.
+
+    Only a replica that hears a quorum sends a COMMIT. If too few can, those that all reach each other count.
+    """
+    silent, quorum = silent_replicas(sim), sim.params.quorum
+    senders = [replica.id for replica in _up_replicas(sim) if replica.id not in silent]
+    if not sim.network.cuts:
+        return len(senders)
+    heard = [{one for one in senders if not sim.network.blocks(one, receiver)} for receiver in senders]
+    prepared = {receiver for receiver, voters in zip(senders, heard, strict=True) if len(voters) >= quorum}
+    if prepared and all(len(voters & prepared) < quorum for voters in heard):
+        return quorum_margin(sim, "replicas", senders, quorum, is_all_to_all=True).usable
+    return max(map(len, heard), default=0)
+
+
+def late_after(params: PbftParams) -> float:
+    """Return the µs after which a request counts as late."""
+    return min(LATE_AFTER_DELAYS * params.latency * SECOND, LATE_TIMEOUT_SHARE * params.timeout_us)
+
+
+def late_clients(sim: PbftRun) -> list[Client]:
+    """Return the running clients whose request is late, or was addressed to a replica that cannot receive it."""
+    params = sim.params
+    limit = late_after(params)
+    late = []
+    for client in cluster.clients(sim):
+        if client.pending is not None and sim.lifecycle.is_up(client.id):
+            primary = client.view % params.replicas
+            if not can_exchange(sim, client.id, primary) or sim.now - client.sent_at > limit:
+                late.append(client)
+    return late
+
+
+def outvoted_replicas(sim: PbftRun) -> list[Replica]:
+    """Return the replicas that have requested a new view while a quorum continues in the current one."""
+    up = _up_replicas(sim)
+    changing = changing_replicas(sim)
+    is_ahead = all(replica.view > cluster.current_view(sim) for replica in changing)
+    return changing if is_ahead and len(up) - len(changing) >= sim.params.quorum and not is_stalled(sim) else []
+
+
+def view_change_timer(replica: Replica) -> Countdown | None:
+    """Return the time until `replica` requests the next view, or None if no timer runs for that."""
+    return timer_countdown(replica, view_change_timer_name(replica))
+
+
+def view_change_timer_name(replica: Replica) -> str:
+    """Return the name of the timer that makes `replica` request the next view."""
+    return "new view" if replica.view_pending else "progress"
+
+
+def view_change_wait(name: str, replica: Replica, timer: Countdown) -> Wait:
+    """Describe the view-change `timer` of `replica`, which the agent called `name` runs."""
+    text = f"{name} requests view {replica.view + 1} in"
+    if not replica.view_pending:
+        return Wait((text,), timer)
+    return Wait((f"without a new-view, {text}", f"{name} waits for view {replica.view}, timeout in"), timer)
+
+
+def next_timeout(sim: PbftRun, late: list[Client] | None = None) -> Wait | None:
+    """Return the timer that moves a stalled group on, or the one that runs for a request of the `late` clients.
+
+    That is the first view-change timer to expire. A backup starts one only for a request that it knows of, so until
+    then the group waits for a client to retransmit. A view-change that was lost waits for its own retransmission.
+    """
+    up = _up_replicas(sim)
+    changing = changing_replicas(sim)
+    if len(changing) > sim.params.f:  # the others join them without a timeout (§4.5.2)
+        return soonest(_view_change_waits(changing)) or soonest(_resend_waits(changing))
+    # The primary's own timer cannot start a view change without those of the backups.
+    backups = [replica for replica in up if not replica.is_primary]
+    if late is not None:
+        requests = {(client.id, client.timestamp) for client in late}
+        backups = [replica for replica in backups if replica.view_pending or replica.timed_request in requests]
+    return soonest(_view_change_waits(backups)) or soonest(_client_waits(sim))
+
+
+def accepted_slot(replica: Replica, seq: int, view: int) -> Slot | None:
+    """Return the slot of `seq` if `replica` has accepted a pre-prepare for it in `view`."""
+    slot = replica.log.get(seq)
+    return slot if slot is not None and slot.view == view else None
+
+
+def _voters(votes: Votes, slot: Slot, replicas: int) -> set[int]:
+    mask = votes.get(slot.vote_key(), 0)
+    return {voter for voter in range(replicas) if mask >> voter & 1}
+
+
+def counted_voters(replica: Replica, slot: Slot) -> set[int]:
+    """Return the replicas whose votes count in the phase that `slot` is in."""
+    if slot.prepared:
+        return _voters(slot.commits, slot, replica.n)
+    return {replica.primary_of(slot.view), *_voters(slot.prepares, slot, replica.n)}
+
+
+def _up_replicas(sim: PbftRun) -> list[Replica]:
+    return [replica for replica in cluster.replicas(sim) if sim.lifecycle.is_up(replica.id)]
+
+
+def _view_change_waits(replicas: list[Replica]) -> Iterator[Wait]:
+    for replica in replicas:
+        if timer := view_change_timer(replica):
+            yield view_change_wait(replica.name, replica, timer)
+
+
+def _resend_waits(replicas: list[Replica]) -> Iterator[Wait]:
+    for replica in replicas:
+        if timer := timer_countdown(replica, "retry"):
+            yield Wait((f"{replica.name} resends its view-change in", f"{replica.name} resends in"), timer)
+
+
+def _client_waits(sim: PbftRun) -> Iterator[Wait]:
+    for client in late_clients(sim):
+        if timer := timer_countdown(client, "retransmit"):
+            yield Wait(
+                (f"{client.name} resends its request to all replicas in", f"{client.name} resends to all in"), timer
+            )

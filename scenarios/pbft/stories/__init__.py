@@ -1,5 +1,0 @@
-"""The stories of PBFT's faults. `choose` has the rules of priority among them."""
-
-from scenarios.pbft.stories.choice import choose
-
-__all__ = ["choose"]

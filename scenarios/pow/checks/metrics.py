@@ -1,0 +1,289 @@
+"""The metrics of proof of work, and the observers that derive network-wide events from the nodes' notes."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from itertools import takewhile
+from typing import ClassVar
+
+from msgspec.structs import replace
+
+from engine.base.duration import SECOND, seconds
+from engine.base.viewdata.formatting import NO_VALUE
+from engine.base.viewdata.panes import MetricView
+from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.recent import Ratio
+from engine.declarations.sampled_metrics import Unsampled, measure_sampled
+from engine.declarations.scenario import Scenario
+from engine.protocols.mempool import NO_ROOM, NONCE_USED
+from engine.runtime.trace.trace import Noted
+from engine.views.main_metrics import with_secondary
+from scenarios.pow.protocol import notes
+from scenarios.pow.protocol.chain import expected_hashes, short_id
+from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.protocol.params import PowParams
+from scenarios.pow.queries import cluster
+from scenarios.pow.queries.cluster import miner, miners
+from scenarios.pow.queries.forks import record_end_of_fork
+from scenarios.pow.queries.propagation import open_deliveries
+from scenarios.pow.queries.run import PowRun
+
+WINDOW_BLOCKS = 20  # the recent window, in block intervals
+BLOCK_INTERVAL = "block interval"  # a distribution, with a value for each block that extends the longest public chain
+REVERTED_BLOCKS = "reverted blocks"  # a counter, and a table of the latest ones with the start of their forks
+REMEMBERED_REVERTED_BLOCKS = 256
+
+
+class PowMetrics(Scenario):
+    """The metrics and observers of `ProofOfWork`."""
+
+    params: PowParams
+    metric_labels: ClassVar[Mapping[str, str]] = {
+        "height": "height",
+        "tx_confirmed": "confirmed",
+        "stale_rate": "stale rate",
+        "mean_block_interval": "block time",
+        "attacker_revenue": "attacker",
+        "double_spends_won": "frauds",
+        "difficulty": "difficulty",
+        "reorgs": "miner reorgs",
+        "tx_pending": "unconfirmed",
+        "propagation_p50": "propagation p50",
+        "blocks_mined": "blocks mined",
+        "max_reorg_depth": "deepest reorg",
+        "propagation_p90": "propagation p90",
+        "heights_forked": "forked",
+        "revenue_share": Unsampled("of main chain"),
+        "double_spends_tried": "double spends",
+        "rival_share": Unsampled("rival blocks"),
+        "hashes": Unsampled("hashes"),
+        "refused_blocks": Unsampled("bad blocks"),
+        "refused_transfers": Unsampled("bad tx"),
+    }
+
+    def __init__(self, params: PowParams | None = None) -> None:
+        super().__init__(params)
+        if self.rate_window == Scenario.rate_window:  # unless a subclass sets its own
+            self.rate_window = WINDOW_BLOCKS * self.params.interval
+
+    @hears(notes.Mined)
+    def detect_fork(self, sim: PowRun, noted: Noted[notes.Mined]) -> None:
+        """Record `Fork` if a public branch has another block at the new block's height, and `Found` otherwise."""
+        mined: notes.Mined = noted.data
+        height = mined.height
+        block_id = next(reversed(miner(sim, noted.agent).mined_blocks))
+        trees = [node.tree for node in cluster.running_miners(sim) if not node.hidden]
+        other = next((tree for tree in trees if tree.id_at(height) not in (None, block_id)), None)
+        if other is None:
+            if not mined.hidden:
+                sim.meters.observe(BLOCK_INTERVAL, seconds(sim.now - sim.meters.observed_at.get(BLOCK_INTERVAL, 0)))
+            sim.note(noted.agent, notes.Found(mined.block, height, mined.parent, mined.hidden))
+            return
+        times = sim.meters.count("forks") if short_id(other.block_at(height).parent) == mined.parent else 0
+        behind = max(tree.tip.height for tree in trees) - height
+        is_partitioned = bool(sim.network.cuts)
+        rival = short_id(other.block_at(height).id)
+        sim.note(noted.agent, notes.Fork(times, mined.block, height, rival, behind, mined.hidden, is_partitioned))
+
+    @hears(notes.Adopted, notes.Aside)
+    def record_propagation_time(self, sim: PowRun, noted: Noted[notes.Adopted | notes.Aside]) -> None:
+        """Measure the propagation delay of a block that just arrived, if an honest miner found it."""
+        node = miner(sim, noted.agent)
+        if not node.arrivals:
+            return
+        block_id, arrived = next(reversed(node.arrivals.items()))
+        record = node.tree.records.get(block_id)
+        if record is None or arrived != noted.time or short_id(block_id) != noted.data.block:
+            return
+        miner_id = record.body.miner  # unverified: a block can name any miner
+        if miner_id == node.id or not 0 <= miner_id < len(sim.agents) or sim.agents[miner_id].mode != "honest":
+            return
+        if block_id in miner(sim, miner_id).mined_blocks:
+            sim.meters.observe("propagation", seconds(arrived - miner(sim, miner_id).mined_blocks[block_id][0]))
+
+    @hears(notes.LeftBranch)
+    def count_reorgs(self, sim: PowRun, noted: Noted[notes.LeftBranch]) -> None:
+        """Count the reorgs of honest nodes, and report each unless another node has just made the same one."""
+        if sim.agents[noted.agent].mode == "honest":
+            data: notes.LeftBranch = noted.data
+            sim.meters.count("reorgs")
+            sim.meters.gauge("max reorg depth", max(data.depth, sim.meters.gauges.get("max reorg depth", 0)))
+            record_end_of_fork(sim, miner(sim, noted.agent), data.depth)
+            if not _was_just_reported(sim, data):
+                times = sim.meters.count(f"reorgs of {data.depth}")
+                node = miner(sim, noted.agent)
+                old_priority, old_work = node.fork_choice_key(node.tree.records[node.reorgs[-1].left])
+                new_priority, new_work = node.fork_choice_key(node.tree.tip)
+                _count_reverted_blocks(sim, node, data.depth)
+                kind = notes.Reorg if new_priority == old_priority else notes.Overruled
+                reorg = kind(times, data.left, data.joined, data.depth, data.height, has_more_work=new_work > old_work)
+                sim.note(noted.agent, reorg)
+
+    @hears(notes.RefusedBlock)
+    def report_rejected_block(self, sim: PowRun, noted: Noted[notes.RefusedBlock]) -> None:
+        """Report the first rejection of each block."""
+        data: notes.RefusedBlock = noted.data
+        if sim.trace.is_first(noted, "block"):
+            source = f" from {sim.names[data.maker]}" if 0 <= data.maker < len(sim.names) else ""
+            sim.note(noted.agent, notes.Refusal(f"block {data.block}{source}", data.why))
+
+    @hears(notes.RefusedTransfer)
+    def report_rejected_transfer(self, sim: PowRun, noted: Noted[notes.RefusedTransfer]) -> None:
+        """Report the first rejection of each transaction, unless it merely arrived late or found no room."""
+        data: notes.RefusedTransfer = noted.data
+        is_routine = data.why in (NONCE_USED, NO_ROOM)
+        if not is_routine and sim.trace.is_first(noted, "transfer"):
+            subject = f"transaction {data.transfer[:4]}" if data.transfer else "a transaction"
+            sim.note(noted.agent, notes.Refusal(subject, data.why))
+
+    # Metrics
+
+    blocks_mined = counter(notes.Mined, "valid blocks mined, including stale and private ones", unit="blocks")
+
+    @metric(unit="blocks")
+    def height(self, sim: PowRun) -> int:
+        """height of the canonical chain"""
+        return cluster.canonical_chain(sim).tip.height
+
+    @metric(
+        theory="about (1 − Σ s²)·x/(1+x), s = a miner's share of the hash power, "
+        "x = mean delay / mean time between mined blocks",
+        is_share=True,
+        recent=cluster.recent_stale_rate,
+    )
+    def stale_rate(self, sim: PowRun) -> float | None:
+        """share of mined blocks that are not on the canonical chain"""
+        counts = cluster.block_counts(sim)
+        return counts.stale / counts.canonical_and_stale if counts.canonical_and_stale else None
+
+    @metric(
+        theory="about 1 − (M/(M+x))^(M−1), M = 1/Σ s², s = a miner's share of the hash power, "
+        "x = mean delay / mean time between mined blocks",
+        is_share=True,
+        cumulative=True,
+    )
+    def heights_forked(self, sim: PowRun) -> float | None:
+        """share of canonical heights at which more than one block was mined"""
+        counts = cluster.block_counts(sim)
+        return counts.forked / counts.height if counts.height else None
+
+    reorgs = counter("reorgs", "chain reorganizations, summed over honest nodes", unit="times")
+
+    @metric(unit="blocks", cumulative=True)
+    def max_reorg_depth(self, sim: PowRun) -> int:
+        """most blocks that an honest node reverted in one reorg"""
+        return round(sim.meters.gauges.get("max reorg depth", 0))
+
+    @metric(
+        unit="s",
+        theory="about T·(1 + x(1 − Σ s²)), T = mean time between mined blocks, x = mean delay / T, "
+        "s = a miner's share of the hash power; with retargeting every N blocks, "
+        "N/(N−1) times the target, or N/(N−2) with retarget_intervals=minus-one",
+        recent=Ratio(cluster.tip_time_and_height),
+    )
+    def mean_block_interval(self, sim: PowRun) -> float | None:
+        """mean time between blocks of the canonical chain"""
+        return cluster.block_counts(sim).mean_block_interval
+
+    @metric(unit="hashes")
+    def difficulty(self, sim: PowRun) -> float:
+        """expected hashes needed for the next block"""
+        return float(expected_hashes(cluster.canonical_chain(sim).tip.next_target))
+
+    propagation_p50 = percentile(
+        "propagation", 0.5, "median time for a block to reach a node", open_arrivals=open_deliveries
+    )
+    propagation_p90 = percentile(
+        "propagation", 0.9, "90th percentile of the time for a block to reach a node", open_arrivals=open_deliveries
+    )
+
+    @metric(unit="tx", cumulative=True)
+    def tx_confirmed(self, sim: PowRun) -> int:
+        """transactions on the canonical chain with the required confirmations"""
+        chain = cluster.canonical_chain(sim)
+        height = chain.tip.height - self.params.confirmations + 1
+        return chain.miner.tree.block_at(height).transfers if height > 0 else 0
+
+    @metric(unit="tx")
+    def tx_pending(self, sim: PowRun) -> int:
+        """transactions sent but not yet confirmed, including those in the blocks of other branches"""
+        chain = cluster.canonical_chain(sim)
+        included = chain.miner.tree.ledger.nonce
+        waiting = sum([max(0, node.wallet.signed_count - included(node.address)) for node in miners(sim)])
+        return waiting + chain.tip.transfers - self.tx_confirmed(sim)
+
+    @metric(unit="hashes", cumulative=True)
+    def hashes(self, sim: PowRun) -> int:
+        """hashes computed by all miners; the expected number if mining is sampled"""
+        return round(math.fsum(node.hashes_done() for node in miners(sim)))
+
+    @metric(is_share=True, cumulative=True)
+    def revenue_share(self, sim: PowRun) -> dict[str, float]:
+        """each miner's share of the canonical blocks"""
+        return {node.name: cluster.revenue_share(sim, [node.id]) for node in miners(sim)}
+
+    @metric(theory="Eyal & Sirer 2014, equation 8, for a selfish miner", is_share=True, cumulative=True)
+    def attacker_revenue(self, sim: PowRun) -> float | None:
+        """the attackers' share of the canonical blocks"""
+        attackers = cluster.attackers(sim)
+        return cluster.revenue_share(sim, attackers) if attackers and cluster.block_counts(sim).height else None
+
+    double_spends_tried = counter(notes.DoubleSpend, "double-spend attempts", unit="times")
+    double_spends_won = counter(
+        notes.Defrauded,
+        "double spends that reverted a payment after the merchant shipped",
+        unit="times",
+        theory="I_{4q(1−q)}(z, ½) of the completed attempts with one premined block, q = the attacker's share of the "
+        "hash power, z = confirmations, I = the regularized incomplete beta function: Grunspan & Pérez-Marco 2018",
+    )
+
+    @metric(
+        theory="1 − e^(−x(1−1/M)), exact at a constant difficulty and delay; "
+        "M = 1/Σ s², s = a miner's share of the hash power, x = delay / mean time between mined blocks",
+        is_share=True,
+        cumulative=True,
+    )
+    def rival_share(self, sim: PowRun) -> float | None:
+        """share of blocks after which another miner found a block within one network delay"""
+        return cluster.rival_share(sim, round(self.params.latency * SECOND))
+
+    refused_blocks = counter(notes.RefusedBlock, "rejections of invalid blocks, summed over nodes", unit="times")
+    refused_transfers = counter(notes.RefusedTransfer, "rejections of transactions, summed over nodes", unit="times")
+
+    def sample(self, sim: PowRun) -> Mapping[str, float]:
+        """Return the sampled metrics. Counts stay integers, which the default would convert."""
+        return {name: value for name, value in measure_sampled(self, sim).items() if isinstance(value, (int, float))}
+
+    def metric_views(self, sim: PowRun) -> tuple[MetricView, ...]:
+        """Return the rows. Those of an attack are secondary without one, and so is a constant difficulty."""
+        rows = {row.name: row for row in super().metric_views(sim)}
+        params = self.params
+        applies = {
+            "attacker_revenue": params.attacker != "none" or rows["attacker_revenue"].value != NO_VALUE,
+            "double_spends_won": params.attacker == "double-spend" or rows["double_spends_tried"].value != "0",
+            "difficulty": params.retarget > 0,
+        }
+        with_luck = [replace(row, luck="mining") for row in rows.values()]
+        return with_secondary(with_luck, [name for name in applies if not applies[name]])
+
+
+def _was_just_reported(sim: PowRun, reorg: notes.LeftBranch) -> bool:
+    """Return whether a reorg between the same tips was reported within the last block interval."""
+    since = sim.now - sim.params.interval * SECOND
+    recent = (note.data for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)))
+    return any(isinstance(one, notes.Reorg) and (one.left, one.joined) == (reorg.left, reorg.joined) for one in recent)
+
+
+def _count_reverted_blocks(sim: PowRun, node: Miner, depth: int) -> None:
+    """Count the blocks that the latest reorg of `node` has reverted, unless another node has reverted them before."""
+    seen, records = sim.meters.tables.setdefault(REVERTED_BLOCKS, {}), node.tree.records
+    branch = [records[node.reorgs[-1].left]]
+    while len(branch) < depth and branch[-1].parent in records:
+        branch.append(records[branch[-1].parent])
+    for key in [int.from_bytes(record.id, "big") for record in branch]:
+        if key not in seen:
+            seen[key] = (branch[-1].times[-1],)
+            sim.meters.count(REVERTED_BLOCKS)
+    while len(seen) > REMEMBERED_REVERTED_BLOCKS:
+        del seen[next(iter(seen))]

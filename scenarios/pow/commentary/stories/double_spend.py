@@ -1,0 +1,277 @@
+"""The story of one attempt to spend the same coins twice, whether it succeeds or fails."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from engine.base.plural import plural
+from engine.base.viewdata.main_view.followed_fork import BranchState, FollowedBranch, FollowedFork, MarkedPayment
+from engine.declarations.stories import Stage, StoryStop, stage
+from engine.runtime.trace.trace import Noted
+from scenarios.pow.checks.faults import PRICE, DoubleSpender
+from scenarios.pow.checks.formulas import double_spend_probability
+from scenarios.pow.commentary.stories.base import MiningStory, unless_violated
+from scenarios.pow.commentary.stories.branches import Branches, best_tip, branches_to, descendants, mined_records
+from scenarios.pow.protocol import notes
+from scenarios.pow.protocol.chain import BlockRecord
+from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.queries import cluster
+from scenarios.pow.queries.run import PowRun
+
+AMOUNT = f"${PRICE}"
+
+
+class DoubleSpend(MiningStory):
+    """The attacker pays a merchant in public, and pays the same coins to itself in a private branch."""
+
+    hears = (
+        notes.DoubleSpend,
+        notes.Shipped,
+        notes.DoubleSpendWins,
+        notes.Revealed,
+        notes.DoubleSpendEnds,
+        notes.Defrauded,
+    )
+
+    def __init__(self, sim: PowRun, attacker: Miner, attack: DoubleSpender) -> None:
+        super().__init__(sim)
+        self.attacker, self.merchant, self.confirmations = attacker.id, attack.merchant, attack.confirmations
+        self.attacker_name, self.merchant_name = attacker.name, sim.names[attack.merchant]
+        self.share = cluster.hash_power_shares(sim).get(attacker.id, 0.0)
+        """The attacker's share of the hash power, as of the end of its attempt."""
+        self.payment = ""
+        """The id of the payment to the merchant, once the attacker has sent it."""
+        self.refund: BlockRecord | None = None
+        """The first private block, in which the attacker pays itself."""
+        self.is_racing = True
+        self.is_shipped_first = True
+        """Whether the goods shipped before the race ended. The stops have the order of these events."""
+        self.is_reverted = False
+        self.lost_blocks = 0
+        """The number of blocks in the branch that lost."""
+
+    def can_continue(self, sim: PowRun) -> bool:
+        """Return whether the attacker and its victim both run."""
+        return self.attacker != self.merchant and all(map(sim.lifecycle.is_up, (self.attacker, self.merchant)))
+
+    def open(self, sim: PowRun) -> StoryStop:
+        self.follow(sim)
+        attacker, merchant = self.attacker_name, self.merchant_name
+        start = (
+            "It mines a private block before it pays." if sim.params.premined else "It mines in private from now on."
+        )
+        return StoryStop(
+            f"{attacker}, with {self.share:.0%} of the hash power, will pay {AMOUNT} to the merchant {merchant} and "
+            f"try to revert the payment. {start}",
+            f"{attacker} will pay {merchant}, and mine in private to revert that.",
+        )
+
+    def stages(self) -> Sequence[Stage]:
+        second = DoubleSpend.ends_race if self.is_shipped_first else DoubleSpend.ships
+        return DoubleSpend.pays, DoubleSpend.ships_or_ends_race, second, DoubleSpend.settles, DoubleSpend.concludes
+
+    def follow(self, sim: PowRun) -> None:
+        if not self.is_racing:
+            return
+        attacker = cluster.miner(sim, self.attacker)
+        self.share = cluster.hash_power_shares(sim).get(self.attacker, 0.0)
+        if not self.payment and (began := self.first(notes.DoubleSpend, lambda one: one.agent == self.attacker)):
+            self.payment = began.data.transfer
+            self.merchant, self.confirmations = began.data.merchant, began.data.confirmations
+            self.merchant_name = sim.names[self.merchant]
+        if self.payment and self.refund is None:
+            self.refund = self._find_refund(attacker)
+        attack = attacker.strategy
+        self.is_racing = isinstance(attack, DoubleSpender) and self.payment == (
+            attack.payment.id if attack.payment else ""
+        )
+
+    def _find_refund(self, attacker: Miner) -> BlockRecord | None:
+        mined = [key for key, (time, _) in attacker.mined_blocks.items() if time >= self.start]
+        records = filter(None, map(attacker.tree.records.get, mined))
+        return next((one for one in records if any(tx.sender == tx.to for tx in one.body.transfers[:1])), None)
+
+    def _about_payment(self, kind: type[notes.Shipped | notes.Defrauded | notes.DoubleSpendEnds]) -> Noted[Any] | None:
+        return self.first(kind, lambda note: note.data.transfer == self.payment)
+
+    def _branches(self, sim: PowRun) -> Branches | None:
+        """Return the public branch and the attacker's. The attacker's has no block before the refund is mined."""
+        if self.refund is None:
+            attacker = cluster.miner(sim, self.attacker)
+            start = attacker.tree.tip
+            return branches_to(sim, best_tip(sim, [start, cluster.canonical_chain(sim).tip]), start)
+        own, hidden = descendants(sim, self.refund), cluster.miner(sim, self.attacker).hidden
+        public = [record for key, record in mined_records(sim).items() if key not in own and key not in hidden]
+        if not public:
+            return None
+        later_attempt = () if self.is_racing else hidden
+        tip = best_tip(sim, [self.refund, *[record for key, record in own.items() if key not in later_attempt]])
+        return branches_to(sim, best_tip(sim, public), tip)
+
+    def _is_published(self) -> bool:
+        abandoned = self._about_payment(notes.DoubleSpendEnds)
+        return not abandoned and bool(self.first(notes.Revealed, lambda note: note.agent == self.attacker))
+
+    def _has_merchant_switched(self, sim: PowRun) -> bool:
+        return self.refund is not None and cluster.miner(sim, self.merchant).tree.is_active(self.refund)
+
+    @stage("Wait for the payment", "No public block had the payment")
+    def pays(self, sim: PowRun) -> StoryStop | None:
+        branches = self._branches(sim) if self.payment else None
+        block = branches and branches[0].block_with(self.payment)
+        if not block:
+            if self.is_racing:
+                return None
+            return StoryStop("The attack ended before a public block had the payment.", is_ending=True)
+        if self.refund is None:
+            private, brief = "mines a private branch without it", "mines a branch without it"
+        else:
+            private = f"pays the same coins to itself in its private block #{self.refund.height}"
+            brief = "pays itself in private"
+        return StoryStop(
+            f"Public block #{block.height} has the {AMOUNT} for {self.merchant_name}, but {self.attacker_name} "
+            f"{private}. {self.merchant_name} waits for {plural(self.confirmations, 'confirmation')}.",
+            f"Block #{block.height} pays the merchant, but {self.attacker_name} {brief}.",
+        )
+
+    @stage("Follow the race", "The merchant did not ship, and the race did not end")
+    def ships_or_ends_race(self, sim: PowRun) -> StoryStop | None:
+        if self._about_payment(notes.Shipped):
+            return DoubleSpend.ships.find(self, sim)
+        self.is_shipped_first = self.is_racing
+        return DoubleSpend.ends_race.find(self, sim)
+
+    @stage("Wait for the merchant", "The merchant did not ship")
+    def ships(self, sim: PowRun) -> StoryStop | None:
+        merchant = self.merchant_name
+        if shipped := self._about_payment(notes.Shipped):
+            count = plural(shipped.data.confirmations, "confirmation")
+            return StoryStop(
+                f"{merchant} ships the goods after {count} of the payment. A confirmation is the payment's block "
+                "or a later one, on the merchant's own chain.",
+                f"{merchant} ships the goods after {count} of the payment.",
+                shipped,
+            )
+        if not self._has_merchant_switched(sim):
+            return None
+        return StoryStop(
+            f"The attack fails: {merchant} switched to the attacker's branch before it saw "
+            f"{plural(self.confirmations, 'confirmation')}. The payment is reverted, but the goods never shipped.",
+            "The attack fails: the payment is reverted before the goods ship.",
+            is_ending=True,
+        )
+
+    @stage("Wait for the attacker", "{attacker_name} neither published nor gave up")
+    def ends_race(self, sim: PowRun) -> StoryStop | None:
+        if self.is_racing:
+            return None
+        attacker, branches = self.attacker_name, self._branches(sim)
+        score = since = ""
+        if branches:
+            public, private = branches
+            score, since = f", at {private.length} against {len(public.blocks)}", f" since #{private.base.height}"
+        if self._is_published():
+            has_waited = self.first(notes.DoubleSpendWins, lambda note: note.agent == self.attacker)
+            reason = f"saw {plural(self.confirmations, 'confirmation')}" if has_waited else "was made honest"
+            return StoryStop(
+                f"{attacker} {reason} while its private branch had more work, so it published that{score}{since}.",
+                f"{attacker} published its private branch{score}.",
+                tone="warn",
+            )
+        gave_up = self._about_payment(notes.DoubleSpendEnds)
+        reason = "Its chance to catch up was below one in a million." if gave_up else "It was made honest."
+        return StoryStop(
+            f"{attacker} abandoned its private branch{score}{since}. {reason}",
+            f"{attacker} {'fell behind and gave up' if gave_up else 'abandoned its branch'}{score}.",
+            gave_up,
+        )
+
+    @stage("Wait for the outcome", "The miners did not agree on a branch")
+    def settles(self, sim: PowRun) -> StoryStop | None:
+        running, branches = cluster.running_miners(sim), self._branches(sim)
+        switched = [node for node in running if self.refund and node.tree.is_active(self.refund)]
+        fraud = self._about_payment(notes.Defrauded)
+        if len(switched) < len(running) if fraud else switched:
+            return None
+        self.is_reverted = bool(fraud)
+        self.lost_blocks = len(branches[0 if fraud else 1].blocks) if branches else 0
+        if not fraud:
+            return StoryStop(
+                f"The attack fails. The miners follow the public branch, so the payment stands, and "
+                f"{self.merchant_name} keeps the {AMOUNT}.",
+                "The attack fails: the public branch wins, so the payment stands.",
+                tone="good",
+            )
+        return StoryStop(
+            f"The miners follow the most work, so they switched to the branch of {self.attacker_name}. The payment is "
+            f"reverted, and {self.attacker_name} has both the coins and the goods.",
+            "The miners switch to the branch with more work. The payment is reverted.",
+            fraud,
+            "bad",
+        )
+
+    @stage("Check the guarantee", "The attack had no outcome")
+    def concludes(self, sim: PowRun) -> StoryStop:
+        share = f"{self.share:.0%}"
+        if self.is_reverted:
+            outcome = "succeeded"
+            cost = f"{self.merchant_name} lost goods worth {AMOUNT}."
+        else:
+            outcome = "failed"
+            cost = f"{self.attacker_name} wasted {plural(self.lost_blocks, 'block')}."
+        if round(self.share, 9) >= 1 / 2:
+            rule = f"With {share} of the hash power, an attacker that keeps mining outruns any number of confirmations."
+            brief = f"no payment is safe from {share} of the hash power"
+        else:
+            chance = _format_chance(double_spend_probability(self.share, self.confirmations, sim.params.premined))
+            rule = (
+                f"With {share} of the hash power, its chance in theory was {chance} at "
+                f"{plural(self.confirmations, 'confirmation')}; more would lower it."
+            )
+            brief = f"{share} of the hash power had a chance of {chance}"
+        stop = StoryStop(f"The double spend {outcome}. {rule} {cost}", f"The attack {outcome}: {brief}.")
+        return unless_violated(sim, stop._replace(tone="bad" if self.is_reverted else "good"))
+
+    def followed_fork(self, sim: PowRun) -> FollowedFork | None:
+        branches = self._branches(sim)
+        if branches is None:
+            return None
+        public, own = branches
+        followers = tuple([node.id for node in own.followers(sim)])
+        others = tuple([node.id for node in cluster.running_miners(sim) if node.id not in followers])
+        state: BranchState = "followed"
+        if self.is_racing:
+            state, followers = "private", (self.attacker,)
+            others = tuple([agent for agent in others if agent != self.attacker])
+        elif not self._is_published():
+            state = "abandoned"
+        elif not followers:
+            state = "reverted"
+        refund: tuple[MarkedPayment, ...] = ()
+        if self.refund:
+            texts = f"the same {AMOUNT} back to {self.attacker_name}", f"{AMOUNT} back"
+            refund = (MarkedPayment(self.refund.id.hex(), AMOUNT, texts, "plain"),)
+        honest = tuple([node.id for node in public.followers(sim) if node.id in others]) or others
+        upper = FollowedBranch(public.keys, honest, "followed" if others else "reverted", self._marked(sim, branches))
+        return FollowedFork(public.base.id.hex(), (upper, FollowedBranch(own.keys, followers, state, refund)))
+
+    def _marked(self, sim: PowRun, branches: Branches) -> tuple[MarkedPayment, ...]:
+        """Return the mark of the payment as the merchant sees it, or () if no public block has it."""
+        block, merchant = branches[0].block_with(self.payment), cluster.miner(sim, self.merchant)
+        if block is None:
+            return ()
+        is_reverted, is_shipped = self._has_merchant_switched(sim), bool(self._about_payment(notes.Shipped))
+        if is_reverted:
+            state, brief = "REVERTED" + ", but the goods are gone" * is_shipped, "REVERTED"
+        else:
+            count = merchant.tree.tip.height - block.height + 1 if merchant.tree.is_active(block) else 0
+            seen = plural(count, "confirmation")
+            state, brief = f"it sees {seen}" + ", GOODS SHIPPED" * is_shipped, "GOODS SHIPPED" if is_shipped else seen
+        paid = f"{AMOUNT} to the merchant"
+        texts = f"{paid} {merchant.name}: {state}", f"{paid}: {state}", f"{paid}: {brief}", f"{AMOUNT}: {brief}"
+        return (MarkedPayment(block.id.hex(), AMOUNT, texts, "bad" if is_reverted else "good"),)
+
+
+def _format_chance(chance: float) -> str:
+    return "under 1%" if chance < 0.01 else f"{chance:.0%}"

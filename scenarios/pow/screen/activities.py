@@ -1,0 +1,87 @@
+"""Says on which branch each miner mines and how far it lags, for the Agents pane.
+
+Every new block leaves most miners behind for a moment, so a row mentions a lag only once the block is late.
+"""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from engine.base.duration import SECOND
+from engine.base.plural import plural
+from engine.base.viewdata.activities import BEHIND, Activity, Concern, cut_off, differs, ordinary
+from scenarios.common.activities import outnumbered_agents, unreached_agents
+from scenarios.pow.protocol.chain import short_id
+from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.queries import cluster
+from scenarios.pow.queries.forks import fork_height_of, found_at
+from scenarios.pow.queries.run import PowRun
+
+LATE_AFTER_DELAYS = 12  # message delays; a block needs three for each hop
+MAX_USUAL_LAG = 4  # blocks; a miner that lacks more stands out, however new they are
+
+
+def activities(sim: PowRun) -> dict[int, Activity]:
+    """Return the activity of each miner by id. A stopped miner has one only if it lags."""
+    best = cluster.canonical_chain(sim)
+    holders = {node.id for node in cluster.running_miners(sim) if node.tree.tip.id == best.tip.id}
+    smaller, unreached = outnumbered_agents(sim), unreached_agents(sim, holders)
+    found = {}
+    for node in cluster.miners(sim):
+        if sim.lifecycle.is_up(node.id):
+            is_apart = node.id in unreached
+            activity = _miner(sim, node, best, is_apart=is_apart)
+            if node.id in smaller:  # its side shows the partition, so a narrow row keeps the lag
+                activity = cut_off(activity, *(activity.texts if activity.concern else ()))
+            elif is_apart:  # it lacks the best tip, but its side is not the smaller one
+                activity = replace(activity, concern=Concern.WAITS)
+            found[node.id] = activity
+        elif lag := cluster.blocks_behind(sim, node):
+            found[node.id] = ordinary(BEHIND, *_lag_texts(lag))
+    return found
+
+
+def _lag_texts(lag: int) -> tuple[str, ...]:
+    return f"{plural(lag, 'block')} behind", f"{lag:,} behind"
+
+
+def _miner(sim: PowRun, node: Miner, best: cluster.CanonicalChain, *, is_apart: bool) -> Activity:
+    """Return the activity of `node`. It `is_apart` if a partition keeps the best tip from it."""
+    tip, lag = node.tree.tip, cluster.blocks_behind(sim, node)
+    if node.eclipsed_by:
+        return differs("eclipsed", *[f"eclipsed, {text}" for text in _lag_texts(lag) if lag])
+    if node.public_tip is not None:
+        hidden = [f"hides {plural(len(node.hidden), 'block')}"] if node.hidden else []
+        return ordinary("private", *hidden, "mines in private")
+    if tip.id == best.tip.id or not (is_apart or lag > MAX_USUAL_LAG or _is_late(sim, node, best)):
+        verb, category = ("mines on", "mining") if node.power else ("follows", "following")
+        if not best.holds(tip.id, tip.height):
+            return ordinary(category, f"{verb} a fork", "on a fork")
+        blocks = (f"#{tip.height} {short_id(tip.id)}", f"#{tip.height}") if tip.height else ("genesis",)
+        return ordinary(category, *[f"{verb} {block}" for block in blocks])
+    if not best.holds(tip.id, tip.height):
+        return _on_fork(lag if lag > 1 or is_apart else 0)  # the block that decides a tie is in flight
+    if node.downloader.pending_headers:
+        return differs("syncing", *[f"syncing, {text}" for text in _lag_texts(lag)], *_lag_texts(lag))
+    return differs(BEHIND, *_lag_texts(lag))
+
+
+def _on_fork(lag: int) -> Activity:
+    if not lag:
+        return differs("on a fork", "mines on a fork")
+    blocks, _ = _lag_texts(lag)
+    return differs("on a fork", f"on a fork, {blocks}", f"fork, {blocks}")
+
+
+def _is_late(sim: PowRun, node: Miner, best: cluster.CanonicalChain) -> bool:
+    """Return whether the first canonical block that `node` does not follow is overdue, and has met a fault.
+
+    Without a fault, forks are brief and normal, so their rows do not stand out.
+    """
+    tree = best.miner.tree
+    height = min(fork_height_of([node.tree, tree]) + 1, best.tip.height)
+    if height <= tree.root.height:  # the block is so old that it has been pruned
+        return True
+    found = found_at(sim, tree.block_at(height))
+    is_old = sim.now - found > LATE_AFTER_DELAYS * sim.params.latency * SECOND
+    return bool(is_old and sim.fault_log.spans.between(found, sim.now))

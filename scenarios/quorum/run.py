@@ -1,9 +1,0 @@
-"""The type of a run of `quorum`, with which mypy checks each read of a parameter."""
-
-from typing import TYPE_CHECKING, TypeAlias
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.quorum.params import QuorumParams
-
-QuorumRun: TypeAlias = "Simulation[QuorumParams]"

@@ -1,0 +1,125 @@
+"""The status line of a Raft run: the leader's progress, or why the cluster cannot commit."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from engine.base.viewdata.panes import Headline
+from engine.tools.explanation.reasons.hooks import ExplainedHeadline
+from engine.views.stopped import running
+from scenarios.common.silence import can_exchange
+from scenarios.raft.commentary.why import clients, replication, status
+from scenarios.raft.protocol.membership import Membership, majority
+from scenarios.raft.protocol.server import Server
+from scenarios.raft.protocol.stores import NOBODY, Client
+from scenarios.raft.queries.cluster import (
+    can_commit,
+    current_leader,
+    last_entry,
+    leading_candidate,
+    reachable_members,
+    reached_members,
+    running_candidates,
+    servers,
+    slow_network_advice,
+    supporters,
+)
+from scenarios.raft.queries.run import RaftRun
+from scenarios.raft.screen.views import vote_counts
+
+TOO_MANY_CANDIDATES = 6  # With this many at once, nearly every vote is split.
+NO_QUORUM_RANK = 52
+ELECTION_RANK = 50
+WAITING_CLIENT_RANK = 40
+PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
+
+
+def headlines(sim: RaftRun) -> Iterator[Headline]:
+    """Yield the headlines of `explained_headlines` without their reasons."""
+    return (explained.headline for explained in explained_headlines(sim))
+
+
+def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
+    """Yield the status line: the leader's progress, or why the cluster cannot commit."""
+    leader = current_leader(sim)
+    if leader is not None and can_commit(sim, leader):
+        brief = f"{leader.name} leads term {leader.term}"
+        texts = f"{brief} and has committed up to index {leader.commit_index:,}", brief
+        yield ExplainedHeadline(
+            Headline(texts, "accent", PROGRESS_RANK), partial(replication.commit_wait, leader=leader)
+        )
+        yield from _waiting_client_headline(sim, leader)
+        return
+    if leader is None or (not sim.lifecycle.is_up(leader.id) and _has_had_successor(sim, leader)):
+        yield ExplainedHeadline(_no_leader_headline(sim), status.no_leader)
+    elif not sim.lifecycle.is_up(leader.id):
+        headline = Headline((f"leader {leader.name} is frozen",), "warn", NO_QUORUM_RANK)
+        yield ExplainedHeadline(headline, status.no_leader)
+    elif leader.transfer_target != NOBODY:
+        brief = f"{leader.name} is transferring leadership to {sim.name_of(leader.transfer_target)}"
+        headline = Headline((f"{brief} · no requests accepted", brief), "warn", ELECTION_RANK)
+        yield ExplainedHeadline(headline, partial(status.transfer, leader=leader))
+    else:
+        yield ExplainedHeadline(_no_quorum_headline(sim, leader), partial(status.no_quorum, leader=leader))
+
+
+def _waiting_client_headline(sim: RaftRun, leader: Server) -> Iterator[ExplainedHeadline]:
+    """Yield a headline if a client waits for a stopped or cut-off server, although `leader` can commit."""
+    for client in running(sim, Client):
+        if (
+            client.command
+            and client.leader not in (NOBODY, leader.id)
+            and not can_exchange(sim, leader.id, client.leader)
+        ):
+            start, server = f"{leader.name} leads, but {client.name}", sim.name_of(client.leader)
+            state = "cut off" if sim.lifecycle.is_up(client.leader) else "not running"
+            texts = f"{start} sent its request to {server}, which is {state}", f"{start} waits for {server}"
+            headline = Headline(texts, "warn", WAITING_CLIENT_RANK)
+            yield ExplainedHeadline(headline, partial(clients.pending_request, client=client))
+            return
+
+
+def _has_had_successor(sim: RaftRun, leader: Server) -> bool:
+    """Return whether the leader of a later term has appended an entry."""
+    return any(last_entry(server)[0] > leader.term for server in servers(sim))
+
+
+def _no_quorum_headline(sim: RaftRun, leader: Server) -> Headline:
+    """Say whether the leader lacks a majority for its requests, for their replies, or for its term."""
+    supporting = supporters(sim, leader)
+    has_new_majority = Membership(leader.members.voters).is_quorum(supporting)
+    voters = set(leader.members.old if has_new_majority else leader.members.voters)
+    needed = majority(len(voters))
+    reached = voters & reached_members(sim, leader)
+    answering = voters & {server.id for server in reachable_members(sim, leader)}
+    if len(reached) < needed:
+        cause = f"it reaches {len(reached)}/{len(voters)} voters and needs {needed}"
+    elif len(answering) < needed:
+        others = answering - {leader.id}
+        heard = f"only {len(others)}" if others else "none"
+        cause = f"it reaches {len(reached)}/{len(voters)} voters, but hears from {heard}"
+    else:
+        later = len(answering - supporting)
+        cause = f"{later}/{len(voters)} voters {'is' if later == 1 else 'are'} in a later term"
+    brief = f"leader {leader.name} cannot commit"
+    return Headline((f"{brief}: {cause}", brief), "warn", NO_QUORUM_RANK)
+
+
+def _no_leader_headline(sim: RaftRun) -> Headline:
+    if advice := slow_network_advice(sim):
+        texts = f"no leader · {advice}", advice, "no leader"
+        return Headline(texts, "warn", ELECTION_RANK)
+    if candidates := running_candidates(sim):
+        return _election_headline(sim, candidates)
+    return Headline(("no leader",), "warn", ELECTION_RANK)
+
+
+def _election_headline(sim: RaftRun, candidates: list[Server]) -> Headline:
+    front_runner = leading_candidate(candidates)
+    granted, _, needed = vote_counts(sim, front_runner)
+    brief = f"{front_runner.name} is a candidate in term {front_runner.term}: {granted} of {needed} votes"
+    advice = ""
+    if len(candidates) >= TOO_MANY_CANDIDATES:
+        advice = f" · {len(candidates)} candidates at once: widen election_timeout"
+    return Headline(tuple(dict.fromkeys((brief + advice, brief))), "warn", ELECTION_RANK)

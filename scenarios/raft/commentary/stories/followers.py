@@ -1,0 +1,175 @@
+"""The stories of a server that the leader loses, and of one that returns."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from engine.base.duration import format_span
+from engine.base.plural import abbreviate_list, plural
+from engine.declarations.stories import StoryStop, stage
+from engine.runtime.events import SOURCE
+from scenarios.common.planned_story import fitting_brief
+from scenarios.raft.commentary.stories.subject import RaftStory, count_copies, describe_reach, quorum_size, server_of
+from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.server import Server
+from scenarios.raft.queries import cluster
+from scenarios.raft.queries.run import RaftRun
+
+
+class FollowerLoss(RaftStory):
+    """The leader commits without followers that have crashed or are cut off."""
+
+    hears = (notes.Committed,)
+    usual_plan = ("commit", "outcome")
+
+    def __init__(self, sim: RaftRun, leader: Server, lost: Sequence[Server]) -> None:
+        super().__init__(sim)
+        self.leader, self.server, self.name = leader.id, lost[0].id, lost[0].name
+        self.last = leader.log.last
+        verb = "crashed" if not sim.lifecycle.is_alive(self.server) else f"{'is' if len(lost) == 1 else 'are'} cut off"
+        self.cause = f"{abbreviate_list([server.name for server in lost], 2)} {verb}"
+
+    def open(self, sim: RaftRun) -> StoryStop:
+        leader = server_of(sim, self.leader)
+        reach = describe_reach(sim, leader)
+        return StoryStop(
+            f"{self.cause}. The leader {leader.name} still has {reach}, including itself, and a commit needs only "
+            f"{quorum_size(leader):,}.",
+            fitting_brief(f"{self.cause}. {reach} are still a majority.", f"{reach} are still a majority."),
+        )
+
+    @stage("Wait for a commit", "No new entry was committed")
+    def commit(self, sim: RaftRun) -> StoryStop | None:
+        commit = next((note for note in self.take_leader_commits(sim) if note.data.last > self.last), None)
+        if commit is None:
+            return None
+        leader, index = server_of(sim, commit.agent), commit.data.last
+        self.leader = leader.id
+        self.mark_entry(index, f"committed without {self.name}")
+        copies = f"{count_copies(sim, leader, index):,} of {len(leader.members.voters):,}"
+        brief = f"{leader.name} commits entry {index:,} without {self.name}: {copies} servers acknowledged it."
+        return StoryStop(f"{brief} A leader waits for a majority, and never for all followers.", brief, commit)
+
+    @stage("Check the outcome", "The leader did not respond")
+    def outcome(self, sim: RaftRun) -> StoryStop | None:
+        leader = server_of(sim, self.leader)
+        spare = max(0, len(cluster.supporters(sim, leader) & set(leader.members.voters)) - quorum_size(leader))
+        margin = f"{plural(spare, 'more server')} may fail." if spare else "One more failure stops all commits."
+        return self.conclude(sim, "a majority has stored each", f"The margin is smaller: {margin.lower()}", margin)
+
+
+class Rejoin(RaftStory):
+    """A server returns after a restart or a heal. An outdated leader steps down, and the server's log is repaired."""
+
+    hears = (notes.NewTerm, notes.StepsDown, notes.Overwrites, notes.Installed)
+    usual_plan = ("step_down", "repair", "outcome")
+
+    def __init__(self, sim: RaftRun, leader: Server, returned: Sequence[Server], *, has_restarted: bool) -> None:
+        super().__init__(sim)
+        server = max(returned, key=lambda one: (one.raft_state == "leader", one.term > leader.term, -one.log.last))
+        self.leader, self.server, self.name = leader.id, server.id, server.name
+        self.has_restarted = has_restarted
+        self.matched = _last_common_index(server, leader)
+        self.missing = max(0, self.committed - self.matched)
+        self.repaired_at = 0
+        if self.missing:
+            self.mark_entry(self.matched + 1, f"{self.name} missed it")
+        self.follow(sim)
+        if server.raft_state != "leader" and server.term <= leader.term:
+            self.omit("step_down")
+
+    def follow(self, sim: RaftRun) -> None:
+        """Mark a conflicting entry, which an outdated leader can still accept after the heal."""
+        if not self.repaired_at and (index := self._first_conflict(sim)):
+            self.mark_entry(index, f"{self.name} and {sim.names[self.leader]} disagree")
+
+    def _first_conflict(self, sim: RaftRun) -> int:
+        """Return the first index at which the server and the leader have different entries, or 0."""
+        server, leader = server_of(sim, self.server), server_of(sim, self.leader)
+        index = _last_common_index(server, leader) + 1
+        return index if index <= min(server.log.last, leader.log.last) else 0
+
+    def open(self, sim: RaftRun) -> StoryStop:
+        server, leader = server_of(sim, self.server), server_of(sim, self.leader)
+        lacks = f"lacks {plural(self.missing, 'committed entry')}" if self.missing else "has every committed entry"
+        if self.has_restarted:
+            return StoryStop(
+                f"{self.name} restarts as a follower, with the term and the log from its disk. It {lacks}.",
+                f"{self.name} restarts with the log from its disk, and {lacks}.",
+            )
+        if server.raft_state == "leader":
+            return StoryStop(
+                f"The partition has healed. {self.name} still acts as the leader of term {server.term:,}, but "
+                f"{leader.name} leads term {leader.term:,}. {self.name} {lacks}.",
+                f"Healed. {self.name} still leads term {server.term:,}, but {leader.name} leads term {leader.term:,}.",
+            )
+        brief = f"The partition has healed. {self.name} {lacks}."
+        if server.term > leader.term:
+            return StoryStop(f"{brief} Its failed elections have raised its term to {server.term:,}.", brief)
+        return StoryStop(brief)
+
+    @stage("Wait for the step-down", "No leader stepped down")
+    def step_down(self, sim: RaftRun) -> StoryStop | None:
+        is_outdated_leader = self.server != self.leader and server_of(sim, self.server).raft_state == "leader"
+        step = self.first(notes.StepsDown, lambda note: note.agent == self.server or not is_outdated_leader)
+        if step is None:
+            return None
+        name, message = sim.names[step.agent], sim.trace.raw_event(step.index)
+        brief = f"{name} steps down: {step.data.why}."
+        if message and self.first(notes.NewTerm, lambda note: note.index == step.index):
+            sender = sim.names[message[SOURCE]]
+            brief = f"{name} steps down: a message from {sender} has the higher term {step.data.term:,}."
+        index = self._first_conflict(sim) if step.agent == self.server else 0
+        if not index:
+            return StoryStop(brief, note=step)
+        term = server_of(sim, self.server).log.term_at(index)
+        conflict = f"{name} had accepted its own entry {index:,} in term {term:,}, but could not commit it."
+        return StoryStop(f"{brief} {conflict}", brief, step)
+
+    @stage("Wait for the log's repair", "{name} did not catch up")
+    def repair(self, sim: RaftRun) -> StoryStop | None:
+        server, leader = server_of(sim, self.server), cluster.current_leader(sim)
+        if leader is None or (server.leader, server.term) != (leader.id, leader.term):
+            return None
+        if server.commit_index < self.committed or _last_common_index(server, leader) < server.log.last:
+            return None
+        self.leader, self.repaired_at = leader.id, sim.now
+        copied = f"copies {plural(self.missing, 'missed entry')} from {leader.name}"
+        if installed := self.first(notes.Installed, lambda note: note.agent == self.server):
+            brief = f"{self.name} installs a snapshot up to entry {installed.data.index:,}"
+            return StoryStop(
+                f"{brief}, because the leader has compacted the entries that it lacks.", f"{brief}.", installed
+            )
+        if deleted := self.first(notes.Overwrites, lambda note: note.agent == self.server):
+            self.mark_entry(deleted.data.first, f"replaced on {self.name}")
+            conflicts = plural(deleted.data.count, "conflicting entry")
+            return StoryStop(
+                f"{self.name} deletes {conflicts} from index {deleted.data.first:,}, and {copied}. Where two logs "
+                "conflict, the leader's wins.",
+                f"{self.name} deletes {conflicts}, and {copied}.",
+                deleted,
+            )
+        if not self.missing:
+            role = "leads" if server is leader else f"follows {leader.name} in"
+            brief = "No repair was needed."
+            return self.conclude(sim, f"{self.name} {role} term {server.term:,}, and had them all", brief, brief)
+        return StoryStop(
+            f"{self.name} {copied}. The leader finds the last entry on which their logs agree, and sends the rest.",
+            f"{self.name} {copied}, the leader of term {leader.term:,}.",
+        )
+
+    @stage("Check the outcome", "{name} did not catch up")
+    def outcome(self, sim: RaftRun) -> StoryStop | None:
+        delay = format_span(self.repaired_at - self.start)
+        reason = f"{self.name} has the same entries as the leader, up to index {self.committed:,}"
+        if self.first(notes.Overwrites, lambda note: note.agent == self.server):
+            reason = f"what {self.name} deleted had never been committed, so no client had an answer for it"
+        return self.conclude(sim, reason, f"{self.name} caught up in {delay}.", f"{self.name} caught up in {delay}.")
+
+
+def _last_common_index(server: Server, leader: Server) -> int:
+    """Return the last index up to which the logs agree. Compacted entries are committed, so they count as equal."""
+    index, compacted = min(server.log.last, leader.log.last), max(server.log.start, leader.log.start)
+    while index > compacted and server.log.term_at(index) != leader.log.term_at(index):
+        index -= 1
+    return index

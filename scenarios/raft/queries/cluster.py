@@ -1,0 +1,121 @@
+"""Queries about the whole cluster, for commands, metrics and views. Servers cannot use them."""
+
+from __future__ import annotations
+
+from engine.base.commands.values import Constant, Uniform
+from engine.runtime.topology.latency import FileLatency
+from engine.views.memoize import memoize
+from scenarios.raft.protocol.params import timeout_advice
+from scenarios.raft.protocol.server import Server
+from scenarios.raft.protocol.stores import NOBODY
+from scenarios.raft.queries.run import RaftRun
+
+TOTAL_LOSS = 1_000_000  # A link's loss is in millionths.
+
+
+def servers(sim: RaftRun) -> list[Server]:
+    """Return all servers that have not left the run."""
+    return [agent for agent in sim.agents if isinstance(agent, Server) and agent.id not in sim.lifecycle.left]
+
+
+@memoize()
+def current_leader(sim: RaftRun) -> Server | None:
+    """Return the leader with the highest term that has not crashed, or None."""
+    leaders = [server for server in servers(sim) if server.raft_state == "leader" and sim.lifecycle.is_alive(server.id)]
+    return max(leaders, key=lambda leader: leader.term, default=None)
+
+
+def servers_ever(sim: RaftRun) -> list[Server]:
+    """Return all servers of the run, including those that have left it."""
+    return [agent for agent in sim.agents if isinstance(agent, Server)]
+
+
+def running_candidates(sim: RaftRun) -> list[Server]:
+    """Return the running servers that have started an election. A pre-vote is not an election."""
+    return [server for server in servers(sim) if server.raft_state == "candidate" and sim.lifecycle.is_up(server.id)]
+
+
+def leading_candidate(candidates: list[Server]) -> Server:
+    """Return the candidate that has the most votes in the highest term."""
+    return max(candidates, key=lambda server: (server.term, len(server.votes)))
+
+
+def last_entry(server: Server) -> tuple[int, int]:
+    """Return the term and index of the last entry of `server`. The greater of two is more up-to-date (§5.4.1)."""
+    log = server.log
+    return log.term_at(log.last), log.last
+
+
+def reachable_members(sim: RaftRun, leader: Server) -> list[Server]:
+    """Return the running members that can exchange messages with `leader`, including the leader."""
+    members = set(leader.members.servers)
+    running = [server for server in servers(sim) if server.id in members and sim.lifecycle.is_up(server.id)]
+    network = sim.network
+    if not network.cuts and not network.links and network.default_link.loss != TOTAL_LOSS:
+        return running
+    return [
+        server
+        for server in running
+        if server is leader or (_is_open(sim, leader.id, server.id) and _is_open(sim, server.id, leader.id))
+    ]
+
+
+def reached_members(sim: RaftRun, leader: Server) -> set[int]:
+    """Return the ids of the running members that messages from `leader` can reach, including the leader."""
+    running = filter(sim.lifecycle.is_up, leader.members.servers)
+    return {member for member in running if member == leader.id or _is_open(sim, leader.id, member)}
+
+
+def _is_open(sim: RaftRun, source: int, target: int) -> bool:
+    """Return whether any message from `source` can reach `target`."""
+    return not sim.network.blocks(source, target) and sim.network.link_settings(source, target).loss != TOTAL_LOSS
+
+
+def supporters(sim: RaftRun, leader: Server) -> set[int]:
+    """Return the ids of the reachable members that would accept entries from `leader`."""
+    return {server.id for server in reachable_members(sim, leader) if server.term <= leader.term}
+
+
+def can_commit(sim: RaftRun, leader: Server) -> bool:
+    """Return whether `leader` could accept and commit a new entry."""
+    if not sim.lifecycle.is_up(leader.id) or leader.transfer_target != NOBODY:
+        return False
+    return leader.members.is_quorum(supporters(sim, leader))
+
+
+def is_recognized(sim: RaftRun, leader: Server) -> bool:
+    """Return whether all reachable members know that `leader` is the leader."""
+    return all(server.leader == leader.id for server in reachable_members(sim, leader))
+
+
+def slow_network_advice(sim: RaftRun) -> str:
+    """Return advice if elections time out before the votes can arrive, or else an empty string.
+
+    Raft needs a round trip to take much less than the election timeout (§5.6), and does not adapt that timeout.
+    """
+    running = [server for server in sim.alive(Server) if server.can_campaign]
+    if len(running) < 2:
+        return ""
+    candidate = max(running, key=lambda server: server.term)
+    round_trips = {
+        peer.id: typical_delay(sim, candidate.id, peer.id) + typical_delay(sim, peer.id, candidate.id)
+        for peer in running
+        if peer is not candidate
+    }
+    timely = {peer for peer, round_trip in round_trips.items() if round_trip < candidate.min_election_timeout}
+    members = candidate.members
+    if members.is_quorum({candidate.id, *timely}) or not members.is_quorum({candidate.id, *round_trips}):
+        return ""
+    return timeout_advice(max(round_trips.values()))
+
+
+def typical_delay(sim: RaftRun, source: int, target: int) -> int:
+    """Return the median delay in µs from `source` to `target`."""
+    latency = sim.network.link_settings(source, target).latency
+    if isinstance(latency, FileLatency):
+        return sim.network.file_latency(latency, source, target)
+    if isinstance(latency, Constant):
+        return latency.delay
+    if isinstance(latency, Uniform):
+        return (latency.low + latency.high) // 2
+    return 0 if latency is None else latency.median

@@ -1,0 +1,59 @@
+"""The present state of a client's request, for the title of its history."""
+
+from __future__ import annotations
+
+import re
+
+from engine.base.agent_names import format_agents
+from engine.base.plural import noun_for
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Words
+from engine.protocols.store import Command
+from scenarios.raft.protocol.server import Server
+from scenarios.raft.protocol.stores import Client, requests_given
+from scenarios.raft.queries.cluster import servers
+from scenarios.raft.queries.run import RaftRun
+
+
+def describe_request(sim: RaftRun, key: str) -> Words | None:
+    """Say how far a request such as `request 7 of c-1` has come. Return None if `key` names no request of this run."""
+    named = re.fullmatch(r"request (\d+) of (.+)", key)
+    client = sim.agents[sim.ids[named[2]]] if named and named[2] in sim.ids else None
+    if not (named and isinstance(client, Client) and 0 < int(named[1]) <= requests_given(sim, client)):
+        return None
+    return Words(key, (_state(sim, client, int(named[1])),))
+
+
+def _state(sim: RaftRun, client: Client, serial: int) -> tuple[str, Tone]:
+    if serial > client.serial:
+        behind = f" behind request {client.serial}" if client.command else ""
+        return f"not sent: it waits at {client.name}{behind}", "warn"
+    holders = [(server, index) for server in servers(sim) if (index := _first_index(server, client.id, serial))]
+    committed_at = next((index for server, index in holders if index <= server.commit_index), 0)
+    committed = f"committed at index {committed_at:,}" if committed_at else ""
+    if client.command is None or serial < client.serial:
+        return f"answered; {committed}" if committed else "answered", "good"
+    if committed or any(_has_applied(server, client.id, serial) for server in servers(sim)):
+        return f"unanswered, but {committed or 'committed'}", "warn"
+    if holders:
+        names = format_agents([server.id for server, _ in holders], sim.name_of)
+        return f"unanswered; in the {noun_for(len(holders), 'log')} of {names}, not known to be committed", "warn"
+    readers = [server.id for server in servers(sim) if client.command in [one.command for one in server.pending_reads]]
+    if readers:
+        return f"unanswered; the read waits at {format_agents(readers, sim.name_of)} for a majority", "warn"
+    return "unanswered; in no server's log", "warn"
+
+
+def _first_index(server: Server, client: int, serial: int) -> int:
+    """Return the index of the first entry with this request in the log of `server`, or 0. A retry adds another."""
+    for index, entry in enumerate(server.log.entries, server.log.start + 1):
+        command = entry.what
+        if isinstance(command, Command) and command.serial == serial and command.client == client:
+            return index
+    return 0
+
+
+def _has_applied(server: Server, client: int, serial: int) -> bool:
+    """Return whether `server` has applied the client's latest request, whose entry a snapshot may have replaced."""
+    sessions = server.store.sessions
+    return client in sessions and sessions[client][0] >= serial

@@ -1,0 +1,207 @@
+"""The views of Raft: the servers' logs and the agent rows."""
+
+from __future__ import annotations
+
+from msgspec.structs import replace
+
+from engine.base.tone import Tone
+from engine.base.viewdata.main_view import Countdown, LogRow, Logs, MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow
+from engine.declarations.agent import Agent
+from engine.protocols.store import Command
+from engine.views.faults import side_labels
+from engine.views.messages.traffic import spacetime
+from engine.views.parts.countdowns import timeout_countdown
+from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
+from scenarios.common.fault_bound import bound_warning, byzantine_agents
+from scenarios.raft.checks.metrics import leaders_by_term
+from scenarios.raft.commentary.stories.subject import RaftStory
+from scenarios.raft.protocol.membership import Membership, majority
+from scenarios.raft.protocol.server import Server
+from scenarios.raft.protocol.stores import NOBODY, Client
+from scenarios.raft.queries.cluster import current_leader, servers
+from scenarios.raft.queries.requests import describe_request
+from scenarios.raft.queries.run import RaftRun
+
+MAX_SHOWN_SERVERS = 24
+MAX_SHOWN_ENTRIES = 96
+MAX_SPACED_SERVERS = 5  # This many fit into a small terminal with two rows each.
+
+MESSAGE_KINDS = (
+    MessageKind("ask", "▸", "plain"),
+    MessageKind("request-vote", "△", "warn"),
+    MessageKind("vote", "▼", "warn"),
+    MessageKind("append-entries", "■", "accent"),
+    MessageKind("appended", "□", "good"),
+    MessageKind("answer", "◂", "plain"),
+    MessageKind("install-snapshot", "▣", "violet"),
+    MessageKind("timeout-now", "♛", "violet"),
+    MessageKind("removed", "▽", "rose"),
+    MessageKind("heartbeat", "·", "dim", quiet=True),
+    MessageKind("heard", "·", "dim", quiet=True),
+)
+
+
+def agent_row(sim: RaftRun, agent: Agent) -> AgentRow:
+    """Build the row of a server or client in the Agents pane."""
+    if isinstance(agent, Client):
+        return row_of(sim, agent, "waiting" if agent.command else "idle", {"asked": agent.serial})
+    assert isinstance(agent, Server)
+    vote = sim.name_of(agent.voted_for) if agent.voted_for != NOBODY else ""
+    tone, _ = node_style(sim, agent)
+    is_non_voter = agent.raft_state == "follower" and (agent.is_removed or not agent.members.has_vote(agent.id))
+    state = "non-voter" if is_non_voter else agent.raft_state
+    cells = {"term": agent.term, "log": agent.log.last, "commit": agent.commit_index, "vote": vote}
+    return row_of(sim, agent, state, cells, tone=tone)
+
+
+def node_style(sim: RaftRun, agent: Agent) -> tuple[Tone, str]:
+    """Return the tone and label of an agent in the network view."""
+    if isinstance(agent, Client):
+        return "accent" if agent.command else "dim", "c"
+    assert isinstance(agent, Server)
+    if agent.raft_state == "follower" or not sim.lifecycle.is_up(agent.id):
+        return "plain", ""
+    if agent.raft_state == "leader":
+        return "accent", "♛" if agent is current_leader(sim) else ""
+    return "warn", "?"
+
+
+def main_view(sim: RaftRun) -> StageView:
+    """Build the main view: the logs, and a sequence diagram of the servers without the clients."""
+    log_view = logs_view(sim)
+    lane_notes = {row.id: ("", row.tone, row.leads) for row in log_view.rows}
+    diagram = spacetime(sim, list(lane_notes), notes=lane_notes)
+    return StageView(
+        "Log replication: each entry shows its term",
+        (log_view, replace(diagram, agents=len(lane_notes) + log_view.others)),
+        height=_heights(len(log_view.rows)),
+        warning=bound_warning(len(byzantine_agents(sim, servers(sim))), "server", 0, "safety"),
+    )
+
+
+def _heights(servers: int) -> tuple[int, int]:
+    """Return the rows for the logs alone, and for the logs above a lane for each server."""
+    rows_per_server = 2 if servers <= MAX_SPACED_SERVERS else 1
+    return 2 + rows_per_server * servers, 7 + 2 * servers
+
+
+def _shown_servers(sim: RaftRun) -> list[Server]:
+    """Select the servers that get a row. In a large cluster, leaders and candidates have priority."""
+    ranked = sorted(servers(sim), key=lambda server: server.raft_state == "follower")
+    return sorted(ranked[:MAX_SHOWN_SERVERS], key=lambda server: server.id)
+
+
+def logs_view(sim: RaftRun) -> Logs:
+    """Build the view of the newest entries in each server's log."""
+    shown = _shown_servers(sim)
+    leader = current_leader(sim)
+    if leader is not None and not sim.lifecycle.is_up(leader.id):
+        leader = None
+    last_hidden = max(0, max([server.log.last for server in shown], default=0) - MAX_SHOWN_ENTRIES)
+    sides = side_labels(sim)
+    rows = tuple([_log_row(sim, server, leader, last_hidden, sides.get(server.id, "")) for server in shown])
+    elected = leaders_by_term(sim)
+    terms = sorted({term for row in rows for term in row.terms if term in elected})
+    leaders = tuple([(term, elected[term][0]) for term in terms])
+    others = len(servers(sim)) - len(shown)
+    max_timeout = max([server.max_election_timeout for server in shown], default=0)
+    logs = Logs("Logs", rows, leaders, _membership_change(sim, leader), others, max_timeout)
+    story = sim.fault_log.stories.current
+    if isinstance(story, RaftStory):
+        return replace(logs, server=story.server, entry=story.entry, label=story.entry_label)
+    return logs
+
+
+def _log_row(sim: RaftRun, server: Server, leader: Server | None, last_hidden: int, side: str) -> LogRow:
+    first = max(last_hidden, server.log.start) + 1
+    entries = server.log.entries_from(first, MAX_SHOWN_ENTRIES)
+    markers = [(index, "⇄") for index, entry in enumerate(entries, first) if isinstance(entry.what, Membership)]
+    status, tone = _server_status(sim, server)
+    return LogRow(
+        id=server.id,
+        name=server.name,
+        health=sim.health(server.id),
+        first=first,
+        terms=tuple([entry.term for entry in entries]),
+        committed=server.commit_index,
+        matched=-1 if leader is None or server is leader else leader.match_index.get(server.id, -1),
+        leads=server is leader,
+        note=status,
+        tone=tone,
+        votes=vote_counts(sim, server),
+        signs=tuple(markers),
+        side=side,
+        timer=election_timer(sim, server),
+    )
+
+
+def election_timer(sim: RaftRun, server: Server) -> Countdown | None:
+    """Return the virtual time until `server` starts an election, unless a message resets its timer first."""
+    if not sim.lifecycle.is_alive(server.id) or not server.can_campaign:
+        return None
+    return timeout_countdown(server, "election", server.election_timer_start, server.election_timeout)
+
+
+def _server_status(sim: RaftRun, server: Server) -> tuple[str, Tone]:
+    """Return the label beside a server's log, and its tone."""
+    if stopped := stopped_label(sim, server.id):
+        return stopped
+    if server.raft_state == "leader":
+        return f"term {server.term} leader", "accent"
+    if server.is_removed:
+        return "removed", "warn"
+    if not server.members.has_vote(server.id):
+        return "learner" if server.id in server.members.learners else "not a member", "warn"
+    if server.raft_state == "follower":
+        return f"term {server.term}", "dim"
+    election_term = server.term + 1 if server.raft_state == "pre-candidate" else server.term
+    return f"candidate {election_term}", "warn"
+
+
+def vote_counts(sim: RaftRun, server: Server) -> tuple[int, int, int]:
+    """Return the votes granted, rejected and needed; all 0 unless the server is a candidate or pre-candidate."""
+    if not server.raft_state.endswith("candidate") or not sim.lifecycle.is_up(server.id):
+        return 0, 0, 0
+    return len(server.votes), len(server.rejections - server.votes), majority(len(server.members.voters))
+
+
+def _membership_change(sim: RaftRun, leader: Server | None) -> str:
+    """Describe the membership change in progress, or return an empty string."""
+    if leader is None or leader.members.is_final(leader.target_voters):
+        return ""
+    phase = "joint consensus" if leader.members.old else "reconfiguring"
+    return f"⇄ {phase}: {leader.members.describe(sim.name_of)}"
+
+
+def detail(sim: RaftRun, key: str) -> Words | None:
+    """Describe a selected entry, such as `entry 17`, in each log that has it, or else a client's request."""
+    kind, _, number = key.partition(" ")
+    if kind != "entry" or not number.isdigit():
+        return describe_request(sim, key)
+    index = int(number)
+    lines: list[tuple[str, Tone]] = []
+    for server in _shown_servers(sim):
+        if server.log.start < index <= server.log.last:
+            entry = server.log[index]
+            text = f"{server.name}: term {entry.term}, {_describe_payload(sim, entry.what)}"
+            if index <= server.commit_index:
+                lines.append((f"{text}; committed", "good"))
+            else:
+                lines.append((f"{text}; not known to be committed", "warn"))
+    return Words(key, tuple(lines)) if lines else None
+
+
+def _describe_payload(sim: RaftRun, payload: object) -> str:
+    if isinstance(payload, Membership):
+        return f"configuration {payload.describe(sim.name_of)}"
+    if not isinstance(payload, Command):
+        return "no-op from a new leader"
+    text = f"{payload.call} {payload.key}"
+    if isinstance(payload.argument, str):
+        text += f" {payload.argument}"
+    elif payload.argument is not None:
+        old, new = payload.argument
+        text += f" {old or 'nothing'} → {new}"
+    return f"{text} for {sim.name_of(payload.client)}"

@@ -1,0 +1,156 @@
+"""The guide to the scaling scenario."""
+
+import math
+from collections.abc import Callable, Iterator
+
+from engine.base.duration import SECOND
+from engine.base.viewdata.chart_guides import LINE_CHART
+from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
+from scenarios.common.agent_names import names_of
+from scenarios.scaling.commentary.stories.load import Burst, Overload
+from scenarios.scaling.commentary.stories.workers import SlowWorker, WorkerCrash
+from scenarios.scaling.protocol.params import ScalingParams
+from scenarios.scaling.queries import arrivals, cluster
+from scenarios.scaling.queries.run import ScalingRun
+
+MAX_LEASES = 10  # that the detection of a crash may take
+MAX_SPIKE_FACTOR = 1000
+CALM_LEASES = 2  # without a spike, in which a crash is detected and its tasks are retried
+SPARE_WORKERS = 2  # that the pool may have left over from a spike
+MAX_AWAITED_SPIKES = 3
+MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
+BURST_FACTOR = 3
+BURST_S = 10
+
+GUIDE = Guide(
+    summary=(
+        "Clients submit tasks to a coordinator, which queues them and assigns them to workers. An autoscaler sets "
+        "the pool size, but a new worker helps only after its start-up time. The default policy is the Kubernetes "
+        "Horizontal Pod Autoscaler, with its tolerance, stabilization window and rate limits.\n\n"
+        "Workers send heartbeats. A suspected worker gets no new tasks, and its tasks are retried once its lease "
+        "expires."
+    ),
+    main_view=(
+        "The first line compares the measured arrival rate with the capacity of the ready workers. If there is room, "
+        "the second has the calculation of the autoscaler's latest decision. The chart shows the queued "
+        "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
+        "workers. The vertical axis counts tasks. The labels on the two curves count workers.\n\n"
+        "Below the chart, each worker has a timeline. If `spread` makes some workers faster, each worker's row gives "
+        "its speed, such as `3×`. With `policy=predictive`, a second chart plots the forecast number of workers "
+        "against the number that the load required.\n\n"
+        "The parameter `routing` is the rule that chooses a worker for each task. `routing=adaptive` tries several "
+        "rules, and the view shows their scores. The other rules, except the default `central`, add a tile with "
+        "each worker's state. The tiles also appear with `teams=2` or more, which divides the workers into teams. "
+        "Each team has a lead that assigns its tasks and scales it."
+    ),
+    symbols={
+        "▁▂▃▄▅▆▇█": "in the chart: queued tasks",
+        "━ ┃ ┏ ┓ ┗ ┛": "ready workers",
+        "╌ ╎": "desired workers",
+        "┊ ×": "the start and end of a partition, or of a load spike with its factor",
+        "◌": "a worker is starting",
+        "▁ ▅": "it is idle, or busy",
+        "█": "in a row: it runs the task that the status line follows",
+        "▒": "it is draining before it is terminated",
+        "?": "it is suspected",
+        "✕ ◐": "it is down, or frozen; dots continue its row",
+        "╸ ─": "a lease, an overdue task or the stabilization window is running out. `━` is the time left",
+        "!": "in a row: the worker's result is overdue. Below the rows: a warning",
+    },
+    charts=(LINE_CHART,),
+    selected_agent="w-1",
+)
+
+
+def faults(sim: ScalingRun) -> Iterator[FaultToTry]:
+    """Yield the faults to try in this run."""
+    params = sim.current_params
+    timeout, calm = MAX_LEASES * params.lease, _lead_in(params, _is_calm)
+    has_rate = params.loop == "open" and params.arrival_rate  # in a closed loop, the users wait instead of adding load
+    if has_rate and params.policy != "fixed":
+        yield StoryStep(
+            title="Send a burst of tasks",
+            command=f"spike x{BURST_FACTOR} for {BURST_S}s",
+            effect="The queue grows, because new workers need time to start.",
+            causes="queue > {start.queue + 40}",
+            story=Burst,
+            lead_in=_lead_in(params, _suits_burst),
+        )
+    yield StoryStep(
+        title="Crash a worker",
+        command="crash 1 of state:busy",
+        effect="{target} is declared dead. Its tasks return to the queue.",
+        causes="suspected and dead",
+        timeout=timeout,
+        story=WorkerCrash,
+        lead_in=calm,
+    )
+    if params.eject:
+        yield StoryStep(
+            title="Make a worker Byzantine",
+            command="byzantine 1 of state:busy slow",
+            effect="{target} is slow, and is removed. "
+            "Either the coordinator ejects it for being slow, or a scale-down removes it. "
+            "Its heartbeats continue, so only the task durations reveal the failure.",
+            causes="ejected or (byzantine and not any worker byzantine)",
+            timeout=2 * timeout,  # a slow worker gets few tasks
+            story=SlowWorker,
+            lead_in=calm,
+        )
+    if has_rate:
+        yield _overload(params, len(names_of(sim, "worker")))
+
+
+def _lead_in(params: ScalingParams, is_ready: Callable[[ScalingRun], bool]) -> LeadIn | None:
+    """Return the wait for a calm period, so that the effect of a fault is not that of a spike."""
+    has_spikes = params.arrivals == "spike" and params.loop == "open" and params.spike_factor > 1
+    if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * params.lease:
+        return None
+    timeout = MAX_AWAITED_SPIKES * params.spike_every
+    if not params.continuous:
+        timeout = min(timeout, MAX_SKIPPED_SHARE * params.horizon)
+    return LeadIn(is_ready, timeout, "a steady load")
+
+
+def _is_calm(sim: ScalingRun) -> bool:
+    """Return whether the pool is settled, and the stabilization window will keep it from shrinking for a while."""
+    params, sizer = sim.current_params, cluster.managers(sim)[0].sizer
+    return sizer.held_size < 0 and _is_settled(sim, SPARE_WORKERS, CALM_LEASES * params.lease)
+
+
+def _suits_burst(sim: ScalingRun) -> bool:
+    """Return whether the pool is too small for a burst, and the burst would end before the next periodic spike."""
+    return _is_settled(sim, SPARE_WORKERS - 1, BURST_S)
+
+
+def _is_settled(sim: ScalingRun, spare_workers: int, seconds: float) -> bool:
+    """Return whether the queue is empty, the pool has shrunk since the last spike, and none is due in `seconds`."""
+    params = sim.current_params
+    needed = max(params.min_workers, math.ceil(params.arrival_rate / (params.service_rate * params.target)))
+    desired = cluster.desired_size(sim)
+    has_shrunk = params.policy == "fixed" or len(cluster.ready_workers(sim)) == desired <= needed + spare_workers
+    if not has_shrunk or cluster.records_in_state(sim, "draining") or cluster.count_queued(sim):
+        return False
+    return not arrivals.has_periodic_spike(sim, sim.now, sim.now + round(seconds * SECOND))
+
+
+def _overload(params: ScalingParams, workers: int) -> FaultToTry:
+    """Return a spike that exceeds the capacity of the largest pool."""
+    is_fixed = params.policy == "fixed"
+    capacity = (workers if is_fixed else params.max_workers) * params.service_rate * params.spread
+    factor = min(max(10, math.ceil(2 * capacity / params.arrival_rate)), MAX_SPIKE_FACTOR)
+    duration = max(40, math.ceil(4 * params.startup))  # the coordinator sheds only once the pool has grown
+    if is_fixed or not params.shed:
+        effect, causes = "The queue grows", "queue > {start.queue + 100}"
+    else:
+        effect, causes = "Tasks are shed, by priority", "shed > {start.shed + 100}"
+    return StoryStep(
+        title="Overload the pool",
+        command=f"spike x{factor} for {duration}s",
+        effect=f"{effect}. The pool cannot keep up.",
+        causes=causes,
+        timeout=duration,
+        story=Overload,
+        lead_in=_lead_in(params, _suits_burst),
+    )

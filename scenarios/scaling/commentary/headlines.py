@@ -1,0 +1,115 @@
+"""The status line of a scaling run: a long queue, and why the autoscaler does not shorten it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from engine.base.plural import plural
+from engine.base.viewdata.main_view import Wait
+from engine.base.viewdata.panes import Headline
+from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Reason
+from engine.views.behaviours import active_attackers, count_during_attack
+from engine.views.headline import ATTACK, CauseHeadline
+from engine.views.parts.countdowns import status_texts, timer_countdown
+from scenarios.common.silence import describe_isolation
+from scenarios.scaling.commentary.why import attacks, load, obstacles, status
+from scenarios.scaling.protocol.messages import COORDINATOR
+from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
+from scenarios.scaling.queries import cluster, waiting
+from scenarios.scaling.queries.run import ScalingRun
+
+BACKLOG_RANK = 45
+BACKLOG_PER_WORKER = 3  # a longer queue gets the status line
+
+
+def headlines(sim: ScalingRun) -> Iterator[Headline]:
+    """Yield a status line if the coordinator is down or cut off, or the queue is long, and one for each attack."""
+    for explained in explained_headlines(sim):
+        yield explained.headline
+
+
+def explained_headlines(sim: ScalingRun) -> Iterator[ExplainedHeadline]:
+    """Yield the status lines with their reasons."""
+    yield from _attack_headlines(sim)
+    if not sim.lifecycle.is_alive(COORDINATOR):
+        brief = "the coordinator is down"
+        headline = Headline((f"{brief}: no tasks are assigned and no results accepted", brief), "warn", BACKLOG_RANK)
+        yield ExplainedHeadline(headline, partial(status.stopped_manager, manager=cluster.coordinator(sim)))
+    elif sim.network.cuts and (isolation := _isolation_of_coordinator(sim)):
+        texts = (f"the coordinator {isolation}", "coordinator cut off")
+        yield ExplainedHeadline(Headline(texts, "warn", BACKLOG_RANK, "heal"), status.cut_off_coordinator)
+    else:
+        queued, ready = cluster.count_queued(sim), cluster.records_in_state(sim, "ready")
+        if queued > BACKLOG_PER_WORKER * max(1, len(ready)):
+            yield _backlog_headline(sim, f"{queued:,} tasks queued")
+
+
+def _with_load(sim: ScalingRun, texts: tuple[str, ...]) -> tuple[str, ...]:
+    """Return `texts`. During a load spike, add a longer one that names it, so that no fault is blamed for the queue."""
+    factor = load.spike_factor(sim, sim.now)
+    return (f"{round(factor, 1):g}× load: {texts[0]}", *texts) if factor else texts
+
+
+def _attack_headlines(sim: ScalingRun) -> Iterator[ExplainedHeadline]:
+    """Yield what each attack has achieved so far. Slow and hoarding workers are ejected, which is a key event."""
+    for agent in active_attackers(sim):
+        texts: tuple[str, ...]
+        if agent.mode == "liar":
+            brief = f"{agent.name} reports 100% utilization"
+            pool = f"the pool has {plural(cluster.pool_size(sim), 'worker')}"
+            texts = (f"{brief}, and is believed: {pool}", f"{brief}; {pool}", brief)
+            if cluster.managers(sim)[0].sizer.policy not in UTILIZATION_POLICIES:
+                texts = (f"{brief}, which the policy ignores", brief)
+        elif agent.mode == "duplicator":
+            duplicates = plural(count_during_attack(sim, agent, "duplicate-result"), "duplicate")
+            full = f"The coordinator accepts one result per task, and has ignored {duplicates}"
+            texts = (full, f"{duplicates} ignored so far")
+        else:
+            continue
+        yield ExplainedHeadline(Headline(texts, "warn", ATTACK), partial(attacks.attack, agent=agent))
+
+
+def _isolation_of_coordinator(sim: ScalingRun) -> str:
+    return describe_isolation(sim, COORDINATOR, cluster.coordinator(sim).records, "worker")
+
+
+def _backlog_headline(sim: ScalingRun, queued: str) -> ExplainedHeadline:
+    causes, reason, wait = _backlog_causes(sim)
+    texts = (*[f"{queued}; {cause}" for cause in causes], queued)
+    texts = status_texts(texts[0], wait, queued) if wait else texts
+    headline = CauseHeadline(_with_load(sim, texts), "warn", BACKLOG_RANK, causes=causes[-2:])
+    return ExplainedHeadline(headline, reason)
+
+
+def _describe_pool(sim: ScalingRun) -> str:
+    """Compare the ready workers with the desired ones, as the chart does."""
+    ready, desired = len(cluster.ready_workers(sim)), cluster.desired_size(sim)
+    if ready > desired:
+        return f"{plural(ready, 'worker')} ready, {desired:,} desired"
+    return f"{ready:,} of {plural(desired, 'desired worker')} ready"
+
+
+def _backlog_causes(sim: ScalingRun) -> tuple[tuple[str, ...], Reason, Wait | None]:
+    """Return the texts that say why the queue is long, longest first, their reason, and the wait for a decision."""
+    ready, size = cluster.records_in_state(sim, "ready"), cluster.pool_size(sim)
+    if overdue := [record for record in ready if record.stalled]:
+        cause = f"results overdue from {len(overdue):,}/{size:,} workers"
+        return (cause,), partial(status.overdue_results, records=overdue), None
+    manager = cluster.busiest_manager(sim)
+    pool = _describe_pool(sim)
+    if not sim.lifecycle.is_up(manager.id):
+        return (f"{manager.name} is not running",), partial(status.stopped_manager, manager=manager), None
+    lead = "" if manager.id == COORDINATOR else f" ({manager.name})"
+    obstacle = obstacles.find_obstacle(sim, manager)
+    reasons = [f"{text}{lead}" for text in obstacle.texts] if obstacle else []
+    if starting := len(cluster.starting_workers(sim)):
+        brief = f"{pool}, {starting:,} starting"
+        causes = (*[f"{brief}; {reason}" for reason in reasons], brief, pool)
+        return causes, partial(status.growing_pool, manager=manager, obstacle=obstacle), None
+    if obstacle:
+        causes = tuple([f"not scaling up: {reason}" for reason in reasons])
+        return causes, partial(status.not_scaling_up, obstacle=obstacle), None
+    timer = timer_countdown(manager, waiting.SCALE_TIMER)
+    wait = None if timer is None else Wait(("next scaling decision in",), timer)
+    return (pool,), partial(status.growing_pool, manager=manager, obstacle=None), wait

@@ -1,0 +1,334 @@
+"""The stories of one worker: it crashes, restarts, or becomes slow."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from engine.base.duration import SECOND, format_moment, format_span
+from engine.base.plural import join_with_and, plural
+from engine.base.viewdata.formatting import format_decimal
+from engine.declarations.stories import Story, StoryStop, stage
+from engine.runtime.observers.fault_kinds import DOWN_KINDS
+from engine.runtime.trace.trace import Noted
+from scenarios.common.planned_story import fitting_brief, fitting_text
+from scenarios.scaling.checks.faults import SLOWDOWN
+from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool
+from scenarios.scaling.protocol import notes
+from scenarios.scaling.protocol.manager import MAX_OVERDUE_STREAK
+from scenarios.scaling.protocol.worker import Worker
+from scenarios.scaling.queries import cluster
+from scenarios.scaling.queries.run import ScalingRun
+
+NO_TASK = 0  # tasks are numbered from 1
+MAX_NAMED_TASKS = 3
+
+
+class Attempt(NamedTuple):
+    """The time (µs) for which a `worker` ran the story's task. `end` is None while it runs."""
+
+    worker: int
+    start: int
+    end: int | None = None
+
+
+def _unfinished_tasks(sim: ScalingRun, worker: int) -> list[int]:
+    """Return the tasks that are assigned to `worker` and whose results it has not sent."""
+    record, finished = cluster.coordinator(sim).records.get(worker), vars(sim.agents[worker])["finished"]
+    return [task for task in (record.tasks if record else ()) if task not in finished]
+
+
+def unfinished_task(sim: ScalingRun, worker: int) -> int:
+    """Return the first task that is assigned to `worker` and whose result it has not sent, or `NO_TASK`."""
+    return next(iter(_unfinished_tasks(sim, worker)), NO_TASK)
+
+
+def _name_tasks(tasks: Sequence[int]) -> str:
+    """Return a text such as `task 11`, `tasks 11 and 13` or `task 11 and 4 others`."""
+    if len(tasks) > MAX_NAMED_TASKS:
+        return f"task {tasks[0]} and {len(tasks) - 1:,} others"
+    return f"{'task' if len(tasks) == 1 else 'tasks'} {join_with_and([str(task) for task in tasks])}"
+
+
+def _describe_later_start(sim: ScalingRun, decision: int) -> str:
+    """Return a sentence, with a leading space, if a starting worker was added after the time `decision` (µs)."""
+    starting = [record.name for record in cluster.starting_workers(sim)]
+    later = [name for name in starting if sim.lifecycle.joined.get(sim.ids[name], 0) > decision]
+    if not later:
+        return ""
+    return f" A later decision added {later[0] if len(later) == 1 else plural(len(later), 'worker')}."
+
+
+class WorkerStory(PoolStory):
+    """Follows a worker, the first task that its fault affects, and its replacement."""
+
+    hears = (
+        notes.Suspected,
+        notes.Dead,
+        notes.Ejected,
+        notes.Draining,
+        notes.Reconciled,
+        notes.Ready,
+        notes.Unwanted,
+        notes.Done,
+        notes.DeadLetter,
+    )
+
+    def __init__(self, sim: ScalingRun, worker: int) -> None:
+        super().__init__(sim)
+        self.worker, self.name = worker, sim.names[worker]
+        self.task = NO_TASK
+        self.attempts: list[Attempt] = []
+        self.result: Noted[notes.Done] | None = None
+        self.replacement: int | None = None
+        self.cost = ""
+        """The sentence for the last stop, if the fault has affected no task."""
+
+    def follow(self, sim: ScalingRun) -> None:
+        """Record who runs the task, its result, and the worker that the autoscaler starts after the loss."""
+        if self.replacement is None and "replace" in self.plan and (reconciled := self.reconciliation()):
+            started = [agent for agent, time in sim.lifecycle.joined.items() if time == reconciled.time]
+            self.replacement = next((agent for agent in started if agent not in sim.lifecycle.left), None)
+        self.result = next((done for done in self.take(notes.Done) if done.data.task == self.task), self.result)
+        task = cluster.coordinator(sim).open.get(self.task)
+        worker = sim.agents[task.worker] if task and task.worker >= 0 and sim.lifecycle.is_alive(task.worker) else None
+        running = None
+        if isinstance(worker, Worker) and worker.task and worker.task.task == self.task:
+            running = Attempt(worker.id, worker.started_at)
+        latest = self.attempts[-1] if self.attempts else None
+        if latest and latest.end is None and latest != running:
+            self.attempts[-1] = latest._replace(end=sim.now)
+        if running and running != latest:
+            self.attempts.append(running)
+
+    def reconciliation(self) -> Noted[notes.Reconciled] | None:
+        """Return the decision at which the autoscaler found that the pool had lost the worker."""
+        return self.first(notes.Reconciled, lambda note: self.name in note.data.lost)
+
+    def stage_timeout(self, sim: ScalingRun) -> int:
+        return super().stage_timeout(sim) + int((sim.params.lease + sim.params.startup) * SECOND)
+
+    def is_about_worker(
+        self, note: Noted[notes.Suspected | notes.Dead | notes.Ejected | notes.Draining | notes.Ready | notes.Unwanted]
+    ) -> bool:
+        return note.data.worker == self.name
+
+    @stage("Wait for the retry", "No worker finished task {task}")
+    def retry(self, sim: ScalingRun) -> StoryStop | None:
+        if dead_letter := self.first(notes.DeadLetter, lambda note: note.data.task == self.task):
+            brief = f"Task {self.task} has no retries left, so the coordinator dead-letters it."
+            return StoryStop(brief, note=dead_letter, tone="bad")
+        if self.result is None:
+            return None
+        finisher = sim.names[self.result.data.worker]
+        lost = "it lost in the crash" if self.result.data.worker == self.worker else f"{self.name} never finished"
+        return StoryStop(
+            f"{finisher} ran task {self.task}, which {lost}, from the start. The coordinator accepts only the first "
+            "result of a task, so a retry is safe.",
+            f"{finisher} ran task {self.task} from the start, and its result is accepted.",
+            self.result,
+        )
+
+    @stage("Wait for the replacement", "No worker replaced {name}")
+    def replace(self, sim: ScalingRun) -> StoryStop | None:
+        coordinator = cluster.coordinator(sim)
+        reconciled = self.reconciliation()
+        if reconciled is None:
+            draining = self.first(notes.Draining, self.is_about_worker)
+            return self._tell_scale_down(sim, draining) if draining and self.worker not in coordinator.ejected else None
+        record = None if self.replacement is None else coordinator.records.get(self.replacement)
+        if record and record.state == "starting":
+            return None
+        ready = record and self.first(notes.Ready, lambda note: note.data.worker == record.name)
+        if not record or not ready:
+            self.replacement = None
+            return self._tell_no_replacement(sim, reconciled)
+        delay = format_span(ready.time - self.start)
+        return StoryStop(
+            f"{record.name} replaces {self.name}, {delay} after the fault. The autoscaler found the pool below its "
+            f"desired size, and a start takes {sim.params.startup:g} s.",
+            f"{record.name} has started, and replaces {self.name}, {delay} after the fault.",
+            ready,
+        )
+
+    def _tell_scale_down(self, sim: ScalingRun, draining: Noted[notes.Draining]) -> StoryStop:
+        removal = f"A scale-down at {format_moment(draining.time)} chose {self.name} for removal"
+        later = _describe_later_start(sim, draining.time)
+        return StoryStop(f"{removal}, so the autoscaler started no replacement.{later}", f"{removal}.")
+
+    def _tell_no_replacement(self, sim: ScalingRun, reconciled: Noted[notes.Reconciled]) -> StoryStop:
+        wanted, had = plural(reconciled.data.desired, "worker"), f"{reconciled.data.workers:,}"
+        decision = f"At {format_moment(reconciled.time)}, the autoscaler wanted {wanted}, and had {had}"
+        outcome = ", so it started no replacement" if reconciled.data.workers >= reconciled.data.desired else ""
+        return StoryStop(
+            f"{decision} without {self.name}{outcome}.{_describe_later_start(sim, reconciled.time)}",
+            fitting_brief(f"{decision} without {self.name}.", f"{decision}."),
+        )
+
+    @stage("Check the outcome", "Task {task} did not end")
+    def outcome(self, sim: ScalingRun) -> StoryStop | None:
+        if self.task in cluster.coordinator(sim).open:
+            return None
+        if self.result is None:
+            return self.conclude(sim, self.cost, self.cost)
+        took = f"Task {self.task} took {format_span(self.result.time - self.result.data.since)}"
+        work = format_span(self.result.data.service)
+        return self.conclude(sim, f"{took} from arrival to result, for {work} of work.", f"{took}.")
+
+
+class WorkerCrash(WorkerStory):
+    """The coordinator suspects a silent worker, waits for its lease, retries its task, and replaces it."""
+
+    usual_plan = ("suspicion", "expiry", "retry", "replace", "outcome")
+
+    def __init__(self, sim: ScalingRun, worker: int) -> None:
+        super().__init__(sim, worker)
+        self.task = unfinished_task(sim, worker)
+        if self.task:
+            started = min(sim.now, cluster.coordinator(sim).records[worker].tasks[self.task].start)
+            self.attempts.append(Attempt(worker, started, sim.now))
+
+    def follow(self, sim: ScalingRun) -> None:
+        self.task = self.task or unfinished_task(sim, self.worker)
+        super().follow(sim)
+
+    def open(self, sim: ScalingRun) -> StoryStop:
+        ready = plural(len(cluster.ready_workers(sim)), "worker")
+        left = f" That leaves {ready} ready." if len(sim.fault_log.spans.active(*DOWN_KINDS)) > 1 else ""
+        if not self.task:
+            return StoryStop(
+                f"{self.name} crashed while idle. The coordinator does not know yet, and may still assign it a "
+                f"task.{left}",
+                f"{self.name} crashed while idle. The coordinator may still assign it a task.",
+            )
+        return StoryStop(
+            f"{self.name} crashed, and lost its work on task {self.task}. The coordinator does not know yet, but it "
+            f"keeps every task until it has the result.{left}",
+            f"{self.name} crashed and lost task {self.task}. The coordinator still has a copy.",
+        )
+
+    @stage("Wait for the suspicion", "The coordinator did not suspect {name}")
+    def suspicion(self, sim: ScalingRun) -> StoryStop | None:
+        suspected = self.first(notes.Suspected, self.is_about_worker)
+        if suspected is None:
+            return self.pass_on(sim) if self.worker not in cluster.coordinator(sim).records else None
+        silence = f"No heartbeat for {format_span(suspected.data.silence)}"
+        text = f"{silence}: the coordinator suspects {self.name} and sends it no more tasks."
+        brief = f"{silence}: {self.name} is suspected, and gets no new tasks."
+        if tasks := _unfinished_tasks(sim, self.worker):
+            sent = f"{text} It has already sent {_name_tasks(tasks)}"
+            text = fitting_text(f"{sent}, which must wait in case {self.name} is only slow.", f"{sent}.")
+            brief = fitting_brief(f"{silence}: {self.name} is suspected. It was sent {_name_tasks(tasks)}.", brief)
+        return StoryStop(text, brief, suspected)
+
+    @stage("Wait for the lease's end", "The lease of {name} did not expire")
+    def expiry(self, sim: ScalingRun) -> StoryStop | None:
+        if self.worker in cluster.coordinator(sim).records:
+            return None
+        if not self.task:
+            self.omit("retry")
+        self.cost = f"Removing {self.name} took {format_span(sim.now - self.start)}."
+        dead = self.first(notes.Dead, self.is_about_worker)
+        if dead is None:
+            return StoryStop(f"A scale-down removed {self.name} before its crash was detected.")
+        lease = f"{sim.params.lease:g} s lease"
+        reclaimed = dead.data.reclaimed
+        tasks = f"takes back {_name_tasks(reclaimed)}" if reclaimed else "has no task to take back"
+        expired = f"{self.name}'s {lease} expired."
+        return StoryStop(
+            f"No heartbeat renewed the {lease} of {self.name}, so it has expired. The coordinator declares "
+            f"{self.name} dead, and {tasks}.",
+            fitting_brief(f"{expired} The coordinator {tasks}.", f"{expired} Its tasks return to the queue."),
+            dead,
+        )
+
+
+class WorkerRestart(WorkerStory):
+    """A restarted worker starts up and asks to register. The story keeps a task that its crash left unfinished."""
+
+    usual_plan = ("registration", "retry", "outcome")
+
+    def __init__(self, sim: ScalingRun, workers: Sequence[int], previous: Story | None) -> None:
+        crash = previous if isinstance(previous, WorkerCrash) and previous.worker in workers else None
+        super().__init__(sim, crash.worker if crash else workers[0])
+        self.task = unfinished_task(sim, self.worker)
+        if crash and crash.task in cluster.coordinator(sim).open:
+            self.task, self.attempts = crash.task, list(crash.attempts)
+        if not self.task:
+            self.omit("retry")
+
+    def open(self, sim: ScalingRun) -> StoryStop:
+        brief = f"{self.name} restarts without its tasks, and needs {sim.params.startup:g} s to start."
+        return StoryStop(f"{brief} It must then register with the coordinator.", brief)
+
+    @stage("Wait for the start-up", "{name} did not register")
+    def registration(self, sim: ScalingRun) -> StoryStop | None:
+        self.cost = f"The restart took {format_span(sim.now - self.start)}."
+        if ready := self.first(notes.Ready, self.is_about_worker):
+            brief = f"{self.name} has registered, which makes {describe_pool(sim)}."
+            is_surplus = len(cluster.ready_workers(sim)) > cluster.desired_size(sim)
+            rule = " The autoscaler removes any surplus at its next decision." if is_surplus else ""
+            return StoryStop(brief + rule, brief, ready)
+        if unwanted := self.first(notes.Unwanted, self.is_about_worker):
+            return StoryStop(f"The pool is full, so the coordinator tells {self.name} to leave.", note=unwanted)
+        if self.worker in sim.lifecycle.left:
+            return StoryStop(f"The coordinator had already removed {self.name}, and tells it to leave.")
+        return None
+
+
+class SlowWorker(WorkerStory):
+    """A worker sends its heartbeats on time, so only the durations of its tasks reveal the fault."""
+
+    usual_plan = ("overdue", "removal", "replace", "outcome")
+
+    def open(self, sim: ScalingRun) -> StoryStop:
+        return StoryStop(
+            f"{self.name} now takes {SLOWDOWN} times as long for each new task. It still sends heartbeats, so the "
+            "failure detector cannot notice.",
+            f"{self.name} runs new tasks {SLOWDOWN}× slower, but its heartbeats continue.",
+        )
+
+    @stage("Wait for a late result", "No result of {name} was late")
+    def overdue(self, sim: ScalingRun) -> StoryStop | None:
+        coordinator, worker = cluster.coordinator(sim), sim.agents[self.worker]
+        record = coordinator.records.get(self.worker)
+        if record is None or record.state not in ("ready", "suspected"):
+            return self.pass_on(sim)
+        assert isinstance(worker, Worker)
+        if worker.task is None or worker.started_at < self.start:
+            return None
+        expected = worker.task_duration(worker.task)
+        if sim.now < worker.started_at + expected + coordinator.slack:
+            return None
+        self.task = worker.task.task
+        self.attempts.append(Attempt(self.worker, worker.started_at))
+        late = f"Task {self.task} should take {format_span(expected)}, but {self.name} is still running it."
+        return StoryStop(
+            f"{late} The coordinator compares each result with the expected time, and ejects a worker that is "
+            f"{sim.params.eject:g}× slower.",
+            late,
+        )
+
+    @stage("Wait for the removal", "The coordinator did not remove {name}")
+    def removal(self, sim: ScalingRun) -> StoryStop | None:
+        self.cost = f"Removing {self.name} took {format_span(sim.now - self.start)}."
+        ejected = self.first(notes.Ejected, self.is_about_worker)
+        if ejected is None:
+            if not self.first(notes.Draining, self.is_about_worker):
+                return None
+            return StoryStop(
+                f"A scale-down removes {self.name} before the coordinator has ejected it. That is luck: a scale-down "
+                "does not consider speed.",
+                f"By luck, a scale-down removes {self.name} before it is ejected.",
+            )
+        if ejected.data.why == "slow":
+            pace = f"{format_decimal(ejected.data.pace / 1000)}×"
+            return StoryStop(
+                f"The coordinator ejects {self.name}: on a moving average, its tasks take {pace} the expected time, "
+                f"and the limit is {sim.params.eject:g}×. It can never register again.",
+                f"{self.name} is ejected: its tasks take {pace} the expected time (limit {sim.params.eject:g}×).",
+                ejected,
+            )
+        overdue = f"{MAX_OVERDUE_STREAK} results in a row were over a lease late"
+        reason = overdue if ejected.data.why == "hoards" else "its messages arrive too late"
+        return StoryStop(f"{self.name} is ejected: {reason}.", note=ejected)

@@ -1,0 +1,50 @@
+"""Explains each Byzantine mode: what it does, and which rule stops it or lets it succeed."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from engine.declarations.decorators import one_of
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.scaling.checks.faults import RESULT_COPIES
+from scenarios.scaling.commentary.why import autoscaler, health, tasks
+from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
+from scenarios.scaling.protocol.sizing import mean_utilization, utilization_reports
+from scenarios.scaling.protocol.worker import Worker
+
+if TYPE_CHECKING:
+    from engine.declarations.agent import Agent
+    from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.scaling.queries.run import ScalingEvidence
+
+
+def attack(evidence: ScalingEvidence, agent: Agent) -> Points:
+    """Yield how the mode of `agent` works. Only workers have modes that this scenario declares."""
+    if not isinstance(agent, Worker):
+        return
+    manager, name = one_of(Manager, evidence.sim, agent.manager), agent.name
+    if agent.mode == "slow":
+        yield by_rule(health.ejection_rule(manager, "slow"), tasks.delayed_work(evidence, agent.id, evidence.sim.now))
+    elif agent.mode == "hoarder":
+        yield by_rule(health.ejection_rule(manager, "hoards"), f"{name} sends heartbeats, but finishes no task.")
+    elif agent.mode == "liar":
+        yield from _liar(evidence, manager, agent)
+    elif agent.mode == "duplicator":
+        rule = "The first result closes a task, and later ones are ignored."
+        yield by_rule(rule, f"{name} sends each result {RESULT_COPIES} times.")
+
+
+def _liar(evidence: ScalingEvidence, manager: Manager, liar: Worker) -> Points:
+    policy, lie = manager.sizer.policy, f"{liar.name} always reports 100%."
+    if policy not in UTILIZATION_POLICIES:
+        yield by_rule(f"The {policy} policy does not use the reported utilization.", lie)
+        return
+    pool = manager.active_workers()
+    busy = utilization_reports(pool)
+    honest = utilization_reports([one for one in pool if evidence.sim.agents[one.id].mode != "liar"])
+    yield by_rule(autoscaler.REPORT_RULE, lie)
+    if honest and utilization_reports([one for one in pool if one.id == liar.id]):
+        mean, true_mean = float(mean_utilization(busy)), float(mean_utilization(honest))
+        facts = f"The mean is {mean:.0%} with the false reports, and {true_mean:.0%} without them."
+        yield by_rule(autoscaler.policy_rule(manager), facts)

@@ -1,0 +1,177 @@
+"""Explains the decisions of the autoscaler, and the time that they take to have an effect."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from engine.base.duration import brief_duration, format_moment
+from engine.base.plural import plural
+from engine.declarations.decorators import one_of
+from engine.tools.explanation.reasons.statements import Statement, by_rule
+from engine.views.behaviours import active_attackers
+from engine.views.parts.countdowns import timer_countdown
+from engine.views.stopped import STOP_KINDS
+from scenarios.common.reason_facts import clock_moment, faults_of, latest_note
+from scenarios.scaling.commentary.why import load, obstacles
+from scenarios.scaling.commentary.why.names import manager_name
+from scenarios.scaling.protocol import notes
+from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
+from scenarios.scaling.protocol.policies import TOLERANCE
+from scenarios.scaling.queries import waiting
+
+if TYPE_CHECKING:
+    from engine.runtime.trace.trace import Noted
+    from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.scaling.protocol.records import WorkerRecord
+    from scenarios.scaling.queries.run import ScalingEvidence
+
+
+REPORT_RULE = "The autoscaler cannot check the utilization that a heartbeat reports."
+
+
+def policy_rule(manager: Manager) -> str:
+    """State how the current policy of `manager` sizes its pool."""
+    every, target = f"Every {brief_duration(manager.sizer.interval)}, the autoscaler", manager.params.target
+    if manager.sizer.policy == "fixed":
+        return f"{every} restores the fixed size of {manager.sizer.desired:,}."
+    if manager.sizer.policy == "queue-length":
+        return f"{every} sizes the pool for {target:g} open tasks per worker."
+    if manager.sizer.policy == "predictive":
+        return f"{every} sizes the pool for the forecast arrivals at {target:.0%} utilization, plus the backlog."
+    if manager.sizer.policy not in UTILIZATION_POLICIES:
+        return ""
+    low, high = target * (1 - TOLERANCE), target * (1 + TOLERANCE)
+    return f"{every} sizes the pool for {target:.0%} utilization. It tolerates {low:.0%} to {high:.0%}."
+
+
+def next_decision(evidence: ScalingEvidence, manager: Manager) -> Statement:
+    """State the policy, and when it is next applied."""
+    timer = timer_countdown(manager, waiting.SCALE_TIMER)
+    due = f"Its next decision is at {format_moment(evidence.sim.now + timer.remaining)}." if timer else ""
+    size, desired = manager.pool_size(), manager.sizer.desired
+    return by_rule(
+        policy_rule(manager), due, f"The pool has {size:,} of {desired:,} desired workers." if size < desired else ""
+    )
+
+
+def pool_size(evidence: ScalingEvidence, manager: Manager) -> Points:
+    """Yield why the pool of `manager` neither grows nor shrinks, or else what the autoscaler recommends."""
+    sizer, obstacle = manager.sizer, obstacles.find_obstacle(evidence.sim, manager)
+    if sizer.policy == "fixed" or manager.pool_size() != sizer.desired:
+        yield obstacle.rule() if obstacle else next_decision(evidence, manager)
+        return
+    stabiliser = sizer.scaler.stabiliser
+    if sizer.policy == "predictive":  # computing its recommendation would change its state
+        size = stabiliser.recommendations[-1][1]
+        calculation = f"It last recommended {size:,}."
+    else:
+        size, reason = sizer.recommend_size(manager.observe_pool())
+        calculation = f"Now, {reason}."
+    if obstacle and (size > sizer.desired or size == sizer.max_size):
+        yield obstacle.rule()
+    yield by_rule(policy_rule(manager), calculation)
+    start = manager.ctx.steady - stabiliser.down_window
+    higher = [
+        (time, earlier) for time, earlier in stabiliser.recommendations if time > start and earlier >= sizer.desired
+    ]
+    if size < sizer.desired <= sizer.min_size:
+        yield by_rule(f"The pool never shrinks below its minimum of {plural(sizer.min_size, 'worker')}.")
+    elif size < sizer.desired and higher:
+        time, earlier = higher[-1]
+        facts = f"The autoscaler recommended {earlier:,} at {clock_moment(evidence, manager, time)}."
+        yield by_rule(_window_rule(manager), facts)
+
+
+def start_up_rule(evidence: ScalingEvidence) -> str:
+    """State how long a worker needs to start."""
+    return f"A worker takes no task during its start-up of {evidence.sim.params.startup:g}s."
+
+
+def starting_workers(evidence: ScalingEvidence, records: list[WorkerRecord]) -> Statement:
+    """State the start-up time, and since when the workers of `records` have been starting."""
+    starts = {record.id: evidence.sim.lifecycle.joined.get(record.id, 0) for record in records}
+    first = min(starts.values())
+    oldest = [worker for worker, start in starts.items() if start == first]
+    facts = f"{evidence.names(oldest)} {'was' if len(oldest) == 1 else 'were'} started at {format_moment(first)}."
+    return by_rule(start_up_rule(evidence), facts)
+
+
+def recent_scale_down(evidence: ScalingEvidence) -> Points:
+    """Yield the latest resize if it has just shrunk a pool, and whether its workers had idled for want of a manager."""
+    sim = evidence.sim
+    resizes = evidence.notes(notes.Scaled, since=max(0, sim.now - sim.meters.window))
+    for note in [one for one in resizes if isinstance(one.data, notes.Shrinks)][-1:]:
+        manager = one_of(Manager, sim, note.agent)
+        stops = faults_of(evidence, manager.id, note.time - manager.sizer.interval, *STOP_KINDS)
+        has_idled = note.data.policy in UTILIZATION_POLICIES and any(span.start.time < note.time for span in stops)
+        yield by_rule(
+            f"Workers run out of tasks while {manager_name(manager)} is stopped, and report that." if has_idled else "",
+            f"At {format_moment(note.time)}, the autoscaler shrank the pool from {note.data.before:,} to "
+            f"{note.data.wanted:,} ({note.data.why}).",
+        )
+
+
+# Rules
+
+
+def scale_up(evidence: ScalingEvidence, note: Noted[notes.Grows]) -> Points:
+    """Give the policy, and the load or the lie that has raised its recommendation."""
+    manager = one_of(Manager, evidence.sim, note.agent)
+    uses_reports = manager.sizer.policy in UTILIZATION_POLICIES
+    if not note.data.before and uses_reports:
+        yield by_rule("An empty pool has no utilization, so any open task starts a worker at the next decision.")
+        return
+    yield by_rule(policy_rule(manager))
+    liars = [one.id for one in active_attackers(evidence.sim) if one.mode == "liar" and one.id in manager.records]
+    if liars and uses_reports:
+        yield by_rule(REPORT_RULE, f"It believed the 100% of the Byzantine {evidence.names(liars)}.")
+    yield load.describe_spike(evidence)
+
+
+def _window_rule(manager: Manager) -> str:
+    return f"The stabilization window keeps the highest recommendation of the last {manager.params.stabilisation:g}s."
+
+
+def scale_down(evidence: ScalingEvidence, note: Noted[notes.Shrinks]) -> Points:
+    """Give the policy, and the window that delays a scale-down."""
+    manager, wanted = one_of(Manager, evidence.sim, note.agent), note.data.wanted
+    if note.data.policy == "budget" and wanted < manager.sizer.scaler.stabilised.size:
+        yield by_rule(f"The pool keeps no more workers than the remaining budget allows, which was {wanted:,}.")
+        return
+    yield by_rule(policy_rule(manager))
+    if manager.params.stabilisation:
+        yield by_rule(_window_rule(manager))
+
+
+def held_size(evidence: ScalingEvidence, note: Noted[notes.Held]) -> Points:
+    """Give the rule of the stabilization window."""
+    manager = one_of(Manager, evidence.sim, note.agent)
+    yield by_rule(
+        _window_rule(manager),
+        f"The autoscaler recommended {manager.sizer.scaler.stabilised.size:,} or more at "
+        f"{clock_moment(evidence, manager, note.data.made)}, and {note.data.recommended:,} at "
+        f"{format_moment(note.time)}.",
+    )
+
+
+def reconciliation(evidence: ScalingEvidence, note: Noted[notes.Reconciled]) -> Points:
+    """Give the rule by which the autoscaler restores the desired size, and why a worker was lost."""
+    interval = brief_duration(one_of(Manager, evidence.sim, note.agent).sizer.interval)
+    yield by_rule(f"The autoscaler restores the desired size only when it decides, every {interval}.")
+    if loss := latest_note(evidence, (notes.Dead, notes.Ejected), lambda one: one.data.worker in note.data.lost):
+        yield loss
+
+
+def removal(evidence: ScalingEvidence, note: Noted[notes.Surplus | notes.SuspectRemoved]) -> Points:
+    """Give the order in which workers are removed, and what has made one of them surplus."""
+    yield by_rule("A scale-down removes starting workers first, then suspected ones, and then ready ones.")
+    if isinstance(note.data, notes.SuspectRemoved):
+        yield from [one for one in evidence.notes(notes.Suspected) if one.data.worker == note.data.worker][-1:]
+    for cause in [one for one in evidence.notes(notes.Shrinks, since=note.time) if one.index == note.index]:
+        yield f"The autoscaler shrank the pool from {cause.data.before:,} to {cause.data.wanted:,} ({cause.data.why})."
+
+
+def reuse(evidence: ScalingEvidence, note: Noted[notes.Reused]) -> Points:
+    """Give the rule by which a draining worker is kept."""
+    yield by_rule("A scale-up first takes back healthy draining workers, which need no start-up.")

@@ -1,0 +1,150 @@
+"""Explains the status lines: the arrivals against the capacity, and what limits the capacity now."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from itertools import islice
+from typing import TYPE_CHECKING, TypeAlias
+
+from engine.base.duration import NEVER, brief_duration, format_moment
+from engine.base.plural import plural
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.fates import MessageOutcome
+from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.common.reason_facts import is_disturbed
+from scenarios.common.silence import is_silent
+from scenarios.scaling.commentary.why import autoscaler, health, load, tasks
+from scenarios.scaling.protocol import messages, notes
+from scenarios.scaling.protocol.messages import COORDINATOR
+from scenarios.scaling.protocol.records import NOTABLE_PACE
+from scenarios.scaling.queries import cluster
+
+if TYPE_CHECKING:
+    from engine.tools.explanation.reasons.hooks import Points
+    from scenarios.scaling.commentary.why.obstacles import ScaleUpObstacle
+    from scenarios.scaling.protocol.manager import Manager
+    from scenarios.scaling.protocol.records import WorkerRecord
+    from scenarios.scaling.queries.run import ScalingEvidence
+
+WorkerReason: TypeAlias = Callable[["ScalingEvidence", "Manager", "WorkerRecord"], "Points"]
+
+
+def stopped_manager(evidence: ScalingEvidence, manager: Manager) -> Points:
+    """Yield what waits for a `manager` that is down or frozen."""
+    sim, coordinator = evidence.sim, cluster.coordinator(evidence.sim)
+    if manager.id == COORDINATOR:
+        rule = "Only the coordinator assigns tasks and accepts results, and it has no standby."
+        yield by_rule(rule, f"It holds {plural(len(manager.open), 'open task')}.")
+        if unaccepted := cluster.count_unaccepted(sim):
+            yield by_rule(tasks.client_resend_rule(evidence), f"It has yet to accept {plural(unaccepted, 'task')}.")
+        return
+    yield by_rule("A team lead has no standby.", f"The workers of {manager.name} can get no task.")
+    if sim.lifecycle.is_up(COORDINATOR):
+        yield from health.silent_worker(evidence, coordinator, coordinator.records[manager.id])
+
+
+def cut_off_coordinator(evidence: ScalingEvidence) -> Points:
+    """Yield what a coordinator does when a partition separates it from all its workers."""
+    coordinator = cluster.coordinator(evidence.sim)
+    records = list(coordinator.records.values())
+    if not evidence.sim.lifecycle.is_up(COORDINATOR):
+        yield from stopped_manager(evidence, coordinator)
+        return
+    yield from troubled_workers(evidence, with_details=True)
+    if not any(record.state != "starting" for record in records):
+        yield by_rule("The autoscaler replaces lost workers, but a new one gets tasks only once it has registered.")
+        yield from filter(is_disturbed, [evidence.fates(messages.Hello, since=0)])
+
+
+def overdue_results(evidence: ScalingEvidence, records: Sequence[WorkerRecord]) -> Points:
+    """Yield why the results of the workers of `records` are overdue, and how the pool keeps up."""
+    record = min(records, key=_urgency)
+    manager = next(one for one in cluster.managers(evidence.sim) if record.id in one.records)
+    if not evidence.sim.lifecycle.is_up(manager.id):
+        yield from stopped_manager(evidence, manager)
+        return
+    yield from islice(tasks.overdue_result(evidence, manager, record), 2)
+    yield load.recent_flow(evidence)
+
+
+def _urgency(record: WorkerRecord) -> tuple[bool, int]:
+    """Return a sort key that puts the worker with the most overdue result first."""
+    return not record.stalled, min([task.end for task in record.tasks.values()], default=NEVER)
+
+
+def not_scaling_up(evidence: ScalingEvidence, obstacle: ScaleUpObstacle) -> Points:
+    """Yield the rule that keeps the pool at its size, and why the queue is long."""
+    yield obstacle.rule()
+    yield from _demand_and_losses(evidence)
+
+
+def growing_pool(evidence: ScalingEvidence, manager: Manager, obstacle: ScaleUpObstacle | None) -> Points:
+    """Yield why the queue is long, and what the growth of the pool of `manager` waits for."""
+    if obstacle:
+        yield obstacle.rule()
+    yield from islice(_demand_and_losses(evidence), 2)
+    starting = cluster.starting_workers(evidence.sim)
+    yield autoscaler.starting_workers(evidence, starting) if starting else autoscaler.next_decision(evidence, manager)
+
+
+def _demand_and_losses(evidence: ScalingEvidence) -> Points:
+    """Yield the arrivals against the capacity, and then what has reduced the capacity."""
+    yield load.recent_flow(evidence)
+    recent = max(0, evidence.sim.now - evidence.sim.meters.window)
+    if troubles := list(troubled_workers(evidence, with_details=False)):
+        yield from troubles
+    elif removals := evidence.notes((notes.Dead, notes.Ejected), recent):
+        yield removals[-1]
+    else:
+        yield from list(autoscaler.recent_scale_down(evidence)) or network_delays(evidence, recent, evidence.sim.now)
+
+
+def troubled_workers(evidence: ScalingEvidence, *, with_details: bool) -> Points:
+    """Yield a point for each kind of trouble that workers have now, and perhaps its details."""
+    kinds: dict[WorkerReason, Points] = {}
+    for manager, record in sorted(watched_records(evidence), key=lambda pair: _urgency(pair[1])):
+        if explain := trouble_of(evidence, manager, record):
+            kinds.setdefault(explain, explain(evidence, manager, record))
+    for points in kinds.values():
+        yield from islice(points, 2 if with_details and len(kinds) == 1 else 1)
+
+
+def watched_records(evidence: ScalingEvidence) -> list[tuple[Manager, WorkerRecord]]:
+    """Return the records that the running managers have of workers and team leads."""
+    sim = evidence.sim
+    managers = dict.fromkeys([cluster.coordinator(sim), *cluster.managers(sim)])
+    return [(one, record) for one in managers if sim.lifecycle.is_up(one.id) for record in one.records.values()]
+
+
+def trouble_of(evidence: ScalingEvidence, manager: Manager, record: WorkerRecord) -> WorkerReason | None:
+    """Return the function that explains why a worker of the pool does less than it could, or None if it does not."""
+    sim = evidence.sim
+    if record.state not in ("ready", "suspected"):
+        return None
+    if record.state == "suspected" or is_silent(sim, record.id, manager.id):
+        return health.silent_worker
+    if record.is_behind(sim.now, manager.slack):
+        return tasks.overdue_result
+    return health.slow_worker if record.pace >= NOTABLE_PACE else None
+
+
+def network_delays(evidence: ScalingEvidence, start: int, end: int) -> Points:
+    """Yield how lost and slow messages have left workers idle from `start` to `end` (µs)."""
+    sim, manager = evidence.sim, cluster.managers(evidence.sim)[0]
+    if resends := evidence.notes(notes.Resent, start, end):
+        first = format_moment(resends[0].time)
+        when = f"at {first}" if len(resends) == 1 else f"{len(resends):,} times from {first} on"
+        yield by_rule(tasks.resend_rule(manager), f"That happened {when}.")
+    messages_of_tasks = evidence.fates((messages.Assign, messages.Result), since=start)
+    delays = [
+        one.delay for one in messages_of_tasks.with_outcome(MessageOutcome.LATE, MessageOutcome.SLOW) if one.sent <= end
+    ]
+    if delays and sim.fault_log.spans.between(start, end, FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER):
+        yield by_rule(delay_rule(manager), f"Assigned tasks and results took up to {brief_duration(max(delays))}.")
+
+
+def delay_rule(manager: Manager) -> str:
+    """State what a slow network does to the tasks of `manager`."""
+    if manager.has_central_queue:
+        return f"A worker gets no new task while its result is over {brief_duration(manager.slack)} late."
+    return "Each task crosses the network as a new task, as an assigned task and as a result."

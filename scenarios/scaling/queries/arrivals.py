@@ -1,0 +1,47 @@
+"""Measures the arrivals and the capacity, and tells the scenario's periodic spikes from a commanded one."""
+
+from __future__ import annotations
+
+from copy import copy
+
+from engine.base.duration import SECOND
+from engine.runtime.observers.meters import TAIL_INTERVAL_US
+from scenarios.scaling.queries import cluster
+from scenarios.scaling.queries.run import ScalingRun
+
+ARRIVED = "arrived"
+"""The key of the tasks that have arrived so far, in the tail of the series."""
+RATE_STEPS = 12  # of the tail, which is nearly four seconds
+UPDATE_STEPS = 3  # a figure that changed at every step could not be read
+
+
+def measured_rate(sim: ScalingRun) -> tuple[float, int]:
+    """Return the tasks per second that arrived in the last few seconds, and the length of that time in µs."""
+    tail = sim.series.tail
+    last = len(tail) - 1 - (tail[-1][0] // TAIL_INTERVAL_US % UPDATE_STEPS if tail else 0)
+    if last < 1:
+        return 0.0, 0
+    (start, _, before), (end, _, after) = tail[max(0, last - RATE_STEPS)], tail[last]
+    return (after[ARRIVED] - before[ARRIVED]) * SECOND / (end - start), end - start
+
+
+def capacity(sim: ScalingRun) -> float:
+    """Return the mean number of tasks per second that the ready workers can finish."""
+    speed = sum([vars(sim.agents[record.id])["speed"] for record in cluster.ready_workers(sim)])
+    return float(speed / 1000 * sim.params.service_rate)
+
+
+def format_rate(rate: float) -> str:
+    return f"{round(rate, 1):,.10g}"
+
+
+def has_periodic_spike(sim: ScalingRun, start: int, end: int) -> bool:
+    """Return whether a spike of `arrivals=spike` covers any time from `start` to `end` (µs)."""
+    params = sim.params
+    if params.arrivals != "spike" or params.loop != "open" or params.spike_factor <= 1 or not params.arrival_rate:
+        return False
+    load = copy(cluster.clients(sim).load)
+    load.spike(1000, 0)  # without the commanded spike
+    step = max(1, round(params.spike_length * SECOND))
+    times = (*range(start, min(end, start + round(params.spike_every * SECOND)), step), end)
+    return any(load.rate(time) > params.arrival_rate for time in times)

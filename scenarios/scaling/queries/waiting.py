@@ -1,0 +1,73 @@
+"""Finds the timers that a pool waits for: leases, overdue tasks and the stabilization window."""
+
+from __future__ import annotations
+
+from collections.abc import Hashable
+
+from engine.base.duration import ceil_div
+from engine.base.viewdata.main_view import Countdown, Wait
+from engine.views.parts.countdowns import deadline_countdown, soonest, timer_countdown
+from scenarios.common.silence import is_silent
+from scenarios.scaling.protocol.manager import Manager, overdue_limit
+from scenarios.scaling.protocol.records import WorkerRecord
+from scenarios.scaling.queries import cluster
+from scenarios.scaling.queries.run import ScalingRun
+
+CHECK_TIMER = ("check_workers",)
+SCALE_TIMER = ("scale",)
+
+
+def waits(sim: ScalingRun) -> tuple[Wait, ...]:
+    """Return the first lease to expire, and the first stabilization window to end."""
+    windows = [wait for manager in cluster.managers(sim) if (wait := _stabilization_wait(sim, manager))]
+    return tuple([wait for wait in (_first_lease_wait(sim), soonest(windows)) if wait is not None])
+
+
+def _first_lease_wait(sim: ScalingRun) -> Wait | None:
+    """Return the first of the leases that managers wait for, including the coordinator's leases for team leads."""
+    managers = dict.fromkeys([*cluster.managers(sim), cluster.coordinator(sim)])
+    found = [lease_wait(sim, manager, record) for manager in managers for record in manager.records.values()]
+    return soonest([wait for wait in found if wait is not None])
+
+
+def lease_wait(sim: ScalingRun, manager: Manager, record: WorkerRecord) -> Wait | None:
+    """Return the time until `manager` gives up on a silent worker or an overdue task, or None if it has neither."""
+    if not sim.lifecycle.is_up(manager.id) or record.state == "starting":
+        return None
+    found = []
+    lease = manager.leases.held.get(record.id)
+    is_unheard = record.state == "suspected" or is_silent(sim, record.id, manager.id)
+    if lease is not None and (record.is_removed_suspect or (record.state != "leaving" and is_unheard)):
+        timer = deadline_countdown(manager, lease.expires - manager.leases.length, lease.expires)
+        texts = f"no heartbeat: {record.name}'s lease expires in", f"{record.name} silent: lease expires in"
+        found.append(Wait(texts, _until_noticed(manager, CHECK_TIMER, timer)))
+    if record.stalled and record.tasks:
+        task = next(iter(record.tasks.values()))
+        grace = overdue_limit(manager) + 1
+        timer = _until_noticed(manager, CHECK_TIMER, Countdown(max(0, task.end + grace - sim.now), grace))
+        brief = f"task {task.id} times out in"
+        found.append(Wait((f"no result from {record.name}: {brief}", f"no result: {brief}"), timer))
+    return soonest(found)
+
+
+def _stabilization_wait(sim: ScalingRun, manager: Manager) -> Wait | None:
+    """Return the time until the last recommendation that keeps the pool at its size leaves the window."""
+    if manager.sizer.held_size < 0 or not sim.lifecycle.is_up(manager.id):
+        return None
+    stabiliser = manager.sizer.scaler.stabiliser
+    made_at = max([time for time, size in stabiliser.recommendations if size >= manager.sizer.desired], default=None)
+    if made_at is None:
+        return None
+    timer = deadline_countdown(manager, made_at, made_at + stabiliser.down_window)
+    texts = (f"the stabilization window keeps the pool at {manager.sizer.desired} for", "stabilization window ends in")
+    return Wait(texts, _until_noticed(manager, SCALE_TIMER, timer), "accent")
+
+
+def _until_noticed(manager: Manager, name: Hashable, deadline: Countdown) -> Countdown:
+    """Extend the countdown to a `deadline` until the periodic timer `name` makes `manager` act on it."""
+    check = timer_countdown(manager, name)
+    if check is None:
+        return deadline
+    periods = ceil_div(max(0, deadline.remaining - check.remaining), max(1, check.duration))
+    remaining = check.remaining + periods * check.duration
+    return Countdown(remaining, deadline.duration + remaining - deadline.remaining)

@@ -1,0 +1,22 @@
+"""The faulty behaviours of workers."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from engine.declarations.agent import Agent
+from engine.declarations.misbehaviour import Misbehaviour
+from scenarios.scheduling.protocol.worker import RUN
+
+SLOWDOWN = 5
+
+
+class Straggler(Misbehaviour):
+    """will take 5 times as long for its tasks; it sends its heartbeats on time"""
+
+    def begins(self, agent: Agent) -> None:
+        if remaining := agent.ctx.remaining_work(RUN):
+            agent.ctx.work(RUN, remaining)  # `working` stretches it
+
+    def working(self, agent: Agent, name: Any, delay: int) -> int:
+        return SLOWDOWN * delay

@@ -1,0 +1,110 @@
+"""Records the runs of tasks on workers, for the metrics and the Gantt chart. Times are µs."""
+
+from __future__ import annotations
+
+import math
+from enum import IntEnum
+from typing import NamedTuple
+
+from engine.base.duration import SECOND
+from scenarios.common import busy_time
+from scenarios.scheduling.protocol.fleet import Fleet
+from scenarios.scheduling.protocol.messages import SCHEDULER
+from scenarios.scheduling.protocol.scheduler import HISTORY, Scheduler
+from scenarios.scheduling.queries.arrivals import unadmitted
+from scenarios.scheduling.queries.run import SchedulingRun
+
+CHARTED_WORKERS = 50  # the Gantt chart has rows for this many workers
+
+
+class Outcome(IntEnum):
+    """How a run ended."""
+
+    FINISHED = 0
+    PREEMPTED = 1
+    LOST = 2
+
+
+class Run(NamedTuple):
+    """An interval in which a worker ran the task with this `number`."""
+
+    worker: int
+    number: int
+    start: int
+    end: int
+    outcome: int
+
+
+def scheduler_of(sim: SchedulingRun) -> Scheduler:
+    """Return the scheduler, even if it is down."""
+    scheduler = sim.agents[SCHEDULER]
+    assert isinstance(scheduler, Scheduler)
+    return scheduler
+
+
+def start_run(sim: SchedulingRun, worker: int, task_id: str) -> None:
+    """Record that a worker starts a task. A task that is already done gets the number 0."""
+    record = scheduler_of(sim).tasks.get(task_id)
+    busy_time.start(sim, worker, record.number if record else 0)
+
+
+def end_run(sim: SchedulingRun, worker: int, outcome: Outcome, fleet: Fleet) -> None:
+    """Record the end and the cost of the worker's current run, if it has one."""
+    if (row := busy_time.stop(sim, worker)) is None:
+        return
+    start, number = row
+    meters = sim.meters
+    meters.gauge("cost", meters.gauges.get("cost", 0.0) + fleet.spec(worker).price * (sim.now - start))
+    meters.count(f"busy {worker}", sim.now - start)
+    if worker <= CHARTED_WORKERS:
+        table = meters.tables.setdefault("runs", {})
+        table[meters.count("runs")] = (worker, number, start, sim.now, int(outcome))
+        if len(table) > HISTORY:
+            del table[next(iter(table))]
+
+
+def recent_runs(sim: SchedulingRun) -> list[Run]:
+    """Return the latest runs that have ended, oldest first."""
+    return [Run(*row) for row in sim.meters.tables.get("runs", {}).values()]
+
+
+def busy_time_of(sim: SchedulingRun, worker: int) -> int:
+    """Return how long a worker has been busy, including its current run."""
+    current = busy_time.busy_since(sim).get(worker)
+    return sim.meters.value(f"busy {worker}") + (sim.now - current[0] if current else 0)
+
+
+def total_cost(sim: SchedulingRun, fleet: Fleet) -> float:
+    """Return the price of all busy time so far, including work that was lost."""
+    running = [fleet.spec(worker).price * (sim.now - row[0]) for worker, row in busy_time.busy_since(sim).items()]
+    return math.fsum([sim.meters.gauges.get("cost", 0.0), *running]) / SECOND
+
+
+def elapsed(sim: SchedulingRun) -> int:
+    """Return the time of the last completion if all tasks are done, and otherwise the current time."""
+    return int(sim.meters.gauges.get("last completion", 0)) if scheduler_of(sim).is_finished else sim.now
+
+
+def unfinished(sim: SchedulingRun) -> int:
+    """Return the number of tasks without a result, including those that wait for a stopped scheduler."""
+    return len(scheduler_of(sim).tasks) + unadmitted(sim).tasks
+
+
+def oldest_age(sim: SchedulingRun) -> int:
+    """Return the µs since the oldest task without a result arrived, or 0 if there is none."""
+    scheduler = scheduler_of(sim)
+    arrivals = [record.task.arrival for record in scheduler.tasks.values()]
+    if unadmitted(sim).tasks and scheduler.workload.next_time is not None:
+        arrivals.append(scheduler.workload.next_time)
+    return sim.now - min([sim.now, *arrivals])
+
+
+def overdue(sim: SchedulingRun) -> int:
+    """Return the number of unfinished tasks whose deadline has passed."""
+    return sum(record.task.is_late(sim.now) for record in scheduler_of(sim).tasks.values()) + unadmitted(sim).overdue
+
+
+def not_yet_due(sim: SchedulingRun) -> set[str]:
+    """Return the ids of the unfinished tasks that have a deadline and can still meet it."""
+    tasks = (record.task for record in scheduler_of(sim).tasks.values())
+    return {task.id for task in tasks if task.deadline is not None and not task.is_late(sim.now)}

@@ -1,0 +1,13 @@
+"""The declaration of the protocol between the scheduler and its workers."""
+
+from __future__ import annotations
+
+from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
+from scenarios.scheduling.protocol import messages as m
+
+PROTOCOL = ProtocolSpec(
+    "Task scheduling",
+    Sends("scheduler", "worker", m.Assign, m.Cancel),
+    Sends("worker", "scheduler", m.Heartbeat),
+    Reply(m.Result, to=m.Assign, deferred=True),
+)

@@ -1,0 +1,90 @@
+"""The status line of the streams scenario: what the run is waiting for, or else the size of the lag."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from engine.base.plural import abbreviate_list, plural
+from engine.base.viewdata.main_view import Wait
+from engine.base.viewdata.panes import Headline
+from engine.views.parts.countdowns import status_texts
+from scenarios.common.silence import silence_countdown
+from scenarios.streams.protocol.messages import NO_LEADER
+from scenarios.streams.protocol.node import TICK, Node
+from scenarios.streams.queries import cluster
+from scenarios.streams.queries.run import StreamsRun
+from scenarios.streams.screen import group_status
+
+OFFLINE_RANK = 54
+UNAVAILABLE_RANK = 52
+REBALANCE_RANK = 50
+OUTAGE_RANK = 46
+STEADY_RANK = 10
+LATE_TICKS = 3  # an agent that sends heartbeats is never silent for this long
+
+
+def headlines(sim: StreamsRun) -> Iterator[Headline]:
+    """Yield the status lines about the brokers, the consumer group and the other agents."""
+    yield from _broker_headlines(sim)
+    yield from _group_headlines(sim)
+    for agent, effect in (
+        (cluster.coordinator(sim), "consumers cannot commit offsets or rebalance"),
+        (cluster.controller(sim), "no partition can get a new leader"),
+        (cluster.orchestrator(sim), "no new records are produced"),
+    ):
+        if not sim.lifecycle.is_up(agent.id):
+            brief = f"the {agent.name} is not running"
+            yield Headline((f"{brief}: {effect}", brief), "warn", OUTAGE_RANK)
+
+
+def _broker_headlines(sim: StreamsRun) -> Iterator[Headline]:
+    controller = cluster.controller(sim)
+    states = controller.metadata.partitions
+    if offline := [partition for partition, state in states.items() if state.leader == NO_LEADER]:
+        brief = f"{plural(len(offline), 'partition')} offline"
+        yield Headline(
+            (f"{brief}: no in-sync replica is available for {abbreviate_list(offline)}", brief), "bad", OFFLINE_RANK
+        )
+    for leader in sorted({state.leader for state in states.values()} - {NO_LEADER}):
+        ticks = controller.silent_ticks.get(leader, 0)
+        if problem := _silence(sim, leader, ticks):
+            wait = _session_timeout(
+                sim, controller, ticks, "the controller fences it in", f"{sim.names[leader]} is fenced in"
+            )
+            yield Headline(status_texts(f"leader {sim.names[leader]} {problem}", wait), "warn", UNAVAILABLE_RANK)
+
+
+def _group_headlines(sim: StreamsRun) -> Iterator[Headline]:
+    coordinator = cluster.coordinator(sim)
+    group = coordinator.group
+    if group.is_rebalancing and sim.lifecycle.is_up(coordinator.id):
+        brief, _ = group_status(sim)
+        awaited = [sim.names[consumer] for consumer, member in group.members.items() if not member.has_joined]
+        full = f"{brief}; waiting for {abbreviate_list(awaited)}" if awaited else brief
+        yield Headline((full, brief), "warn", REBALANCE_RANK)
+    for consumer, member in group.members.items():
+        name, ticks = sim.names[consumer], member.silent_ticks
+        problem = _silence(sim, consumer, ticks)
+        texts = "the coordinator evicts it in", f"{name} is evicted in"
+        if problem and (wait := _session_timeout(sim, coordinator, ticks, *texts)):
+            yield Headline(status_texts(f"{name} {problem}", wait), "warn", REBALANCE_RANK)
+    inputs = cluster.config_of(sim).input_partitions
+    lag = f"lag {plural(sum([cluster.lag_of(sim, partition) for partition in inputs]), 'record')}"
+    sizes = f"{plural(len(inputs), 'partition')}, {plural(len(group.members), 'consumer')} in the group"
+    commands = plural(cluster.orchestrator(sim).produced, "command")
+    work = f"the orchestrator has sent {commands} and read {plural(sim.meters.value('results'), 'result')}"
+    yield Headline((f"{sizes}, {lag} · {work}", f"{sizes}, {lag}", lag), "dim", STEADY_RANK)
+
+
+def _silence(sim: StreamsRun, agent: int, silent_ticks: int) -> str:
+    """Say why the heartbeats of `agent` are missing, or return "" if they are not."""
+    if not sim.lifecycle.is_up(agent):
+        return "is not running"
+    return "has missed heartbeats" if silent_ticks >= LATE_TICKS else ""
+
+
+def _session_timeout(sim: StreamsRun, observer: Node, silent_ticks: int, *texts: str) -> Wait | None:
+    """Return the wait until `observer` ends a session after `silent_ticks`, or None if it is not running."""
+    config = cluster.config_of(sim)
+    timer = silence_countdown(sim, observer, TICK, missed=silent_ticks, limit=config.session_ticks, period=config.tick)
+    return None if timer is None else Wait(texts, timer)

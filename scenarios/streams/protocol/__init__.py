@@ -1,0 +1,1 @@
+"""The agents, and everything that they know, send and report."""

@@ -1,0 +1,259 @@
+"""Tracks which commands are finished and which records are lost, in memory that does not grow with the length of a run.
+
+The state is in `sim.meters`, so that checkpoints include it.
+
+`retention` bounds the memory of a run, except for two bits per command in each block of 1,024 that has a lost or
+expired command.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from itertools import chain, takewhile
+from typing import Literal
+
+from engine.runtime.events import MESSAGE, SOURCE
+from scenarios.streams.protocol import notes
+from scenarios.streams.protocol.messages import Produce
+from scenarios.streams.protocol.records import Position
+from scenarios.streams.queries.cluster import (
+    config_of,
+    controller,
+    latest_leaders,
+    leader_log,
+    orchestrator,
+    replica_log,
+)
+from scenarios.streams.queries.run import StreamsRun
+
+CHUNK = 1_024  # commands per row of a table of unfinished commands
+SEQUENCE_BITS = 48
+
+Stage = Literal["consumed", "answered"]
+"""A command is consumed when a consumer has sent its result or dead letter, and answered when that is acknowledged."""
+
+
+# The progress of commands
+
+
+def _unfinished(sim: StreamsRun, stage: Stage) -> dict[int, tuple[int, ...]]:
+    """Return a table with a bit mask for each chunk of commands. A chunk is deleted when all have reached `stage`."""
+    return sim.meters.tables.setdefault(f"not {stage}", {})
+
+
+def has_reached(sim: StreamsRun, command: int, stage: Stage) -> bool:
+    """Return whether the command with this id has reached `stage` at any consumer."""
+    chunk, bit = divmod(command, CHUNK)
+    return chunk < sim.meters.value(f"{stage} chunks") and not _unfinished(sim, stage).get(chunk, (0,))[0] >> bit & 1
+
+
+def first_unfinished(sim: StreamsRun, stage: Stage) -> int:
+    """Return the lowest number of a command that has not reached `stage`. That command may not exist yet."""
+    table = _unfinished(sim, stage)
+    if not table:
+        return sim.meters.value(f"{stage} chunks") * CHUNK
+    chunk, (mask,) = min(table.items())
+    return chunk * CHUNK + (mask & -mask).bit_length() - 1
+
+
+def mark_reached(sim: StreamsRun, command: int, stage: Stage) -> bool:
+    """Record that a command has reached `stage`. Return whether this is the first time."""
+    table, chunks = _unfinished(sim, stage), f"{stage} chunks"
+    chunk, bit = divmod(command, CHUNK)
+    while sim.meters.value(chunks) <= chunk:
+        table[sim.meters.count(chunks) - 1] = ((1 << CHUNK) - 1,)
+    (mask,) = table.get(chunk, (0,))
+    if not mask >> bit & 1:
+        return False
+    if mask := mask ^ 1 << bit:
+        table[chunk] = (mask,)
+    else:
+        del table[chunk]
+    return True
+
+
+# Acknowledged batches
+
+
+def _batch_key(producer: int, sequence: tuple[int, int]) -> int:
+    """Return a number that identifies a batch. Its records do not, because a command can have several results."""
+    epoch, number = sequence
+    return (producer << SEQUENCE_BITS | epoch) << SEQUENCE_BITS | number
+
+
+def _acknowledged(sim: StreamsRun, partition: str) -> dict[int, tuple[int, ...]]:
+    """Return a table of the acknowledged batches that are still retained: key → (end offset, size)."""
+    return sim.meters.tables.setdefault(f"acknowledged in {partition}", {})
+
+
+def record_acknowledgement(sim: StreamsRun, producer: int, request: Produce, end: Position) -> None:
+    """Remember an acknowledged batch, and forget those that retention has deleted."""
+    partition = request.partition
+    table = _acknowledged(sim, partition)
+    table[_batch_key(producer, request.sequence)] = end.offset, len(request.records)
+    log = leader_log(sim, partition)
+    # A leader that has been replaced may still acknowledge writes, and an acknowledgement can outlive its sender.
+    if not log.contains(end) or (sim.lifecycle.left and _is_abandoned(sim, partition)):
+        find_lost_records(sim, partition)
+    if start := log.start.offset:
+        for key in list(takewhile(lambda key: table[key][0] <= start, table)):
+            del table[key]
+
+
+def record_leader(sim: StreamsRun, broker: int, partition: str, epoch: int) -> None:
+    """Make the log of `broker` the contents of `partition`, unless a later leader has already taken over."""
+    leaders = latest_leaders(sim)
+    index = config_of(sim).partition_index[partition]
+    if index not in leaders or epoch > leaders[index][0]:
+        leaders[index] = epoch, broker
+        _restore_returned_records(sim, partition)
+        find_lost_records(sim, partition)
+
+
+def record_departure(sim: StreamsRun) -> None:
+    """Report the records that have left the run with the last in-sync replica of their partition."""
+    for partition in config_of(sim).partition_index:
+        if _is_abandoned(sim, partition):
+            find_lost_records(sim, partition)
+
+
+def record_offline(sim: StreamsRun, partitions: Iterable[str]) -> None:
+    """Report the records that have left the run with the leader of one of `partitions`, which has no successor."""
+    for partition in partitions:
+        if _has_leader_left(sim, partition):
+            find_lost_records(sim, partition)
+
+
+def _has_leader_left(sim: StreamsRun, partition: str) -> bool:
+    latest = latest_leaders(sim).get(config_of(sim).partition_index[partition])
+    return latest is not None and latest[1] in sim.lifecycle.left
+
+
+def _is_abandoned(sim: StreamsRun, partition: str) -> bool:
+    """Return whether the leader of `partition` and all its in-sync replicas have left the run permanently."""
+    isr = controller(sim).metadata.partitions[partition].isr
+    return _has_leader_left(sim, partition) and all(replica in sim.lifecycle.left for replica in isr)
+
+
+def _stored_batches(sim: StreamsRun, partition: str) -> set[int]:
+    """Return the keys of the batches in the leader's log or, if the leader has left, in any remaining replica."""
+    logs = [leader_log(sim, partition)]
+    if _has_leader_left(sim, partition):
+        replicas = controller(sim).metadata.partitions[partition].replicas
+        logs = [replica_log(sim, replica, partition) for replica in replicas if replica not in sim.lifecycle.left]
+    return {_batch_key(batch.producer, batch.sequence) for log in logs for batch in log.batches}
+
+
+def _lost_batches(sim: StreamsRun, partition: str) -> dict[int, tuple[int, ...]]:
+    """Return a table of the acknowledged batches that are lost, in the format of `_acknowledged`."""
+    return sim.meters.tables.setdefault(f"lost batches in {partition}", {})
+
+
+def _restore_returned_records(sim: StreamsRun, partition: str) -> None:
+    """Stop counting batches as lost if the new leader has them. A second unclean election can bring them back."""
+    start = leader_log(sim, partition).start.offset
+    lost = _lost_batches(sim, partition)
+    stored = _stored_batches(sim, partition)
+    for key, (end, size) in list(lost.items()):
+        if key in stored:
+            _acknowledged(sim, partition)[key] = lost.pop(key)
+            _count_loss(sim, partition, -size)
+        elif end <= start:
+            del lost[key]
+
+
+def find_lost_records(sim: StreamsRun, partition: str) -> None:
+    """Report the acknowledged batches that are no longer stored, although retention spares them."""
+    start = leader_log(sim, partition).start.offset
+    table = _acknowledged(sim, partition)
+    stored = _stored_batches(sim, partition)
+    missing = [key for key, (end, _) in table.items() if end > start and key not in stored]
+    batches = {key: table.pop(key) for key in missing}
+    _lost_batches(sim, partition).update(batches)
+    _report_loss(sim, partition, sum([size for _, size in batches.values()]))
+
+
+def _report_loss(sim: StreamsRun, partition: str, count: int) -> None:
+    if count:
+        _count_loss(sim, partition, count)
+        sim.note(None, notes.RecordsLost(partition, count))
+
+
+def _count_loss(sim: StreamsRun, partition: str, count: int) -> None:
+    sim.meters.count("lost", count)
+    sim.meters.count(f"lost in {partition}", count)
+
+
+# Batches that were sent with acks=0
+
+
+def _unappended(sim: StreamsRun) -> dict[int, tuple[int, ...]]:
+    """Return a table of the batches that the leader has not appended: key → (partition index, size)."""
+    return sim.meters.tables.setdefault("unappended", {})
+
+
+def record_unacknowledged_send(sim: StreamsRun, producer: int, request: Produce) -> None:
+    """Remember a batch until it is appended. At most once per tick, report the batches that never will be."""
+    config = config_of(sim)
+    table = _unappended(sim)
+    if sim.now >= sim.meters.gauges.get("next loss check", 0):
+        sim.meters.gauge("next loss check", sim.now + config.tick)
+        for key in _dropped_batches(sim):
+            index, size = table.pop(key)
+            _report_loss(sim, config.partitions[index], size)
+    table[_batch_key(producer, request.sequence)] = config.partition_index[request.partition], len(request.records)
+
+
+def record_unacknowledged_append(sim: StreamsRun, broker: int, producer: int, request: Produce) -> None:
+    """Treat a batch as acknowledged if the latest leader has appended it. A replaced leader's copy is lost."""
+    _, leader = latest_leaders(sim)[config_of(sim).partition_index[request.partition]]
+    table, key = _unappended(sim), _batch_key(producer, request.sequence)
+    if broker == leader and key in table:
+        del table[key]
+        record_acknowledgement(sim, producer, request, leader_log(sim, request.partition).end)
+
+
+def _dropped_batches(sim: StreamsRun) -> list[int]:
+    """Return the key of each batch that is neither appended, nor in flight, nor queued for a frozen broker."""
+    table = _unappended(sim)
+    if not table:
+        return []
+    in_flight = {
+        _batch_key(event[SOURCE], event[MESSAGE].sequence)
+        for event in chain(sim.calendar, *sim.lifecycle.frozen_queues.values())
+        if isinstance(event[MESSAGE], Produce)
+    }
+    return [key for key in table if key not in in_flight]
+
+
+def has_unappended_batches(sim: StreamsRun) -> bool:
+    """Return whether a batch that was sent with acks=0 may still reach its leader."""
+    return len(_dropped_batches(sim)) < len(_unappended(sim))
+
+
+def lost_records(sim: StreamsRun) -> int:
+    """Return the number of records that their producers take to be stored, and that are not."""
+    return sim.meters.value("lost") + sum([_unappended(sim)[key][1] for key in _dropped_batches(sim)])
+
+
+def lost_results(sim: StreamsRun) -> int:
+    """Return how many of the `lost_records` are results or dead letters."""
+    config = config_of(sim)
+    inputs = len(config.input_partitions)
+    reported = sum([sim.meters.value(f"lost in {partition}") for partition in config.partitions[inputs:]])
+    dropped = [_unappended(sim)[key] for key in _dropped_batches(sim)]
+    return reported + sum([size for index, size in dropped if index >= inputs])
+
+
+def open_arrivals(sim: StreamsRun) -> list[int]:
+    """Return when each unconsumed command in the orchestrator's outbox or in an input partition was created."""
+    producer = orchestrator(sim).producer
+    records = [record for queue in producer.queues.values() for record in queue]
+    records += [record for batch in producer.in_flight.values() for record in batch.request.records]
+    for partition in config_of(sim).input_partitions:
+        for batch in reversed(leader_log(sim, partition).batches):
+            if all(has_reached(sim, record.id, "consumed") for record in batch.records):
+                break  # a partition is consumed in order
+            records += batch.records
+    created = {record.id: record.created for record in records}
+    return [time for command, time in created.items() if not has_reached(sim, command, "consumed")]

@@ -1,0 +1,46 @@
+"""The states and the transitions of the current definition that no execution has reached."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from scenarios.workflow.protocol import notes
+from scenarios.workflow.protocol.asl.model import Transition
+from scenarios.workflow.queries.cluster import orchestrator_of
+from scenarios.workflow.queries.run import WorkflowRun
+
+
+class Unreached(NamedTuple):
+    """The states that were never entered and the transitions that were never taken, in the definition's order."""
+
+    states: list[str]
+    transitions: list[Transition]
+
+
+def _counter(source: str, target: str, is_catch: bool) -> str:
+    return f"{'caught' if is_catch else 'moved'} {source}\n{target}"
+
+
+def count_transition(sim: WorkflowRun, note: notes.StateEntered) -> None:
+    """Count the transition by which a state was entered."""
+    if note.previous:
+        sim.meters.count(_counter(note.previous, note.state, note.is_catch))
+
+
+def was_entered(sim: WorkflowRun, state: str) -> bool:
+    """Return whether any execution has entered `state`."""
+    return sim.meters.value(f"entered {state}") > 0
+
+
+def was_taken(sim: WorkflowRun, transition: Transition) -> bool:
+    """Return whether any execution has taken `transition`."""
+    return sim.meters.value(_counter(*transition)) > 0
+
+
+def unreached(sim: WorkflowRun) -> Unreached:
+    """Return what no execution has reached so far."""
+    states = orchestrator_of(sim).definition.states
+    return Unreached(
+        [name for name in states if not was_entered(sim, name)],
+        [step for state in states.values() for step in state.transitions() if not was_taken(sim, step)],
+    )

@@ -1,9 +1,0 @@
-"""The type of a run of `workflow`, with which mypy checks each read of a parameter."""
-
-from typing import TYPE_CHECKING, TypeAlias
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.workflow.params import WorkflowParams
-
-WorkflowRun: TypeAlias = "Simulation[WorkflowParams]"

@@ -1,0 +1,60 @@
+"""The story of a wrong guess agrees with the board and the trace."""
+
+import pytest
+
+from scenarios.blackboard.protocol.entries import with_dependents
+from scenarios.blackboard.protocol.sudoku.grid import grid_of
+from scenarios.blackboard.queries.cluster import board_of
+from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
+from tests.support.told_stories import check_rewinds_and_replay, start_demo
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_wrong_guess_is_retracted_with_its_dependents(seed):
+    sim, stops = first_story("blackboard", seed)
+    assert "guesser now changes" in next(stops).text
+    start = sim.now
+
+    stop = next(stops)
+    (guess,) = [note.data for note in notes_of(sim, "guessed", start)]
+    assert f"wrong guess {guess.text} as entry {guess.entry}" in stop.text
+    assert f"[{guess.text[-1]}]" in "".join(drawn(sim))
+
+    stop = next(stops)
+    entries = board_of(sim).contents.entries
+    doomed = with_dependents(entries, guess.entry)
+    assert grid_of(entries).contradiction and len(doomed) > 2
+    assert f"With {len(doomed) - 1} entries built on {guess.text}" in stop.text
+
+    stop = next(stops)
+    (retracted,) = [note.data for note in notes_of(sim, "retracted", start)]
+    assert (retracted.entry, retracted.dependents) == (guess.entry, len(doomed) - 1)
+    assert stop.brief == f"checker retracted {guess.text} and {retracted.dependents} dependent entries."
+    assert "[✗]" in "".join(drawn(sim))
+
+    stop = next(stops)
+    entries = board_of(sim).contents.entries
+    assert not doomed.keys() & entries.keys()
+    assert all(number in entries for entry in entries.values() for number in entry.support)
+    assert f"wasted {retracted.dependents} entries" in stop.text and stop.tone == "good"
+    assert not list(stops)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("script", ["at 2s byzantine boxes wrong", "at 1s crash rows;at 2s byzantine guesser wrong"])
+def test_other_faults_have_no_story(script):
+    assert told_by("blackboard", script, 5) == []
+
+
+@pytest.mark.integration
+def test_the_title_numbers_each_further_puzzle():
+    sim = start_demo("blackboard", 1).sim
+    while board_of(sim).topic.epoch < 2:
+        assert "Sudoku 2" not in drawn(sim)[0]
+        sim.run(until=sim.seconds + 10)
+    assert drawn(sim)[0].startswith("Sudoku 2")
+
+
+@pytest.mark.integration
+def test_a_rewind_and_a_replay_tell_the_same():
+    check_rewinds_and_replay("blackboard", 1, ["byzantine guesser wrong", "byzantine guesser honest", "retract last"])

@@ -1,0 +1,56 @@
+"""The stories of an isolated replica, checked against the run."""
+
+import re
+
+import pytest
+
+from scenarios.crdt.protocol import notes
+from scenarios.crdt.screen import main_view
+from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+
+RUNS = [
+    pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
+    for seed, start_s in enumerate([10, 0, 4.3, 27, 61] * 2, 1)
+]
+
+
+@pytest.mark.parametrize(("seed", "start_s"), RUNS)
+def test_opposite_updates_diverge_and_then_merge_to_one_value(seed, start_s):
+    driver = start_demo("crdt", seed)
+    sim, stops = driver.sim, press_through(driver, "Isolate a replica", start_s)
+    start = next(stops).told.time
+
+    text = next(stops).told.stop.text
+    adder, element, remover = re.match(r"(\w+) added (\w+) and (\w+) removed it", text).groups()
+    updates = [one for one in sim.trace.notes if isinstance(one.data, notes.Updated) and one.time >= start]
+    verbs = {sim.names[one.agent]: one.data.request.verb for one in updates if one.data.request.text == element}
+    assert (verbs[adder], verbs[remover]) == ("add", "remove") and "r1" in (adder, remover)
+    values = {row.name: row.value for row in main_view(sim).parts[0].rows}
+    assert values[adder].endswith(f"◀ has {element}") and values[remover].endswith(f"◀ no {element}")
+
+    assert f"{adder}'s add and {remover}'s remove of {element}" in next(stops).told.stop.text
+
+    text = next(stops).told.stop.text
+    merger = sim.agents[sim.ids[text.split()[0]]]
+    assert text.endswith(f"{element} is in the set." if element in merger.payload else f"{element} is gone.")
+    (merge,) = [merge for merge in main_view(sim).parts[0].merges if merge.outcome.endswith("◀")]
+    assert {(name, action) for name, _, action in merge.updates} == {
+        (adder, f"add {element}"),
+        (remover, f"remove {element}"),
+    }
+
+    last = next(stops).told
+    (value,) = {replica.value for replica in sim.agents}
+    assert last.is_last and last.stop.tone == "good" and f"the same set, {value}." in last.stop.text
+    assert not list(stops)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("script", "params"), [("at 0.5s crash r2", {}), ("", {"type": "lww-register"})])
+def test_no_story_is_told_with_another_fault_or_data_type(script, params):
+    assert not list(play_through(start_demo("crdt", 1, f"{script}; at 1s partition r1 | *", **params), 5))
+
+
+@pytest.mark.integration
+def test_rewinds_and_replays_tell_the_same_story():
+    check_rewinds_and_replay("crdt", 1, ["partition r1 | *", "heal", "partition r2 | *", "heal", "crash r3"])

@@ -1,0 +1,58 @@
+"""Checks the comparison that ends each suggested fault against what the workers of both sides have done."""
+
+import pytest
+
+from app.ui.guides.walkthrough import Walkthrough
+from engine.base.duration import SECOND
+from scenarios.hierarchy.protocol.worker import Worker as TeamWorker
+from scenarios.scheduling.protocol.worker import Worker as CentralWorker
+from tests.support.sole_crashes import SEEDS, STARTS_S, read
+from tests.support.stories import stories
+from tests.support.told_stories import start_demo
+
+pytestmark = pytest.mark.integration
+
+
+def record_finished_tasks(monkeypatch, kind, task_of):
+    """Return the time at which a worker of this `kind` first finishes each task, as a dict that fills up."""
+    times, finish_task = {}, kind.finish_task
+
+    def record(worker):
+        times.setdefault(task_of(worker), worker.ctx.true_time)
+        finish_task(worker)
+
+    monkeypatch.setattr(kind, "finish_task", record)
+    return times
+
+
+def last_stop(driver, walkthrough):
+    """Press `N` through one fault. Return the times of the fault and the repair, and the comparison."""
+    times = []
+    for _ in range(4):
+        walkthrough.advance()
+        walkthrough.follow()
+        times.append(driver.sim.now)
+        assert len(times) != 2 or walkthrough.effect[1] == "seen"
+    runs = [history.sim for history in driver.runs.histories]
+    return times[0], times[2], next(driver.runs.scenario.compare_sides(runs)).texts[0]
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_last_stop_compares_what_the_sides_did_in_the_outage(seed, monkeypatch):
+    central = record_finished_tasks(monkeypatch, CentralWorker, lambda worker: worker.task.id)
+    hierarchy = record_finished_tasks(monkeypatch, TeamWorker, lambda worker: worker.running)
+    driver = start_demo("delegation", seed)
+    driver.go_to_time(round(STARTS_S[seed % len(STARTS_S)] * SECOND))
+    start, end, text = last_stop(driver, Walkthrough(driver))
+    told = read(r"^In the outage of ([\d.]+) s, the central side finished (\d+) tasks?, and the hierarchy (\d+)$", text)
+    counts = [sum([start < time <= end for time in side.values()]) for side in (central, hierarchy)]
+    assert list(map(float, told)) == [pytest.approx((end - start) / SECOND, abs=0.051), *counts]
+    assert counts[0] <= 9
+
+
+async def test_the_status_line_ends_each_fault_with_a_comparison():
+    top, worker, lead = [stops[-1].status for stops in await stories("delegation", seed=1)]
+    central, hierarchy = map(int, read(r"^Tasks done in the outage: central (\d+), hierarchy (\d+)$", top))
+    assert hierarchy > 3 * central
+    assert int(*read(r"^Tasks done in the outage: .*; reassigned: 1 and (\d+)$", worker)) > 1
+    assert lead.startswith("Tasks done: central ")  # Only the hierarchy had that outage.

@@ -1,0 +1,56 @@
+"""The story of a commander that splits its orders, checked against the run."""
+
+import pytest
+
+from scenarios.generals.screen import main_view, sequence_diagram
+from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+
+RUNS = [
+    pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
+    for seed, start_s in enumerate([10, 0, 4.3, 27, 61] * 2, 1)
+]
+
+
+@pytest.mark.parametrize(("seed", "start_s"), RUNS)
+def test_the_lieutenants_agree_by_majority(seed, start_s):
+    driver = start_demo("generals", seed)
+    sim, stops = driver.sim, press_through(driver, "Split the orders", start_s)
+    lieutenants = sim.agents[1:]
+
+    text, order = next(stops).told.stop.text, sim.agents[0].campaign.number
+    assert f"only traitor. In order {order}, it" in text and main_view(sim).title.endswith(f"order {order}")
+    assert not sequence_diagram(sim).passages
+    assert [general.campaign.status for general in sim.agents] == ["traitor", "loyal", "loyal", "loyal"]
+    sent = sim.messages["sent"]
+
+    assert "g1 and g3 to attack, and g2 to retreat" in next(stops).told.stop.text
+    assert [one.campaign.received[(0,)][0].order for one in lieutenants] == ["attack", "retreat", "attack"]
+
+    assert "2 for attack and 1 for retreat" in next(stops).told.stop.text
+    for general in lieutenants:
+        assert sorted(one.order for (one,) in general.campaign.received.values()) == ["attack", "attack", "retreat"]
+
+    last = next(stops).told
+    assert last.is_last and last.stop.text.startswith("All 3 loyal lieutenants attack")
+    assert f"Order {order} took {sim.messages['sent'] - sent} messages" in last.stop.text
+    assert [(one.campaign.number, one.campaign.decision) for one in lieutenants] == 3 * [(order, "attack")]
+    assert sim.metrics()["valid"] and "valid" not in [row.name for row in sim.scenario.metric_views(sim)]
+
+
+@pytest.mark.integration
+def test_a_split_during_a_campaign_follows_the_next_order_and_reports_a_tie():
+    driver = start_demo("generals", 1, "at 0.5s byzantine g0 split", generals=5, traitors=0)
+    texts = [arrival.told.stop.text for arrival in play_through(driver, 1.04)]
+    assert "order 3" in texts[0] and texts[2].endswith("A tie counts as retreat.")
+    assert texts[3].startswith("All 4 loyal lieutenants retreat")
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("params", [{}, {"traitors": 0, "generals": 3}, {"traitors": 0, "algorithm": "sm"}])
+def test_there_is_no_story_where_the_majority_does_not_decide(params):
+    assert not list(play_through(start_demo("generals", 1, "at 0.5s byzantine g0 split", **params), 1))
+
+
+@pytest.mark.integration
+def test_rewinds_and_replays_tell_the_same_story():
+    check_rewinds_and_replay("generals", 1, ["byzantine * honest", "byzantine g0 split"], turns=8)

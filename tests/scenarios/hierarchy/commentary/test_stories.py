@@ -1,0 +1,66 @@
+"""Checks each stop of the story of a lead's crash against the run at that moment."""
+
+from collections import Counter
+
+import pytest
+
+from engine.base.duration import SECOND
+from scenarios.hierarchy.protocol import notes
+from scenarios.hierarchy.protocol.jobs import value_of
+from scenarios.hierarchy.protocol.worker import Worker
+from scenarios.hierarchy.screen import org_chart, root_of
+from tests.support.sole_crashes import SEEDS, first_story, notes_since, read
+from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
+
+pytestmark = pytest.mark.integration
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_story_follows_the_team_to_the_end_of_its_job(seed, monkeypatch):
+    runs, finish_task = Counter(), Worker.finish_task
+    stops = first_story("hierarchy", seed, "Crash a lead")
+    sim, text = next(stops)
+    finished, total, number = map(int, read(r"^lead-1 crashed .* finished (\d+) of (\d+) tasks of job (\d+)", text))
+    crash, job, team = sim.now, root_of(sim).job, [sim.agents[sim.ids[f"w-{one}"]] for one in (1, 2, 3)]
+    tasks = {task for worker in team for task in worker.tasks}
+    runs.update([task for worker in team for task in worker.values])
+    assert (finished, total, number) == (len(runs), len(tasks), job.number) and finished
+
+    def count_run(worker):
+        runs[worker.running] += 1
+        finish_task(worker)
+
+    monkeypatch.setattr(Worker, "finish_task", count_run)
+    _, text = next(stops)
+    assert "so w-1 moves up and reports to root" in text and team[0].lead == 0
+
+    _, text = next(stops)
+    (results,) = read(rf"^w-1 now leads the team .* has (\d+) of {total} results", text)
+    assert team[0].is_acting_lead and [worker.lead for worker in team[1:]] == [team[0].id] * 2
+    assert len(team[0].values) == int(results) >= finished
+    assert [node.name for node in org_chart(sim).nodes[1:] if not node.is_linked] == ["lead-1"]
+
+    _, text = next(stops)
+    (outage,) = read(rf"^Job {number} is done, and its result is correct.* no finished task .* ([\d.]+) s\.", text)
+    [done], [took_over] = (notes_since(sim, crash, kind) for kind in (notes.JobDone, notes.TookOver))
+    assert done.data.total == sum(map(value_of, job.tasks)) and {runs[task] for task in tasks} == {1}
+    assert (took_over.time - crash) / SECOND == pytest.approx(float(outage), abs=0.051)
+    assert org_chart(sim).title == f"job {number} is done; root prepares job {number + 1}"
+    assert org_chart(sim).nodes[0].text == f"{len(job.tasks)}/{len(job.tasks)}"
+
+
+def test_the_tree_has_no_bars_of_a_job_that_is_over():
+    sim = start_demo("hierarchy", 1).sim
+    sim.run(until=10.5)
+    assert root_of(sim).jobs.started == 2 and sim.agents[-1].values
+    assert {node.progress for node in org_chart(sim).nodes[1:]} == {None}
+
+
+@pytest.mark.parametrize("command", ["restart lead-1", "crash w-1", "partition w-2 | *"])
+def test_a_repair_or_a_second_fault_ends_the_story(command):
+    driver = start_demo("hierarchy", 1, f"at 5s crash lead-1; at 6s {command}")
+    assert [told.number for told, _, _ in play_through(driver, 20)] == [1]
+
+
+def test_the_story_is_the_same_after_rewinds_and_in_a_replay():
+    check_rewinds_and_replay("hierarchy", 1, ("crash lead-1", "crash lead-2", "restart *"))

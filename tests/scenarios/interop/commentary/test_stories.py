@@ -1,0 +1,63 @@
+"""The story of a lost tool result agrees with the trace."""
+
+import re
+
+import pytest
+
+from engine.runtime.events import KIND, MESSAGE, Kind
+from scenarios.interop.protocol.messages.mcp import CallTool
+from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
+from tests.support.told_stories import check_rewinds_and_replay
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_a_retried_call_runs_once(seed):
+    sim, stops = first_story("interop", seed)
+    assert "lose 50%" in next(stops).text
+
+    step, order = map(int, re.match(r"tools ran call (\d) of order (\d+)", next(stops).brief).groups())
+    lost_at = sim.now
+
+    def executions():
+        return len([note for note in notes_of(sim, "executed") if (note.data.order, note.data.step) == (order, step)])
+
+    def keys():
+        calls = [
+            one[MESSAGE].params
+            for one in sim.trace.ring
+            if one[KIND] == Kind.DELIVER and isinstance(one[MESSAGE], CallTool)
+        ]
+        return [
+            call.meta.idempotency_key for call in calls if (call.arguments.order, call.arguments.step) == (order, step)
+        ]
+
+    assert executions() == len(keys()) == 1 and f"[order {order}] call {step}" in "".join(drawn(sim))
+
+    assert f"retried call {step} of order {order}" in next(stops).brief
+    assert order in [note.data.order for note in notes_of(sim, "call-retried", lost_at)]
+
+    assert f"key of call {step} of order {order}" in next(stops).text
+    assert order in [note.data.order for note in notes_of(sim, "call-deduplicated", lost_at)]
+
+    stop = next(stops)
+    assert f"{len(keys())} attempts, 1 execution" in stop.brief and stop.tone == "good"
+    assert executions() == len(set(keys())) == 1
+    assert not list(stops)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("script", "params"),
+    [
+        ("at 2s loss 50% client > *", {}),
+        ("at 1s crash agent-1;at 2s loss 50% tools > *", {}),
+        ("at 2s loss 50% tools > *", {"deduplicate": False}),
+    ],
+)
+def test_other_faults_and_calls_without_keys_have_no_story(script, params):
+    assert told_by("interop", script, 5, **params) == []
+
+
+@pytest.mark.integration
+def test_a_rewind_and_a_replay_tell_the_same():
+    check_rewinds_and_replay("interop", 1, ["loss 50% tools > *", "loss 0% tools > *"])

@@ -1,0 +1,63 @@
+"""The story of the market maker's crash agrees with the book, the accounts and the trace."""
+
+import pytest
+
+from scenarios.market.queries.cluster import maker_of, traders_of
+from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
+from tests.support.told_stories import check_rewinds_and_replay
+
+
+def orders(sim):
+    book = maker_of(sim).period.book
+    return [*book.bids.orders, *book.asks.orders]
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_book_survives_the_crash(seed):
+    sim, stops = first_story("market", seed)
+    stop = next(stops)
+    crashed_at, stored, sent = sim.now, orders(sim), sum(trader.sequence for trader in traders_of(sim))
+    assert f"crashed with {len(stored)} orders" in stop.text
+    assert "maker is down" in drawn(sim)[0] and "".join(drawn(sim)).count("*") == len(stored)
+
+    stop = next(stops)
+    assert f"sent {sum(trader.sequence for trader in traders_of(sim)) - sent} new" in stop.text
+    assert not notes_of(sim, "placed", crashed_at + 1)
+
+    assert f"the same {len(stored)} orders" in next(stops).text and orders(sim) == stored
+    outage = (sim.now - crashed_at) / 1e6
+    assert "".join(drawn(sim)).count("*") == len(stored) and "down" not in drawn(sim)[0]
+
+    stop = next(stops)
+    if trades := notes_of(sim, "traded", crashed_at + 1):
+        trade = trades[0].data
+        assert f"{sim.names[trade.buyer]} bought from {sim.names[trade.seller]} at {trade.price}" in stop.text
+        assert ("was one of the orders" in stop.text) == (trade.bid in stored or trade.ask in stored)
+    else:
+        assert "none matched before the period closed" in stop.text
+        assert notes_of(sim, "placed", crashed_at + 1) and notes_of(sim, "closed", crashed_at)
+
+    stop = next(stops)
+    prices = [note.data.price for note in notes_of(sim, "traded", notes_of(sim, "opened")[-1].time)]
+    assert f"paid {sum(prices)} for {len(prices)} units" in stop.text
+    assert f"received {sum(prices)} for {len(prices)}." in stop.text
+    assert f"for {outage:.1f}".removesuffix(".0") in stop.brief and stop.tone == "good"
+    assert not list(stops)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("script", "params"),
+    [
+        ("at 2s crash b-1", {}),
+        ("at 1s crash b-1;at 2s crash maker", {}),
+        ("at 2s crash aggregator", {"mode": "solvers"}),
+    ],
+)
+def test_other_faults_have_no_story(script, params):
+    assert told_by("market", script, 5, **params) == []
+
+
+@pytest.mark.integration
+def test_a_rewind_and_a_replay_tell_the_same():
+    check_rewinds_and_replay("market", 1, ["crash maker", "restart maker", "restart maker", "freeze b-1"])

@@ -1,0 +1,67 @@
+"""The stories of a crashed member, checked against the run."""
+
+import pytest
+
+from engine.base.duration import SECOND, format_span
+from scenarios.membership.protocol import notes
+from scenarios.membership.protocol.member import Member
+from scenarios.membership.screen import main_view
+from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+
+RUNS = [
+    pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
+    for seed, start_s in enumerate([10, 0, 4.3, 27, 61] * 2, 1)
+]
+
+
+@pytest.mark.parametrize(("seed", "start_s"), RUNS)
+def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
+    driver = start_demo("membership", seed)
+    sim, stops = driver.sim, press_through(driver, "Crash a member", start_s)
+    victim = sim.ids["m3"]
+
+    def statuses():
+        return {member.view[victim].status for member in sim.alive(Member)}
+
+    crash = next(stops).told
+    assert "every view still says that it is alive" in crash.stop.text and statuses() == {"alive"}
+    assert all(one.status != "suspect" for member in sim.alive(Member) for one in member.view.changes.values())
+
+    prober = sim.agents[sim.ids[next(stops).told.stop.text.split()[0]]]
+    assert (prober.probe.target.member, prober.probe.helpers, statuses()) == (victim, 1, {"alive"})
+    assert main_view(sim).parts[0].rows[victim][-1].pieces[-1][0] == f"; {prober.name} probes it"
+
+    suspicion = next(stops).told.stop
+    assert f"so {sim.names[suspicion.note.agent]} suspects m3" in suspicion.text and "gets 9 s" in suspicion.text
+    assert "suspect" in statuses() and "dead" not in statuses()
+
+    last = next(stops).told
+    death = next(
+        note
+        for note in sim.trace.notes
+        if isinstance(note.data, notes.DeclaredDead) and note.data.member == victim and note.time > crash.time
+    )
+    assert death.time - suspicion.note.time == 9 * SECOND and f"so {sim.names[death.agent]} declared" in last.stop.text
+    assert last.is_last and statuses() == {"dead"}
+    assert f"dead in all 7 views, {format_span(last.time - crash.time)} after its crash." in last.stop.text
+
+    text = next(stops).told.stop.text
+    assert f"announces incarnation {sim.agents[victim].incarnation}." in text
+    text = next(stops).told.stop.text
+    assert text.startswith("m3 is alive in all 8 views.") and statuses() == {"alive"}
+    records = [record for member in sim.alive(Member) for record in member.view.changes.values()]
+    assert ("made a suspect of" in text) == any(record.status == "suspect" for record in records)
+    assert not list(stops)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("second", ["restart m3", "crash m4", "partition m1 | *"])
+def test_an_early_restart_or_a_second_fault_ends_the_story(second):
+    driver = start_demo("membership", 1, f"at 0.5s crash m3; at 3s {second}")
+    times = [arrival.told.time for arrival in play_through(driver, 20)]
+    assert times and max(times) <= 3 * SECOND
+
+
+@pytest.mark.integration
+def test_rewinds_and_replays_tell_the_same_story():
+    check_rewinds_and_replay("membership", 1, ["crash m3", "restart m3", "crash m3", "restart m3", "freeze m1"])

@@ -1,0 +1,53 @@
+"""Checks each stop of the story of an expiring lease against the run at that moment."""
+
+import pytest
+
+from engine.base.duration import SECOND
+from scenarios.negotiation.protocol import notes
+from tests.support.sole_crashes import SEEDS, first_story, main_view_text, notes_since, read, safety_holds
+from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
+
+pytestmark = pytest.mark.integration
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_story_follows_the_job_that_waits_for_the_crashed_holder(seed):
+    stops = first_story("negotiation", seed, "Crash a holder")
+    sim, text = next(stops)
+    *names, job = read(r"^(p\d) crashed while it held \d (\w+), .* (p\d) is first .* for (job \d+)", text)
+    holder, owner, waiter = (sim.agents[sim.ids[name]] for name in names)
+    crash, table = sim.now, owner.table
+    assert sim.lifecycle.is_down(holder.id) and table.sessions[holder.id].held == owner.capacity
+    assert (table.queue[0], waiter.job.name) == (waiter.id, job)
+    assert f"following {waiter.name}" in main_view_text(sim)
+
+    _, text = next(stops)
+    assert f"{waiter.name} must wait until the lease of {sim.params.lease:g} s on {owner.name} ends" in text
+    assert holder.id in table.sessions and waiter.pending.owner == owner.id
+
+    _, text = next(stops)
+    (amount,) = read(rf"^The lease of {holder.name} expired .* {waiter.name} has acquired (\d) {owner.name}", text)
+    assert holder.id not in table.sessions and waiter.held[owner.name] == 1000 * int(amount)
+    acquired = next(note for note in notes_since(sim, crash, notes.Acquired) if note.agent == waiter.id)
+
+    _, text = next(stops)
+    (delay,) = read(rf"^{waiter.name} finished {job} .* never held more .* waited ([\d.]+) s", text)
+    assert (acquired.time - crash) / SECOND == pytest.approx(float(delay), abs=0.051)
+    assert [note.data.job for note in notes_since(sim, crash, notes.Finished) if note.agent == waiter.id] == [job]
+    assert safety_holds(sim)
+
+
+@pytest.mark.parametrize("command", ["restart p3", "crash gpu", "partition p2 | *"])
+def test_a_repair_or_a_second_fault_ends_the_story(command):
+    driver = start_demo("negotiation", 1, f"at 5.1s crash p3; at 6s {command}")
+    assert [told.number for told, _, _ in play_through(driver, 15)] == [1]
+
+
+def test_the_story_says_so_if_the_job_stops_waiting():
+    driver = start_demo("negotiation", 1, "at 5.1s crash p3; at 6s release p2")
+    *_, last = [told for told, _, _ in play_through(driver, 15)]
+    assert last.is_last and last.stop.text == "p2 withdrew its request before it got gpu."
+
+
+def test_the_story_is_the_same_after_rewinds_and_in_a_replay():
+    check_rewinds_and_replay("negotiation", 1, ("crash 1 of state:working", "restart *", "release p2"))

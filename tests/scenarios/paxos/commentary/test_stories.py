@@ -1,0 +1,60 @@
+"""The stories of a crashed proposer, checked against the run."""
+
+import pytest
+
+from scenarios.paxos.protocol import notes
+from scenarios.paxos.protocol.acceptor import Acceptor
+from scenarios.paxos.screen import ballot_table
+from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+
+RUNS = [
+    pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
+    for seed, start_s in enumerate([10, 0, 4.3, 27, 61] * 2, 1)
+]
+
+
+@pytest.mark.parametrize(("seed", "start_s"), RUNS)
+def test_a_restarted_proposer_adopts_the_value_that_was_chosen_without_it(seed, start_s):
+    driver = start_demo("paxos", seed)
+    sim, stops = driver.sim, press_through(driver, "Crash a proposer", start_s)
+    proposer, rival = sim.agents[:2]
+
+    text = next(stops).told.stop.text
+    slot, own = proposer.first_unchosen, next(iter(proposer.waiting.values())).text
+    assert f"“{own}” for slot {slot}." in text and sim.lifecycle.is_down(proposer.id)
+    assert f"slot {slot}" in [poll.group for poll in ballot_table(sim).polls]
+    assert not any(slot in acceptor.accepted for acceptor in sim.alive(Acceptor))
+
+    text, chosen = next(stops).told.stop.text, rival.chosen[slot].text
+    assert f"“{chosen}”, so it is chosen in slot {slot}." in text and chosen != own
+    first_ballot = max([one.accepted[slot][0] for one in sim.alive(Acceptor) if slot in one.accepted])
+
+    assert f"still wants slot {slot} for “{own}”" in next(stops).told.stop.text
+    proposer = sim.agents[0]
+    assert proposer.slot == slot and not proposer.has_learned(slot)
+
+    text = next(stops).told.stop.text
+    assert f"higher ballot {proposer.ballot.round}:p-1 report that “{chosen}”" in text
+    assert proposer.ballot > first_ballot and proposer.proposed[slot].text == chosen
+    assert ballot_table(sim).polls[-1].words in (f"adopts “{chosen}”", f"adopted “{chosen}”")
+
+    last = next(stops).told
+    assert last.is_last and last.stop.text.startswith(f"Slot {slot} still has one value, “{chosen}”")
+    learned = [one.data for one in sim.trace.notes if isinstance(one.data, notes.Learnt) and one.data.slot == slot]
+    assert [one.value for one in learned] == 3 * [chosen]
+    assert own in [value.text for value in proposer.waiting.values()]
+    assert not list(stops)
+
+
+@pytest.mark.integration
+def test_the_table_marks_the_agents_that_are_down():
+    driver = start_demo("paxos", 1, "at 2s crash a-2,p-1")
+    assert not list(play_through(driver, 2.1))
+    table = ballot_table(driver.sim)
+    assert table.voters == ("a-1", "a-2✕", "a-3", "a-4", "a-5")
+    assert {poll.name.partition(":")[2] for poll in table.polls} == {"p-1✕", "p-2"}
+
+
+@pytest.mark.integration
+def test_rewinds_and_replays_tell_the_same_story():
+    check_rewinds_and_replay("paxos", 1, ["crash p-1", "restart p-1", "crash p-2", "restart p-2", "crash a-1"])

@@ -1,0 +1,23 @@
+"""The status line during a view change that cannot succeed, and while a request is late."""
+
+from __future__ import annotations
+
+from scenarios.pbft.commentary.headlines import headlines
+from tests.support.demos import recorded_demo
+from tests.support.handlers import expire, started_run
+
+
+def test_a_silent_next_primary_is_named() -> None:
+    sim = started_run("pbft", rate=0)
+    sim.apply("byzantine r1 silent")
+    for backup in sim.agents[2:4]:
+        expire(backup, "progress")
+    [headline] = headlines(sim)
+    assert headline.texts[0].startswith("Next primary r1 is silent")
+
+
+def test_a_client_with_one_of_two_replies_has_too_few() -> None:
+    (sim,) = recorded_demo("pbft", 17361, "at 1.65s loss 50%")
+    sim.run(until=2.09)
+    [headline] = headlines(sim)
+    assert len(sim.agents[sim.ids["c-1"]].results) == 1 and headline.texts[-1] == "Too few replies to c-1"

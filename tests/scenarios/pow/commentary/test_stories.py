@@ -1,0 +1,226 @@
+"""The claims of the stories of proof of work, checked against the miners' state at each stop."""
+
+import re
+from collections import Counter
+
+import pytest
+
+from engine.base.duration import SECOND
+from engine.declarations.stories import MAX_TEXT_CELLS
+from engine.views.framing import Framer
+from scenarios.pow.protocol import notes
+from scenarios.pow.queries import cluster
+from scenarios.pow.queries.forks import fork_length
+from scenarios.pow.screen.views import block_tree
+from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+
+MINORITY_ATTACK = "at 20s double-spend miner-8 miner-1 2"
+COMMANDS = (
+    "partition miner-[1-4] | *",
+    "partition miner-2 | *",
+    "heal",
+    "crash miner-3",
+    "restart *",
+    "latency 10s",
+    "hashpower miner-8 0.7",
+    "double-spend miner-8 miner-1 2",
+    "byzantine miner-8 honest",
+)
+
+
+def numbers_in(pattern, text):
+    return [int(number) for number in re.search(pattern, text).groups()]
+
+
+def notes_of(sim, kind, story):
+    return [note for note in sim.trace.notes if type(note.data) is kind and note.index >= story.start_event]
+
+
+def confirmations_on(node, payment):
+    """Count the confirmations of the transfer with the id `payment` on the active chain of `node`."""
+    blocks = node.tree.ancestors(node.tree.tip)
+    return next((depth for depth, one in enumerate(blocks, 1) if payment in [tx.id for tx in one.body.transfers]), 0)
+
+
+@pytest.mark.integration
+def test_the_two_payments_of_a_partition_have_different_amounts():
+    driver = start_demo("pow", 51244)
+    text = next(one.told.stop.text for one in press_through(driver) if "the other lacks" in one.told.stop.text)
+    first, second = re.findall(r"\$\d+", text)
+    assert first != second
+
+
+def check_partition(sim, story, number, text):
+    sides = [[sim.agents[agent] for agent in side] for side in story.sides]
+    leaders = [max(side, key=lambda node: node.tree.tip.work).tree for side in sides]
+    if number == 2:
+        (height,) = numbers_in(r"after block #(\d+)", text)
+        assert leaders[0].id_at(height) == leaders[1].id_at(height)
+        assert len({tree.id_at(height + 1) for tree in leaders} - {None}) == 2
+    elif number == 3:
+        counts = numbers_in(r"has (\d+) confirmations, and \$\d+ has (\d+)", text)
+        for payment, count, own, other in zip(story.payments, counts, sides, sides[::-1], strict=True):
+            assert count in [confirmations_on(node, payment.id) for node in own]
+            assert not any(confirmations_on(node, payment.id) for node in other)
+
+
+def check_heal(sim, story, number, text):
+    if number == 2:
+        (depth,) = numbers_in(r"reverts (\d+) block", text)
+        reorgs = notes_of(sim, notes.LeftBranch, story)
+        assert depth == max(note.data.depth for note in reorgs)
+        assert set(story.sides[story.loser]) <= {note.agent for note in reorgs}
+        reverted = [note.data.transfers for note in notes_of(sim, notes.Reverted, story)]
+        assert any(story.payments[story.loser].id in transfers for transfers in reverted)
+    elif number == 3:
+        (height,) = numbers_in(r"in block #(\d+)", text)
+        block = cluster.canonical_chain(sim).miner.tree.block_at(height).body
+        assert story.payments[story.loser] in block.transfers
+        assert f"{sim.names[block.miner]} has mined" in text
+
+
+def check_double_spend(sim, story, number, text):
+    merchant, attacker = sim.agents[0], sim.agents[7]
+    payments = [note.data.transfer for note in notes_of(sim, notes.DoubleSpend, story)]
+    if number == 2:
+        (height,) = numbers_in(r"Public block #(\d+)", text)
+        included = [one.data for one in notes_of(sim, notes.Included, story) if one.agent != attacker.id]
+        assert any(block.height == height and payments[0] in block.transfers for block in included)
+    if "ships the goods" in text:
+        assert [note.data.transfer for note in notes_of(sim, notes.Shipped, story)] == payments
+    if "published" in text:
+        assert notes_of(sim, notes.Revealed, story)
+        assert not attacker.hidden
+    if "stands" in text or "failed" in text:
+        assert confirmations_on(merchant, payments[0])
+        assert not merchant.merchant.losses
+    if "both the coins" in text or "succeeded" in text:
+        assert not any(confirmations_on(node, payments[0]) for node in sim.agents)
+        assert merchant.merchant.losses == 1
+    assert Framer(sim).status().fraud == ("1 double spend succeeded" if merchant.merchant.losses else "")
+
+
+def check_slow_network(sim, story, number, text):
+    if number == 3:
+        wasted, count = numbers_in(r"(\d+) of (\d+) new blocks came at a height", text)
+        growth = count - wasted
+        blocks = cluster.found_blocks(sim)
+        before = [block.height for block in blocks if block.time <= story.start]
+        assert (count, growth) == (len(blocks) - len(before), max(one.height for one in blocks) - max(before))
+
+
+def check_restored_network(sim, story, number, text):
+    assert number == 1 or len({node.tree.tip.id for node in sim.agents}) == 1
+
+
+def check_hash_power(sim, story, number, text):
+    if number == 2:
+        own, count = numbers_in(r"mined (\d+) of (\d+)", text)
+        makers = [block.miner for block in cluster.found_blocks(sim) if block.time > story.start]
+        assert makers[:count].count(7) == own
+
+
+CHECKS = {
+    "Partition": check_partition,
+    "Heal": check_heal,
+    "DoubleSpend": check_double_spend,
+    "SlowNetwork": check_slow_network,
+    "RestoredNetwork": check_restored_network,
+    "HashPower": check_hash_power,
+}
+
+
+def finished_stories(driver, arrivals):
+    """Check each stop, and return the names of the stories that reached their last stop in time."""
+    finished = set()
+    for told, story, _ in arrivals:
+        name = type(story).__name__
+        if " within " not in told.stop.text:
+            CHECKS[name](driver.sim, story, told.number, told.stop.text)
+            if told.is_last:
+                finished.add(name)
+    return finished
+
+
+@pytest.mark.parametrize(
+    ("seeds", "needed"),
+    [pytest.param(3, 3, marks=pytest.mark.integration), pytest.param(50, 45, marks=pytest.mark.slow)],
+)
+def test_the_suggested_faults_reach_their_last_stops(seeds, needed):
+    counts = Counter()
+    for seed in range(1, seeds + 1):
+        driver = start_demo("pow", seed)
+        counts.update(finished_stories(driver, press_through(driver)))
+    assert min(counts[name] for name in CHECKS) >= needed, counts
+
+
+@pytest.mark.integration
+def test_a_fork_is_told_with_the_lengths_in_the_picture_and_a_heal_keeps_its_total():
+    driver = start_demo("pow", 75120, "at 20.291s partition miner-[1-4] | *; at 71.035s heal")
+    sim, log, texts = driver.sim, driver.sim.fault_log.stories, set()
+    for second in range(25, 86, 3):
+        driver.go_to_time(second * SECOND)
+        text = log.current.restate(sim).text
+        drawn = [len(branch.blocks) for branch in log.current.followed_fork(sim).branches]
+        assert numbers_in(r"(\d+) blocks? against (\d+)", text) == drawn
+        assert ("Waiting for" in text) == (second < 71) and len(text) <= MAX_TEXT_CELLS
+        texts.add(text)
+    assert len(texts) > 8
+    driver.go_to_time(95 * SECOND)
+    assert [(told.number, told.total) for told in log.stops[-4:]] == [(1, 4), (2, 4), (3, 4), (4, 4)]
+    assert "so it stands" in log.stops[-2].stop.text
+
+
+@pytest.mark.integration
+def test_a_failed_double_spend_is_told_as_one():
+    driver = start_demo("pow", 1, MINORITY_ATTACK)
+    assert finished_stories(driver, play_through(driver, 250)) == {"DoubleSpend"}
+    stops = [told.stop for told in driver.sim.fault_log.stories.stops]
+    assert "gave up" in stops[3].brief
+    assert stops[-1].text.startswith("The double spend failed. With 12% of the hash power")
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("script", "last"),
+    [
+        ("at 20s partition miner-[1-4] | *; at 20s heal", "have the same tip"),
+        (f"{MINORITY_ATTACK}; at 20s byzantine miner-8 honest", "ended before a public block had the payment"),
+    ],
+)
+def test_an_immediate_repair_has_an_ending(script, last):
+    *_, arrival = play_through(start_demo("pow", 1, script), 40)
+    assert arrival.told.is_last
+    assert last in arrival.told.stop.text
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    "script",
+    [
+        f"{MINORITY_ATTACK}; at 21s crash miner-1",
+        f"{MINORITY_ATTACK}; at 21s partition miner-[1-4] | *",
+        "at 20s partition miner-1 | *; at 21s crash miner-1",
+        "at 20s partition miner-[1-4] | *; at 21s byzantine miner-2 selfish",
+    ],
+)
+def test_a_fault_that_makes_a_story_false_ends_it(script):
+    driver = start_demo("pow", 1, script)
+    assert len(list(play_through(driver, 22))) == 1
+    assert driver.sim.fault_log.stories.current is None
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_a_rewound_run_has_the_story_of_its_replay(seed):
+    check_rewinds_and_replay("pow", seed, COMMANDS)
+
+
+@pytest.mark.integration
+def test_blocks_that_an_attacker_published_before_its_attack_are_no_fork():
+    driver = start_demo("pow", 18180, "at 20s hashpower miner-8 0.8; at 36s double-spend miner-8 miner-1 2")
+    driver.go_to_time(round(36.01 * SECOND))
+    sim, tip = driver.sim, driver.sim.agents[7].tree.tip
+    assert tip.height > cluster.canonical_chain(sim).tip.height
+    assert fork_length(sim) == 0
+    assert next(block.status for block in block_tree(sim).blocks if block.id == tip.id.hex()) == "canonical"

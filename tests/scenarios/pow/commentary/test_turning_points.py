@@ -1,0 +1,62 @@
+"""Events reports the blocks, forks and reorgs that the miners' chains show, with their numbers and times."""
+
+from __future__ import annotations
+
+import math
+
+import pytest
+
+from scenarios.pow.protocol.chain import short_id
+from scenarios.pow.screen import views
+from tests.support.demos import recorded_demo
+from tests.support.narration import narrated_steps
+
+pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
+
+RUNS = [
+    (169290, "at 28.002s partition miner-[1-4] | *\nat 89.871s heal"),
+    (1, "at 20s partition miner-8 | *\nat 50s partition miner-[1-3] | *\nat 80s heal"),
+    (2, "at 20s loss 50%\nat 80s loss 0%"),
+    (3, "at 10s partition miner-[1-6] | *\nat 50s freeze miner-[1-6]\nat 51s heal\nat 90s thaw miner-[1-6]"),
+]
+
+
+@pytest.mark.parametrize(("seed", "script"), RUNS)
+def test_every_block_and_every_reorg_is_reported(seed, script):
+    [sim] = recorded_demo("pow", seed, script)
+    chains = [list(node.tree.active) for node in sim.agents]
+    known, reported_at, depths = set(chains[0]), {}, []
+    for lines in narrated_steps(sim, until=120):
+        blocks, reorgs = ([line for line in lines if word in line] for word in (" mines ", "Reorg"))
+        for node, old in zip(sim.agents, chains, strict=True):
+            new = node.tree.active
+            if new[-1] not in known:
+                known.add(new[-1])
+                check_block(sim, node, blocks.pop())
+            elif new != old and (depth := len(set(old) - set(new))):
+                depths.append(depth)
+                tips = f"{short_id(old[-1])} → {short_id(new[len(old)])}"  # the first block with more work
+                if sim.seconds - reported_at.get(tips, -math.inf) > sim.params.interval:
+                    expected = f"Reorg on {node.name}: {tips}, depth {depth}, because that branch has more work."
+                    assert reorgs[:1] == [expected], sim.seconds
+                    reported_at[tips] = sim.seconds
+                    del reorgs[0]
+            old[:] = new
+        assert not blocks and not reorgs
+    assert (sim.metrics()["reorgs"], sim.metrics()["max_reorg_depth"]) == (len(depths), max(depths))
+
+
+def test_the_block_tree_does_not_name_a_miner_that_made_the_same_reorg_long_before():
+    [sim] = recorded_demo("pow", *RUNS[0])
+    sim.run(until=101)
+    after_heal = [node.id for node in sim.agents if node.reorgs and node.reorgs[-1].time > 89_871_000]
+    assert list(views.block_tree(sim).reorganisations[-1].agents) == after_heal == [0, 1, 2, 3]
+
+
+def check_block(sim, finder, line):
+    """Check the sentence about the block that `finder` has just mined against the chains of the running miners."""
+    tip = finder.tree.tip
+    others = [node.tree.tip.height for node in sim.agents if node is not finder and sim.lifecycle.is_up(node.id)]
+    behind = max(others) - tip.height
+    relation = "on top of" if behind < 0 else f"{behind} block" if behind else "competing with"
+    assert line.startswith(f"{finder.name} mines block {short_id(tip.id)} at height {tip.height}, {relation}")

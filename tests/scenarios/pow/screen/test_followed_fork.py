@@ -1,0 +1,67 @@
+"""The picture of the fork that a story follows, checked against the run."""
+
+import pytest
+
+from engine.base.duration import SECOND
+from scenarios.pow.screen.views import main_view
+from tests.support.told_stories import press_through, start_demo
+from widgets.kit.viewport import DEFAULT_VIEWPORT, Viewport
+from widgets.main_view.layout import compose
+
+pytestmark = pytest.mark.integration
+
+SIZES = [(78, 10), (118, 14), (198, 22)]  # of the pane at 80×24, 120×40 and 200×55
+ATTACK = "at 20s hashpower miner-8 0.65; at 25s double-spend miner-8 miner-1 2"
+
+
+def draw(sim, size, viewport=DEFAULT_VIEWPORT):
+    picture = compose(main_view(sim).parts, *size, viewport)
+    return ["".join(text for text, _ in line) for line in picture.lines], picture.items
+
+
+def tile_of(block, lines, items):
+    return "\n".join(lines[one.y][one.x : one.x + one.width] for one in items if one.key == block.hex())
+
+
+def during_attack():
+    driver = start_demo("pow", 3, ATTACK)
+    driver.go_to_time(38 * SECOND)
+    return driver.sim
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_only_the_private_blocks_are_dashed(size):
+    sim = during_attack()
+    hidden = sim.agents[7].hidden
+    lines, items = draw(sim, size)
+    drawn = {bytes.fromhex(item.key) for item in items if len(item.key) == 64}
+    assert {hidden[0], hidden[-1]} <= drawn
+    assert {block for block in drawn if "╎" in tile_of(block, lines, items)} == drawn.intersection(hidden)
+    assert "$10" in tile_of(hidden[0], lines, items)
+    assert f"{len(hidden)} blocks" in "\n".join(lines)
+
+
+def test_every_block_can_be_selected():
+    sim = during_attack()
+    for block in main_view(sim).parts[0].blocks:
+        _, items = draw(sim, SIZES[0], Viewport(selected=block.id))
+        assert block.id in [item.key for item in items]
+
+
+@pytest.mark.parametrize("seed", [1, 3])
+def test_each_stop_of_a_heal_shows_both_payments_in_their_blocks(seed):
+    driver = start_demo("pow", seed)
+    sim, stops = driver.sim, 0
+    for told, story, _ in press_through(driver, "Partition the network"):
+        if type(story).__name__ != "Heal":
+            continue
+        stops += 1
+        records = {key: record for node in sim.agents for key, record in node.tree.records.items()}
+        for size in SIZES:
+            lines, items = draw(sim, size)
+            marked = [key for key in records if "$" in tile_of(key, lines, items)]
+            assert all(any(one in records[key].body.transfers for key in marked) for one in story.payments)
+            assert all(any(one in records[key].body.transfers for one in story.payments) for key in marked)
+            assert (": REVERTED" in "\n".join(lines)) == (told.number > 1)
+            assert ("mined again" in "\n".join(lines)) or told.number < 3
+    assert stops == 4

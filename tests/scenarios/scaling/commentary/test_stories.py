@@ -1,0 +1,237 @@
+"""Checks each stop of the scaling stories, and the marks in the main view, against the run at that moment."""
+
+import re
+from math import ceil
+
+import pytest
+
+from engine.base.duration import SECOND, format_span
+from scenarios.launch import launch
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import find
+from scenarios.scaling.commentary.stories.load import Burst, Overload
+from scenarios.scaling.commentary.stories.workers import SlowWorker, WorkerCrash, WorkerRestart
+from scenarios.scaling.protocol import notes
+from scenarios.scaling.queries import arrivals, cluster
+from scenarios.scaling.screen import views
+from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+from tests.widgets.main_view.support import text_lines
+from widgets.kit.viewport import DEFAULT_VIEWPORT
+from widgets.main_view.registry import draw, owner_of
+
+pytestmark = pytest.mark.integration
+
+STORIES = [Burst, WorkerCrash, WorkerRestart, SlowWorker, Overload]
+FAULTS_AND_REPAIRS = (
+    "spike x3 for 10s",
+    "spike x10 for 5s",
+    "crash 1 of state:busy",
+    "crash 1 of state:idle",
+    "kill 2",
+    "restart *",
+    "byzantine 1 of state:busy slow",
+    "crash coordinator",
+    "partition w-1 | *",
+    "heal",
+)
+
+
+def latest(sim, kind, test=bool):
+    return next(note for note in reversed(sim.trace.notes) if isinstance(note.data, kind) and test(note.data))
+
+
+def check_claims(sim, text):
+    """Compare each claim in `text` with the run. Return the number of claims."""
+    coordinator, claims = cluster.coordinator(sim), []
+
+    def claim(pattern):
+        found = re.search(pattern, text)
+        claims.append(found)
+        return found
+
+    if found := claim(r"(\d+) workers? ready, (\d+) desired"):
+        ready = [one for one in coordinator.records.values() if one.state == "ready" and sim.lifecycle.is_up(one.id)]
+        assert (int(found[1]), int(found[2])) == (len(ready), coordinator.sizer.desired)
+    if found := claim(r"(\d+) tasks? arrived(?:, on top of (\d+) queued)?\. .* only (\d+), so (\d+) wait"):
+        arrived, earlier, started, queued = (int(count or 0) for count in found.groups())
+        assert arrived + earlier == started + queued and queued == cluster.count_queued(sim)
+        start, clients = sim.fault_log.stories.latest.start, cluster.clients(sim)
+        done = [note.data for note in sim.trace.notes if isinstance(note.data, notes.Done)]
+        received = [task for task in (*done, *coordinator.open.values()) if task.since >= start]
+        assert abs(arrived - len(received)) <= 2 + len(clients.pending), "tasks can be in flight at either end"
+    if found := claim(r"suspects (w-\d+) .* already sent tasks? ([\d, and]+), which"):
+        assert set(map(int, re.findall(r"\d+", found[2]))) <= set(coordinator.records[sim.ids[found[1]]].tasks)
+    if claim("removes any surplus"):
+        assert len(cluster.ready_workers(sim)) > coordinator.sizer.desired
+    if found := claim(r"scales up from \d+ to (\d+):.* ([\d.]+)% × (\d+) workers? ÷ target (\d+)% rounds up to (\d+)"):
+        assert ceil(round(float(found[2]) * int(found[3]) / int(found[4]), 6)) == int(found[5])
+        assert int(found[1]) == coordinator.sizer.desired
+        assert f"{found[2]}% × {found[3]} worker" in views.timelines(sim).caption
+    if found := claim(r"(w-\d+) (?:is|are) still starting"):
+        assert sim.agents[sim.ids[found[1]]].status == "starting"
+    if claim("the queue has drained"):
+        assert not coordinator.waiting and sim.now >= cluster.clients(sim).load.boost_until
+    if found := claim(r"no recommendation was above (\d+)\. The pool shrinks from (\d+)"):
+        assert max(size for _, size in coordinator.sizer.scaler.stabiliser.recommendations) <= int(found[1])
+        assert latest(sim, notes.Shrinks).data.before == int(found[2])
+    if claim("So the coordinator sheds load"):
+        assert latest(sim, notes.Degraded).data.workers == sim.params.max_workers
+    if found := claim(r"(w-\d+) crashed, and lost its work on task (\d+)"):
+        assert coordinator.open[int(found[2])].worker == sim.ids[found[1]]
+    if found := claim(r"suspects (w-\d+)"):
+        assert latest(sim, notes.Suspected, lambda note: note.worker == found[1])
+    if found := claim(r"declares (w-\d+) dead, and takes back tasks? (\d+)"):
+        assert int(found[2]) in latest(sim, notes.Dead, lambda note: note.worker == found[1]).data.reclaimed
+    if found := claim(r"(w-\d+) ran task (\d+), which (w-\d+) never finished"):
+        assert int(found[2]) not in sim.agents[sim.ids[found[3]]].finished
+        assert latest(sim, notes.Done, lambda note: note.task == int(found[2])).data.worker == sim.ids[found[1]]
+    if found := claim(r"(w-\d+) replaces (w-\d+)"):
+        assert (
+            sim.lifecycle.joined[sim.ids[found[1]]] == latest(sim, notes.Reconciled, lambda n: found[2] in n.lost).time
+        )
+    if found := claim(r"ejects (w-\d+)"):
+        assert sim.ids[found[1]] in coordinator.ejected
+    if found := claim(r"Task (\d+) took (.*) from arrival"):
+        done = latest(sim, notes.Done, lambda note: note.task == int(found[1]))
+        assert found[2] == format_span(done.time - done.data.since)
+    if claim("No accepted task was lost"):
+        assert all(one["holds"] is not False for one in sim.invariants() if one["kind"] == "safety")
+    return sum(map(bool, claims))
+
+
+def finished_stories(seed):
+    """Press `N` to the end, and return the stories that have reached the guarantee."""
+    driver, finished, claims = start_demo("scaling", seed), [], 0
+    for told, story, offer in press_through(driver):
+        assert told.number == story.stops and len(offer) <= 26
+        claims += check_claims(driver.sim, told.stop.text)
+        if told.is_last and told.stop.tone == "good" and told.total > 2:
+            finished.append(type(story))
+    assert claims >= 2 * len(finished)
+    return finished
+
+
+def stops_of(script, seconds, seed=1, **params):
+    driver, texts = start_demo("scaling", seed, script, **params), []
+    for arrival in play_through(driver, seconds):
+        check_claims(driver.sim, arrival.told.stop.text)
+        texts.append(arrival.told.stop.text)
+    return texts
+
+
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_n_tells_every_story_with_the_burst_first(seed):
+    assert finished_stories(seed) == STORIES
+
+
+@pytest.mark.slow
+def test_most_seeds_reach_each_last_stop():
+    finished = [story for seed in range(100, 150) for story in finished_stories(seed)]
+    counts = {story.__name__: finished.count(story) for story in STORIES}
+    print(counts)
+    assert min(counts.values()) >= 45, counts
+
+
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_the_story_is_the_same_after_rewinds(seed):
+    check_rewinds_and_replay("scaling", seed, FAULTS_AND_REPAIRS)
+
+
+def test_a_thawed_worker_is_not_said_to_redo_its_task():
+    assert not stops_of("at 4.05s freeze 1 of state:busy; at 9.8s thaw *", 20, seed=18268)
+
+
+def test_a_restart_keeps_the_task_of_the_crash():
+    crash, *_, retry, outcome = stops_of("at 8s crash w-1; at 8.5s restart w-1", 40)
+    task = re.search(r"task (\d+)", crash)[1]
+    assert f"ran task {task}" in retry and f"Task {task} took" in outcome
+
+
+def test_a_task_without_retries_is_not_reported_as_safe():
+    *_, outcome = stops_of("at 8s crash w-1", 40, retries=0)
+    assert re.match(r"\d tasks? ran out of retries", outcome) and "No accepted task was lost" not in outcome
+
+
+def test_the_crash_of_the_coordinator_ends_a_story():
+    driver = start_demo("scaling", 1, "at 8s crash w-1; at 9s crash coordinator")
+    driver.go_to_time(10 * SECOND)
+    assert driver.sim.fault_log.stories.current is None
+
+
+def test_a_burst_names_a_periodic_spike_only_if_it_meets_one():
+    assert "periodic spike" in stops_of("at 6s spike x1.2 for 3s", 7)[0]
+    assert not any("periodic" in text for text in stops_of("at 6s spike x3 for 10s", 70, arrivals="poisson"))
+
+
+@pytest.mark.parametrize(
+    "params",
+    [{"policy": policy} for policy in ("fixed", "queue-length", "predictive", "budget")]
+    + [{"routing": "two-choices"}, {"startup": 0.0, "stabilisation": 0.0}, {"lease": 1.5}, {"workers": 300}],
+    ids=str,
+)
+def test_other_parameters_get_true_stops(params):
+    script = "at 20s spike x3 for 10s; at 70s kill 1; at 90s restart *; at 110s spike x12 for 15s"
+    assert len(stops_of(script, 170, **params)) > 8
+
+
+def test_the_measured_rate_counts_the_tasks_that_arrived():
+    driver, counts = start_demo("scaling", 1), []
+    for seconds in (5.76, 9.6, 10.5):
+        driver.go_to_time(round(seconds * SECOND))
+        counts.append(cluster.clients(driver.sim).arrived)
+    assert arrivals.measured_rate(driver.sim) == (pytest.approx((counts[1] - counts[0]) / 3.84), 3_840_000)
+
+
+@pytest.mark.parametrize("size", [(76, 12), (116, 19)])
+def test_the_view_marks_the_task_and_its_workers(size):
+    driver = start_demo("scaling", 1, "at 36s spike x3 for 10s; at 72s crash w-1")
+    driver.go_to_time(84 * SECOND)
+    story, part = driver.sim.fault_log.stories.current, views.timelines(driver.sim)
+    picture = draw(part, *size, DEFAULT_VIEWPORT)
+    lines = text_lines(picture)
+    rows = {line.split()[0]: line for line in lines if line.startswith("w-")}
+    finisher = latest(driver.sim, notes.Done, lambda note: note.task == story.task).data.worker
+    assert rows["w-1"].endswith(f"lost task {story.task}") and "✕" in rows["w-1"]
+    assert rows[driver.sim.names[finisher]].endswith(f"finished task {story.task}")
+    assert any(row.endswith("replaces w-1") for row in rows.values())
+    assert lines[1].startswith("Autoscaler: reported utilization")
+    assert all(lines[item.y].startswith(item.key) for item in picture.items if item.key in rows)
+    assert owner_of(part, f"task {story.task}") == driver.sim.ids["w-1"]
+
+
+def test_only_a_full_pool_warns_that_it_will_shed_tasks():
+    driver, sizes = start_demo("scaling", 1, "at 36s spike x3 for 10s"), set()
+    for half_seconds in range(240):
+        driver.go_to_time(half_seconds * SECOND // 2)
+        if any("refuses some tasks if over 16 wait" in text for text, _ in views.timelines(driver.sim).notes):
+            sizes.add(cluster.pool_size(driver.sim))
+    assert sizes == {driver.sim.params.max_workers}
+
+
+def test_the_tasks_sent_to_a_crashed_idle_worker_are_named():
+    crash, suspicion, expiry, *_ = stops_of("at 4.088s crash w-1", 12, seed=78305)
+    assert "while idle" in crash and "sent tasks 11, 13 and 15" in suspicion and "tasks 11, 13 and 15" in expiry
+
+
+def test_a_queue_that_outlasts_the_story_is_counted_in_the_last_stop():
+    driver = start_demo("scaling", 1, "at 1s spike x10 for 40s", policy="fixed")
+    sim = driver.sim
+    list(play_through(driver, 41))
+    arrived = cluster.clients(sim).arrived
+    last = next(arrival.told for arrival in play_through(driver, 200) if arrival.told.is_last)
+    assert not last.is_missed and last.stop.tone == "warn"
+    assert f"The queue still has {cluster.count_queued(sim):,} tasks" in last.stop.text
+    assert f"In that time, {cluster.clients(sim).arrived - arrived:,} arrived." in last.stop.text
+
+
+@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("teams", [1, 2])
+def test_a_pool_sheds_tasks_only_at_its_maximum_and_not_at_the_rate_limit(seed, teams):
+    params = with_preset(find("scaling"), DEMO, {"policy": "queue-length", "max_workers": 20, "teams": teams})
+    sim = launch("scaling", params, seed, "at 5s spike x8 for 20s", record=True)
+    sizes = []
+    sim.note_listeners.append(lambda note: isinstance(note.data, notes.Shed) and sizes.append(cluster.pool_size(sim)))
+    sim.run_to(25 * SECOND)
+    assert set(sizes) == {20}
+    if teams == 1:  # teams have no story
+        assert any("cannot grow beyond 20 workers" in one.stop.text for one in sim.fault_log.stories.stops)

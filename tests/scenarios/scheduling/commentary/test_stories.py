@@ -1,0 +1,67 @@
+"""Checks each stop of the story of a lost task against the run at that moment."""
+
+import pytest
+
+from engine.base.duration import SECOND
+from scenarios.launch import launch
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import find
+from scenarios.scheduling.checks.metrics import scheduler_of
+from scenarios.scheduling.protocol import notes
+from tests.support.sole_crashes import SEEDS, first_story, main_view_text, notes_since, read, safety_holds
+from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
+
+pytestmark = pytest.mark.integration
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_story_follows_the_task_that_the_worker_was_running(seed):
+    stops = first_story("scheduling", seed, "Crash a worker")
+    sim, text = next(stops)
+    lost, task = read(r"^w-2 crashed ([\d.]+) s into (\w+),", text)
+    crash, worker, scheduler = sim.now, sim.ids["w-2"], scheduler_of(sim)
+    start = [note for note in notes_since(sim, 0, notes.Started) if note.agent == worker][-1]
+    assert (start.data.task, (crash - start.time) / SECOND) == (task, pytest.approx(float(lost), abs=0.051))
+    planned_end = start.time + scheduler.tasks[task].task.size
+    assert f"{task} lost" in main_view_text(sim)
+
+    _, text = next(stops)
+    (delay,) = read(rf"declares it dead ([\d.]+) s after the crash, and takes {task} back", text)
+    [dead] = notes_since(sim, crash, notes.WorkerDead)
+    assert (dead.time - crash) / SECOND == pytest.approx(float(delay), abs=0.051)
+    assert scheduler.tasks[task].task.assignee != worker
+
+    _, text = next(stops)
+    (successor,) = read(rf"^(w-[134]) starts {task} again", text)
+    assert sim.agents[sim.ids[successor]].task.id == task
+
+    _, text = next(stops)
+    (delay,) = read(rf"^{successor} completed {task}, .* ended ([\d.]+) s later", text)
+    [completed] = [note for note in notes_since(sim, 0, notes.Completed) if note.data.task == task]
+    assert (completed.time - planned_end) / SECOND == pytest.approx(float(delay), abs=0.2)
+    assert safety_holds(sim) and f"following {task}" in main_view_text(sim)
+
+
+@pytest.mark.parametrize("command", ["restart w-2", "crash scheduler", "partition w-1 | *"])
+def test_a_repair_or_a_second_fault_ends_the_story(command):
+    driver = start_demo("scheduling", 2, f"at 10s crash w-2; at 11s {command}")
+    assert [told.number for told, _, _ in play_through(driver, 25)] == [1]
+
+
+def test_the_story_is_the_same_after_rewinds_and_in_a_replay():
+    check_rewinds_and_replay("scheduling", 1, ("crash w-2", "crash w-1", "restart *", "policy heft"))
+
+
+@pytest.mark.parametrize("seed", range(1, 6))
+@pytest.mark.parametrize("faults", ["", "at 15.001s crash scheduler\nat 17s restart scheduler", "at 13s crash w-3"])
+def test_with_work_stealing_a_reclaimed_task_goes_before_the_queued_ones(seed, faults):
+    params = with_preset(find("scheduling"), DEMO, {"policy": "work-stealing", "load": 1.5, "capabilities": "none"})
+    sim = launch("scheduling", params, seed, f"at 12s crash w-2\n{faults}")
+    sim.run_to(12 * SECOND)
+    scheduler = scheduler_of(sim)
+    task = scheduler.workers[sim.ids["w-2"]].task
+    sim.run_to(40 * SECOND)
+    dead = notes_since(sim, 0, notes.WorkerDead)[0]
+    started = [note.data.task for note in notes_since(sim, dead.time + SECOND // 10, notes.Started)]
+    assert task not in scheduler.tasks
+    assert task not in started[2:]  # the task of w-3 may be older
