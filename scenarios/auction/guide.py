@@ -65,7 +65,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: AuctionRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: AuctionRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     contractors = names_of(sim, "contractor")
     if sim.params.is_peer_trading:

@@ -12,6 +12,7 @@ from engine.base.errors import CommandError, abbreviate
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.panes import Column, MetricView
 from engine.declarations.agent import Agent
+from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command
 from engine.declarations.partitions import ProposedPartition
 from scenarios.blackboard import screen
@@ -19,6 +20,7 @@ from scenarios.blackboard.checks.faults import MISBEHAVIOURS
 from scenarios.blackboard.checks.invariants import BlackboardInvariants
 from scenarios.blackboard.checks.metrics import BlackboardMetrics
 from scenarios.blackboard.commentary import stories
+from scenarios.blackboard.commentary.guide import GUIDE, faults_to_try
 from scenarios.blackboard.commentary.tutorials import EXPERIMENTS
 from scenarios.blackboard.protocol.board import MAX_CHANGES, PAUSE_S, Board
 from scenarios.blackboard.protocol.controller import Controller
@@ -55,7 +57,6 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
     )
     Params = BlackboardParams
     protocol_spec = PROTOCOL
-    _choose_story = staticmethod(stories.choose)
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"puzzle": HARD, "problems": 0},
         "naked-singles": {"sources": "naked", "batch": 81},
@@ -63,7 +64,9 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
     preview_at = 5.0
     roles = (Role("board", Board, count=1), Role("controller", Controller, count=1), Role("source-{}", Source, count=0))
     misbehaviours = MISBEHAVIOURS
+    guide = GUIDE
     experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     hunt_params: ClassVar[Mapping[str, Any]] = {
         "puzzle": "530078912672195348198342567859760420426850790713924856961537284287419635345286170",
         "sources": "naked,guesser,checker",

@@ -11,6 +11,7 @@ from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.panes import Column, MetricView
 from engine.declarations.agent import Agent
+from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TIME
 from scenarios.crdt import screen
@@ -18,6 +19,7 @@ from scenarios.crdt.checks.faults import MISBEHAVIOURS
 from scenarios.crdt.checks.invariants import CrdtInvariants
 from scenarios.crdt.checks.metrics import CrdtMetrics
 from scenarios.crdt.commentary import stories
+from scenarios.crdt.commentary.guide import GUIDE, faults_to_try
 from scenarios.crdt.commentary.tutorials import EXPERIMENTS
 from scenarios.crdt.protocol.params import CrdtParams
 from scenarios.crdt.protocol.replica import REPLICAS, Replica
@@ -51,7 +53,9 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
     preview_at = 8.0
     roles = (Role("r{}", Replica, count="replicas", digits=0),)
     misbehaviours = MISBEHAVIOURS
+    guide = GUIDE
     experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     hunt_params: ClassVar[Mapping[str, Any]] = {"rate": 6.0, "duration": 2.0}
     hunt_variations = ("type", "sync", "topology=mesh,star")
     columns = (
@@ -118,4 +122,3 @@ class Crdt(CrdtMetrics, CrdtInvariants, CrdtCommands):
     item_event = staticmethod(screen.item_event)
     agent_row = staticmethod(screen.agent_row)
     headlines = staticmethod(screen.headlines)
-    _choose_story = staticmethod(stories.choose)

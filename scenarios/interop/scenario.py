@@ -9,6 +9,7 @@ from engine.base.errors import CommandError
 from engine.base.viewdata.main_view import MessageKind, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
+from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, hears
 from engine.declarations.partitions import ProposedPartition
 from engine.declarations.theory import Theory
@@ -18,6 +19,7 @@ from scenarios.interop.checks.faults import MISBEHAVIOURS
 from scenarios.interop.checks.invariants import InteropInvariants
 from scenarios.interop.checks.metrics import client_of
 from scenarios.interop.commentary import stories
+from scenarios.interop.commentary.guide import GUIDE, faults_to_try
 from scenarios.interop.commentary.tutorials import EXPERIMENTS
 from scenarios.interop.protocol.a2a_server import A2aServer
 from scenarios.interop.protocol.adapter import Adapter
@@ -51,7 +53,6 @@ class Interop(InteropInvariants):
     )
     Params = InteropParams
     protocol_spec = PROTOCOL
-    _choose_story = staticmethod(stories.choose)
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"tasks": 0},
         "lossy": {"tasks": 0, "loss": 0.2, "deduplicate": False},
@@ -73,7 +74,9 @@ class Interop(InteropInvariants):
         Column("mcp_version", "MCP", width=10, help="its version of MCP"),
     )
     misbehaviours = MISBEHAVIOURS
+    guide = GUIDE
     experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     hunt_params: ClassVar[Mapping[str, Any]] = {"tasks": 6, "rate": 2.0}
     hunt_variations = ("discovery", "mcp", "deduplicate", "calls=1,3")
     message_kinds = (

@@ -13,6 +13,7 @@ from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import abbreviate_list
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.panes import Column
+from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, split_by_role
 from engine.runtime.events import TIME
@@ -21,6 +22,7 @@ from scenarios.knowledge.checks.faults import MISBEHAVIOURS
 from scenarios.knowledge.checks.invariants import KnowledgeInvariants
 from scenarios.knowledge.checks.metrics import KnowledgeMetrics
 from scenarios.knowledge.commentary import stories
+from scenarios.knowledge.commentary.guide import GUIDE, faults_to_try
 from scenarios.knowledge.commentary.tutorials import EXPERIMENTS
 from scenarios.knowledge.protocol import notes, queries
 from scenarios.knowledge.protocol.datasets import initial_facts
@@ -65,7 +67,9 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     }
     roles = (Role("a{}", Peer, digits=0),)
     misbehaviours = MISBEHAVIOURS
+    guide = GUIDE
     experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 4.0, "duration": 3.0, "interval": 0.5}
     hunt_variations = ("joins", "agents=2,4", "trust=1")
     columns = (
@@ -178,7 +182,6 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     detail = staticmethod(screen.detail)
     agent_row = staticmethod(screen.agent_row)
     headlines = staticmethod(screen.headlines)
-    _choose_story = staticmethod(stories.choose)
 
 
 def _last_event_seconds(sim: KnowledgeRun) -> float:

@@ -13,12 +13,14 @@ from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import MessageKind, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Column, Headline, MetricView
 from engine.declarations.agent import Agent
+from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
 from scenarios.market.checks.faults import MISBEHAVIOURS
 from scenarios.market.checks.invariants import MarketInvariants
 from scenarios.market.checks.metrics import SOLVER_METRICS, MarketMetrics
 from scenarios.market.commentary import stories
+from scenarios.market.commentary.guide import GUIDE, faults_to_try
 from scenarios.market.commentary.tutorials import EXPERIMENTS
 from scenarios.market.protocol import maker, solvers
 from scenarios.market.protocol.messages import HOST, ORDER_TOPICS, Side
@@ -59,7 +61,6 @@ class Market(MarketMetrics, MarketInvariants):
     )
     Params = MarketParams
     protocol_spec = PROTOCOL
-    _choose_story = staticmethod(stories.choose)
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"buyers": 7, "sellers": 7, "quotes": 150, "periods": 0},
         "gode-sunder": {"book": "best", "quotes": 1000, "periods": 1},
@@ -69,7 +70,9 @@ class Market(MarketMetrics, MarketInvariants):
     roles = (*TRADING_ROLES, *SOLVER_ROLES)
     size_params = ("buyers sellers", "buyers", "solvers")
     misbehaviours = MISBEHAVIOURS
+    guide = GUIDE
     experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     hunt_params: ClassVar[Mapping[str, Any]] = {
         "values": "190,170",
         "costs": "20,40",

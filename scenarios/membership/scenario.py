@@ -9,6 +9,7 @@ from engine.base.errors import CommandError
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
+from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, hears, one_of
 from engine.runtime.trace.trace import Noted
 from scenarios.membership import screen
@@ -16,6 +17,7 @@ from scenarios.membership.checks.faults import MISBEHAVIOURS
 from scenarios.membership.checks.invariants import MembershipInvariants
 from scenarios.membership.checks.metrics import MembershipMetrics
 from scenarios.membership.commentary import stories
+from scenarios.membership.commentary.guide import GUIDE, faults_to_try
 from scenarios.membership.commentary.tutorials import EXPERIMENTS
 from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.client import Client
@@ -77,7 +79,9 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     roles = (Role("m{}", Member, count="agents", digits=0), Role("client-{}", Client, count="clients", digits=0))
     numbered_per_role = True
     misbehaviours = MISBEHAVIOURS
+    guide = GUIDE
     experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 4, "clients": 1, "rate": 1, "suspicion": 1, "periods": 0}
     hunt_variations = ("detector", "suspicion=0,1", "indirect=0,1", "targets", "monitors=0,1")
     columns = (
@@ -178,7 +182,6 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     item_event = staticmethod(screen.item_event)
     agent_row = staticmethod(screen.agent_row)
     headlines = staticmethod(screen.headlines)
-    _choose_story = staticmethod(stories.choose)
 
 
 def _running_member(sim: MembershipRun, agent: int) -> Member:

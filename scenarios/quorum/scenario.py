@@ -13,6 +13,7 @@ from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import MessageKind, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
+from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, first_half, running_agents
 from engine.declarations.theory import Theory
@@ -22,6 +23,7 @@ from scenarios.quorum.checks.faults import MISBEHAVIOURS, IntermittentNode
 from scenarios.quorum.checks.invariants import QuorumInvariants
 from scenarios.quorum.checks.metrics import MAX_STALENESS, share_within
 from scenarios.quorum.commentary import stories
+from scenarios.quorum.commentary.guide import GUIDE, faults_to_try
 from scenarios.quorum.commentary.tutorials import EXPERIMENTS
 from scenarios.quorum.protocol.client import MAX_FALLBACK_ROUNDS, Call, Client
 from scenarios.quorum.protocol.node import MAINTENANCE_INTERVAL, Node
@@ -31,6 +33,7 @@ from scenarios.quorum.protocol.versions import live_values
 from scenarios.quorum.queries.cluster import current_ring, divergent_keys, known_keys, latest_versions
 from scenarios.quorum.queries.run import QuorumRun
 from scenarios.quorum.screen import views
+from scenarios.quorum.screen.scoreboard import SCOREBOARD
 
 MAX_KEY_LENGTH = 64
 MAX_VALUE_LENGTH = 256
@@ -86,7 +89,9 @@ class QuorumStore(QuorumInvariants):
         ),
     )
     misbehaviours = MISBEHAVIOURS
+    guide = GUIDE
     experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose, summary=SCOREBOARD)
     hunt_params: ClassVar[Mapping[str, Any]] = {
         "nodes": 4,
         "clients": 3,
@@ -272,8 +277,6 @@ class QuorumStore(QuorumInvariants):
 
     def headlines(self, sim: QuorumRun) -> Iterable[Headline]:
         return views.headlines(sim)
-
-    _choose_story = staticmethod(stories.choose)
 
 
 def _check_text(what: str, text: str, max_length: int) -> None:

@@ -11,6 +11,7 @@ from engine.base.errors import CommandError, abbreviate
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
+from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
 from scenarios.common.outcomes import with_failures
@@ -22,6 +23,7 @@ from scenarios.security.checks.faults import MISBEHAVIOURS, rewrite_entry
 from scenarios.security.checks.invariants import SecurityInvariants
 from scenarios.security.checks.metrics import LAST_ACTIVITY, LAST_AUDIT, SecurityMetrics
 from scenarios.security.commentary import stories
+from scenarios.security.commentary.guide import GUIDE, faults_to_try
 from scenarios.security.commentary.tutorials import EXPERIMENTS
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.auditor import Auditor
@@ -74,7 +76,9 @@ class Security(SecurityMetrics, SecurityInvariants):
         Role("p-{}", Party, count="parties"),
     )
     misbehaviours = MISBEHAVIOURS
+    guide = GUIDE
     experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     max_byzantine: ClassVar[Mapping[str, int | str]] = {"broker": 1, "client": 1, "worker": 1, "party": "threshold"}
     hunt_params: ClassVar[Mapping[str, Any]] = {"clients": 2, "workers": 1, "tasks": 2, "rate": 2.0, "parties": 3}
     hunt_variations = ("attack", "mode", "revoke_after=1")
@@ -240,7 +244,6 @@ class Security(SecurityMetrics, SecurityInvariants):
     item_event = staticmethod(screen.item_event)
     agent_row = staticmethod(screen.agent_row)
     headlines = staticmethod(screen.headlines)
-    _choose_story = staticmethod(stories.choose)
 
 
 def _require_running(sim: SecurityRun, agent: int) -> None:

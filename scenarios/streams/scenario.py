@@ -20,6 +20,7 @@ from engine.base.duration import seconds
 from engine.base.errors import CommandError, abbreviate
 from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
+from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, Title, arg, command
 from engine.declarations.partitions import ProposedPartition
 from scenarios.common.outcomes import with_failures
@@ -28,6 +29,7 @@ from scenarios.streams.checks.faults import MISBEHAVIOURS
 from scenarios.streams.checks.invariants import StreamsInvariants
 from scenarios.streams.checks.metrics import StreamsMetrics
 from scenarios.streams.commentary import headlines, stories
+from scenarios.streams.commentary.guide import GUIDE, faults_to_try
 from scenarios.streams.commentary.tutorials import EXPERIMENTS
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.avro import SchemaError
@@ -72,7 +74,6 @@ class Streams(StreamsMetrics, StreamsInvariants):
     )
     Params = StreamsParams
     protocol_spec = PROTOCOL
-    _choose_story = staticmethod(stories.choose)
     params: StreamsParams
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"assignor": "cooperative-sticky", "rate": 8.0, "process_time": 0.25, "retention": 100},
@@ -130,7 +131,9 @@ class Streams(StreamsMetrics, StreamsInvariants):
         "session_timeout": 1.5,
     }
     hunt_variations = ("assignor", "idempotent", "brokers=2,3", "topics=1,2", "retention=2,500")
+    guide = GUIDE
     experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
 
     def __init__(self, params: StreamsParams | None = None) -> None:
         super().__init__(params)

@@ -8,7 +8,7 @@ from engine.base.duration import MILLISECOND, SECOND
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.statements import Statement
-from scenarios.reasons import reasons_of
+from tests.support.commentary import reasons_of
 from tests.support.moments import After, notes_of, run_until
 
 NUMBER = r"(\d+(?:\.\d+)?)(ms|s|%|)"

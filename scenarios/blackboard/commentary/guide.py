@@ -40,7 +40,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: BlackboardRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: BlackboardRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     sources = names_of(sim, "source")
     if "guesser" in sources and "checker" in sources:

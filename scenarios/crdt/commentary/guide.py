@@ -33,7 +33,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: CrdtRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: CrdtRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     replicas = names_of(sim, "replica")
     if len(replicas) < 2:

@@ -30,7 +30,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     if len(names_of(sim, "worker")) < 2:
         return

@@ -41,7 +41,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     nodes = names_of(sim, "node")
     if len(nodes) < sim.params.miners:  # the effects assume that no node has left

@@ -35,7 +35,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: GeneralsRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: GeneralsRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     lieutenants = len(names_of(sim, "general")) - 1
     if lieutenants >= 2 and sim.params.m:

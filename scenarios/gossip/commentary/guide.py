@@ -54,7 +54,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: GossipRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: GossipRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, agents = sim.params, names_of(sim, "gossiper")
     if len(agents) < 2:

@@ -36,7 +36,7 @@ def _has_first_team_results(sim: HierarchyRun) -> bool:
     return has_first_results(sim, FIRST_LEAD)
 
 
-def faults(sim: HierarchyRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: HierarchyRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     layout, present = Layout(sim.params.span, sim.params.depth), set(sim.present())
     team = [FIRST_LEAD, *layout.members(FIRST_LEAD)[:2]]  # the lead and its two successors

@@ -27,7 +27,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: Simulation) -> Iterator[FaultToTry]:
+def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     validators = names_of(sim, "validator")
     if len(validators) > 1:

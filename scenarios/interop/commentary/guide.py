@@ -37,7 +37,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: InteropRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: InteropRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, agents = sim.params, names_of(sim, "remote-agent")
     if not agents or not names_of(sim, "tool-server"):

@@ -39,7 +39,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: KnowledgeRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: KnowledgeRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     peers = names_of(sim, "peer")
     if "a3" in peers and sim.params.dataset == "workshop":  # the data set assigns the skills by name

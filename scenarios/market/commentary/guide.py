@@ -36,7 +36,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: MarketRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     buyers, sellers = names_of(sim, "buyer"), names_of(sim, "seller")
     if not (buyers and sellers and names_of(sim, "maker")):

@@ -35,7 +35,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: MembershipRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: MembershipRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     members = names_of(sim, "member")
     if len(members) < 2:

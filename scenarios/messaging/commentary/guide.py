@@ -38,7 +38,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: MessagingRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: MessagingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, endpoints = sim.params, names_of(sim, "endpoint")
     if len(endpoints) < 2 or params.delivery == "at-most-once" or not params.retries:  # each effect is about retries

@@ -33,7 +33,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: NegotiationRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: NegotiationRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     if sim.params.mode == "bargaining":  # it has no leases
         return

@@ -38,7 +38,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: PaxosRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: PaxosRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, acceptors = sim.params, names_of(sim, "acceptor")
     quorum = max(params.phase1_quorum, params.phase2_quorum)

@@ -51,7 +51,7 @@ def _is_idle(sim: PbftRun) -> bool:
     return not any(client.pending for client in cluster.clients(sim))
 
 
-def faults(sim: PbftRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: PbftRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run. Each starts between two requests, so that its story has a whole one."""
     clients = names_of(sim, "client")
     if not clients or len(names_of(sim, "replica")) < sim.params.replicas:  # a departure is already a failure

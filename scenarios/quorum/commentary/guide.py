@@ -39,7 +39,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: QuorumRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: QuorumRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, nodes = sim.params, names_of(sim, "node")
     quorum = max(params.r, params.w)

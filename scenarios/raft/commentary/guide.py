@@ -36,7 +36,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: RaftRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: RaftRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.params
     if len(names_of(sim, "server")) < 3:  # the followers have no majority

@@ -7,6 +7,7 @@ from typing import Any
 from engine.base.errors import CommandError
 from engine.declarations.decorators import arg, command, hears, one_of
 from scenarios.real_programs.node.cluster import Cluster, parse_output, send_outputs
+from scenarios.real_programs.node.guide import GUIDE
 from scenarios.real_programs.node.node import Node
 from scenarios.real_programs.node.notes import ProgramExited
 from scenarios.real_programs.node.phases import Phase
@@ -18,6 +19,7 @@ from scenarios.real_programs.node.schedule import PHASES, start_phase
 class RealNodes(Cluster):
     name = "node"
     title = "Real nodes"
+    guide = GUIDE
     external_commands = frozenset({"says", "burst", "exits", "phase"})
 
     @hears("clock")

@@ -18,6 +18,7 @@ from scenarios.real_programs.blind_spots import BlindSpotReporting
 from scenarios.real_programs.observed import Arrived, ObservedParams, ObservedSystem, Participant, participant
 from scenarios.real_programs.otlp import views
 from scenarios.real_programs.otlp.calls import PASSED_ON, row_key, span_row
+from scenarios.real_programs.otlp.guide import GUIDE
 from scenarios.real_programs.otlp.messages import KINDS, Call, Error, Reply
 from scenarios.real_programs.otlp.notes import FailurePassedOn, HandedOff, Listening, Returned, SpanFailed, ToolRepeated
 from scenarios.real_programs.otlp.run import OtlpRun
@@ -52,6 +53,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
 
     name = "watch-otlp"
     title = "OpenTelemetry traces"
+    guide = GUIDE
     sources = (
         "OpenTelemetry, the OTLP specification and the semantic conventions for generative AI, opentelemetry.io",
     )

@@ -31,6 +31,7 @@ from scenarios.real_programs.proxy.calls import (
 )
 from scenarios.real_programs.proxy.endpoint import Endpoint, Interruption
 from scenarios.real_programs.proxy.faults import MARKS, OFF, parse_fault
+from scenarios.real_programs.proxy.guide import GUIDE
 from scenarios.real_programs.proxy.messages import (
     CLIENT,
     PROXY,
@@ -70,6 +71,7 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         "Agent2Agent Protocol 1.0, a2a-protocol.org",
     )
     Params = ProxyParams
+    guide = GUIDE
     params: ProxyParams
     external_commands = RestorableScenario.external_commands | {
         "says",

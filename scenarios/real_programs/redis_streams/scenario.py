@@ -24,6 +24,7 @@ from scenarios.real_programs.redis_streams.agents import (
     Worker,
     server_of,
 )
+from scenarios.real_programs.redis_streams.guide import GUIDE
 from scenarios.real_programs.redis_streams.messages import KINDS, Ack, Add, Deliver, Redeliver
 from scenarios.real_programs.redis_streams.metrics import LABELS, RedisMetrics
 from scenarios.real_programs.redis_streams.notes import (
@@ -56,6 +57,7 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
 
     name = "watch-redis"
     title = "Redis Streams"
+    guide = GUIDE
     sources = ("Redis, the documentation of streams and consumer groups, redis.io",)
     Params = RedisParams
     external_commands = RedisMetrics.external_commands | {

@@ -63,7 +63,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: ScalingRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.current_params
     timeout, calm = MAX_LEASES * params.lease, _lead_in(params, _is_calm)

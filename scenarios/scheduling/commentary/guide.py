@@ -33,7 +33,7 @@ def _is_second_worker_half_done(sim: SchedulingRun) -> bool:
     return any(is_half_done(sim, sim.ids[name]) for name in names_of(sim, "worker")[1:2])
 
 
-def faults(sim: SchedulingRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: SchedulingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     workers = names_of(sim, "worker")
     if len(workers) > 1:

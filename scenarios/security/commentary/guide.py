@@ -36,7 +36,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: SecurityRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: SecurityRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     worker = nth_name(sim, "worker", 1)
     if not worker:

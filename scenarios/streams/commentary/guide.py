@@ -38,7 +38,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: StreamsRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: StreamsRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     consumers, brokers = names_of(sim, "consumer"), names_of(sim, "broker")
     if len(consumers) > 1:

@@ -36,7 +36,7 @@ GUIDE = Guide(
 )
 
 
-def faults(sim: VotingRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: VotingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params, voters = sim.params, names_of(sim, "voter")
     if not names_of(sim, "chair"):

@@ -45,7 +45,7 @@ def _is_first_worker_at_later_step(sim: WorkflowRun) -> bool:
     return any(runs_later_step(sim, sim.ids[name]) for name in names_of(sim, "worker")[:1])
 
 
-def faults(sim: WorkflowRun) -> Iterator[FaultToTry]:
+def faults_to_try(sim: WorkflowRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     workers = names_of(sim, "worker")
     if len(workers) > 1:

@@ -9,6 +9,7 @@ from engine.base.duration import SECOND
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from scenarios.registry import SCENARIOS, find
+from tests.support.commentary import set_stories
 from tests.support.demos import recorded_demo
 from tests.support.status_line import frames, mistakes, stays
 
@@ -34,7 +35,7 @@ TWO_CRASHES = "at 4s crash a-01\nat 4.5s crash a-02"
 
 @pytest.fixture
 def gossip_without_stories(monkeypatch):
-    monkeypatch.delattr(find("gossip"), "_choose_story")
+    set_stories(monkeypatch, find("gossip"), None)
 
 
 @pytest.mark.usefixtures("gossip_without_stories")

@@ -16,6 +16,7 @@ from scenarios.real_programs.node.phases import Phase
 from scenarios.real_programs.node.protocol import LOG_ADVICE, MAX_OUTPUT_BYTES, TOO_MUCH_OUTPUT, shorten
 from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import due_phase, start_phase, time_left
+from scenarios.real_programs.node.virtual_time.guide import GUIDE
 from scenarios.real_programs.node.virtual_time.node import VirtualTimeNode
 from scenarios.real_programs.node.virtual_time.notes import Aborted, ProgramRuns, SetupTimedOut
 from scenarios.real_programs.node.virtual_time.params import VirtualTimeParams
@@ -31,6 +32,7 @@ NOT_RECORDED = (
 class VirtualTimeNodes(Cluster):
     name = "node-virtual-time"
     title = "Real nodes in virtual time"
+    guide = GUIDE
     Params = VirtualTimeParams
     params: VirtualTimeParams
     external_commands = frozenset({NEXT_PHASE})

@@ -16,8 +16,8 @@ from scenarios.pow.protocol.messages import GetData, Inv
 from scenarios.pow.queries.cluster import canonical_chain
 from scenarios.pow.queries.forks import competing_trees
 from scenarios.pow.screen import views
-from scenarios.reasons import reasons_of
 from scenarios.registry import find
+from tests.support.commentary import reasons_of
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, run_until
 from tests.support.questions import Moment

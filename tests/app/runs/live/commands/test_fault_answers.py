@@ -11,6 +11,7 @@ from engine.views.headline import COMMANDED
 from scenarios.catalog import CATALOG
 from scenarios.launch import launch
 from scenarios.registry import find
+from tests.support.commentary import set_stories
 from tests.support.fault_answers import Demo
 from widgets.status.line import compose_status
 
@@ -130,7 +131,7 @@ def test_a_command_is_answered_after_an_old_violation_but_not_instead_of_a_new_o
 
 
 def test_work_that_comes_with_a_fault_does_not_hide_it(monkeypatch):
-    monkeypatch.delattr(find("pbft"), "_choose_story")
+    set_stories(monkeypatch, find("pbft"), None)
     demo = Demo("pbft", 11)
     demo.play(2)
     demo.give("byzantine r0 equivocator")

@@ -27,6 +27,7 @@ from tests.support.app import (
     toasts,
     write,
 )
+from tests.support.commentary import set_stories
 from tests.support.live_screen import branch_off, dimmed, regions
 from tests.support.paths import RELEASES
 
@@ -121,7 +122,7 @@ async def advance(screen, pilot, seconds):
 def without_stories(monkeypatch):
     """Leave a narrow status line to the badges. A story's sentence would take their place."""
     for name in ("pbft", "pow", "raft"):
-        monkeypatch.delattr(find(name), "_choose_story")
+        set_stories(monkeypatch, find(name), None)
 
 
 # Panes

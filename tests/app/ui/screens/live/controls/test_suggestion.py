@@ -19,6 +19,7 @@ from scenarios.launch import read_script
 from scenarios.registry import find
 from swarmscope import FaultToTry, Guide
 from tests.support.app import NARROW, WIDE, Clock, open_live_screen, press, screen_text, settle, toasts
+from tests.support.commentary import set_stories
 from tests.support.stories import press_next, status_line
 
 pytestmark = pytest.mark.integration
@@ -35,7 +36,7 @@ def suggest(monkeypatch):
 
     def set_faults(*faults):
         monkeypatch.setattr(find("gossip"), "guide", Guide(faults=faults), raising=False)
-        monkeypatch.delattr(find("gossip"), "_choose_story")
+        set_stories(monkeypatch, find("gossip"), None)
 
     return set_faults
 
@@ -50,7 +51,7 @@ def suggest(monkeypatch):
 )
 def test_the_offer_is_the_repair_of_the_faults_of_a_script(name, script, repair, monkeypatch):
     kind = find(name)
-    monkeypatch.delattr(kind, "_choose_story")
+    set_stories(monkeypatch, kind, None)
     session = Session(name, kind.presets["demo"], 1, script=tuple(read_script(script, kind)), paused=True)
     driver = start_session(session, Clock())
     walkthrough = Walkthrough(driver, ControlRuns(driver.history))

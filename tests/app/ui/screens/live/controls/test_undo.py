@@ -7,6 +7,7 @@ from engine.base.commands.specs import CommandSpec
 from engine.declarations.stories import screen_time
 from scenarios.registry import find
 from tests.support.app import NARROW, forward, open_live_screen, press, screen_text, settle, toasts, write
+from tests.support.commentary import set_stories
 
 pytestmark = pytest.mark.integration
 
@@ -16,7 +17,7 @@ def status_line(screen):
 
 
 async def test_one_key_or_dialog_is_one_action(monkeypatch):
-    monkeypatch.delattr(find("gossip"), "_choose_story")  # so that `N` gives a command
+    set_stories(monkeypatch, find("gossip"), None)  # so that `N` gives a command
     async with open_live_screen(find("gossip").presets["demo"]) as (screen, pilot):
         digests = []
         for keys in (["c"], ["l", *"9ms", "tab", "5", "enter"], ["h"], ["N"], None, ["u"]):

@@ -7,6 +7,7 @@ import pytest
 from engine.base.duration import NEVER, SECOND
 from scenarios.registry import find
 from tests.support.app import NARROW, press, screen_text, within
+from tests.support.commentary import set_stories
 from tests.support.why_dialogs import demo_at, dialog_text
 
 pytestmark = pytest.mark.integration
@@ -33,7 +34,7 @@ def play(screen, seconds):
     ids=["shedding has stopped", "the suspect is alive", "the retry has begun", "the attacker is ejected"],
 )
 async def test_a_sentence_does_not_outlive_its_truth(name, seed, script, seconds, right, monkeypatch):
-    monkeypatch.delattr(find(name), "_choose_story", raising=False)
+    set_stories(monkeypatch, find(name), None)
     async with demo_at(name, seed, script, seconds) as (screen, _):
         assert status_line(screen).startswith(right)
 

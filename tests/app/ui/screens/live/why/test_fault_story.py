@@ -14,6 +14,7 @@ from engine.base.duration import NEVER, SECOND
 from engine.base.viewdata.story_lines import StoryHeadline
 from scenarios.registry import find
 from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, toasts, until
+from tests.support.commentary import set_stories
 from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence
 
 pytestmark = pytest.mark.integration
@@ -221,7 +222,7 @@ async def test_the_dialog_shows_the_control_runs_result_and_the_progress_until_t
 
 
 async def test_just_after_a_repair_the_answer_is_about_the_repaired_agent_and_needs_no_cause(monkeypatch):
-    monkeypatch.delattr(find("pbft"), "_choose_story")
+    set_stories(monkeypatch, find("pbft"), None)
     async with demo_at("pbft", 1, "at 3s crash r0; at 5s restart r0", 5, NARROW) as (screen, pilot):
         assert screen.sim.trace.is_command(screen.renderer.headline.index)
         await press(pilot, "W")

@@ -5,11 +5,11 @@ import pytest
 from app.ui.screens.live.why.why import StoryScreen, WhyScreen
 from engine.base.duration import NEVER, SECOND
 from engine.runtime.events import KIND, Kind
-from scenarios import reasons
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.scenario import Pbft
 from tests.support.app import NARROW, press, screen_text, settle, within
+from tests.support.commentary import reasons_of
 from tests.support.guilty_faults import history_of
 from tests.support.why_dialogs import answer, demo_at, dialog_text, select_sentence
 from widgets.kit.text import wrap
@@ -121,5 +121,5 @@ def test_a_subclass_inherits_no_reasons_and_keeps_every_name():
     class Changed(Pbft):
         pass
 
-    assert reasons.reasons_of(Pbft()) is REASONS
-    assert reasons.reasons_of(Changed()) is None
+    assert reasons_of(Pbft()) is REASONS
+    assert reasons_of(Changed()) is None

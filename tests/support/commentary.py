@@ -1,0 +1,12 @@
+"""Reads and replaces parts of a scenario's commentary."""
+
+from engine.declarations.commentary import commentary_of
+
+
+def reasons_of(scenario):
+    return commentary_of(type(scenario)).reasons
+
+
+def set_stories(monkeypatch, kind, choose):
+    """Let `choose` pick the stories of the scenario class `kind`. With None, it tells none."""
+    monkeypatch.setattr(kind, "commentary", commentary_of(kind)._replace(stories=choose), raising=False)
