@@ -18,7 +18,6 @@ from engine.views.messages.traffic import spacetime
 from engine.views.parts.replicated import LABEL_DIGITS, chain_view
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
-from scenarios.pbft.checks.versions import Versions
 from scenarios.pbft.protocol.client import Client, request_timeout
 from scenarios.pbft.protocol.notes import Answered
 from scenarios.pbft.protocol.replica import Replica
@@ -26,6 +25,7 @@ from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
 from scenarios.pbft.screen import votes
 from scenarios.pbft.screen.diagram.view import titled_diagram
+from scenarios.pbft.screen.versions import Versions
 
 SHOWN_PENDING_REQUESTS = 4  # in the latency chart
 SHOWN_COMPLETED_REQUESTS = 8

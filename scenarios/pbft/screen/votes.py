@@ -10,11 +10,11 @@ from engine.protocols.quorums import Votes, highest_reached_by_quorum
 from engine.runtime.liveness.stalls import stall_of
 from engine.views.parts.replicated import execution_at
 from engine.views.stopped import stopped_label
-from scenarios.pbft.checks.versions import Versions
 from scenarios.pbft.protocol.log import Slot
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
+from scenarios.pbft.screen.versions import Versions
 
 PHASES = ("pre-prepare", "prepare", "commit", "execute")
 SHOWN_SEQUENCE_NUMBERS = 4

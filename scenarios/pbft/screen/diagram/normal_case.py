@@ -12,7 +12,6 @@ from engine.base.viewdata.main_view.phase_diagram import LaneState, PhaseColumn
 from engine.protocols.replicated import Request
 from engine.views.parts.replicated import execution_at
 from scenarios.pbft.checks.faults import FORGED_RESULT
-from scenarios.pbft.checks.versions import Versions
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.client import Client
@@ -22,6 +21,7 @@ from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
 from scenarios.pbft.screen.diagram.following import Followed
 from scenarios.pbft.screen.diagram.traffic import Sent, Traffic, arrows, own
+from scenarios.pbft.screen.versions import Versions
 
 
 class NormalCase:

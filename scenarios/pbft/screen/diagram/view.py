@@ -9,7 +9,6 @@ from engine.runtime.events import NOBODY
 from engine.runtime.topology.connectivity import reachability
 from engine.views.parts.replicated import payee_of
 from engine.views.stopped import stopped_state
-from scenarios.pbft.checks.versions import Versions
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.commentary.stories.repair import CatchUp
@@ -22,6 +21,7 @@ from scenarios.pbft.screen.diagram import catch_up, view_change
 from scenarios.pbft.screen.diagram.following import Followed, find_request, followed_request
 from scenarios.pbft.screen.diagram.normal_case import NormalCase
 from scenarios.pbft.screen.diagram.traffic import Traffic
+from scenarios.pbft.screen.versions import Versions
 
 MAX_CHAIN_ENTRIES = 24
 
