@@ -257,11 +257,8 @@ class Forger(Misbehaviour):
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if isinstance(agent, Replica) and is_current_pre_prepare(agent, message):
             for to, forgery in self.forgeries(agent, message):
-                world_of(agent).meters.count("forged")
                 report_forgery(agent, to, forgery)
-                self.say(
-                    agent, to, agent.with_authentication(forgery)
-                )  # authenticated with its own keys, so the check fails
+                self.say(agent, to, agent.with_authentication(forgery))  # with its own keys, so the check fails
         return message
 
     def forgeries(self, agent: Replica, message: m.PrePrepare) -> list[tuple[int, Authenticated]]:

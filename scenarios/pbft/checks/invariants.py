@@ -23,7 +23,7 @@ from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.params import PbftParams
 from scenarios.pbft.protocol.replica import Replica
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, counters
 from scenarios.pbft.queries.run import PbftRun
 
 CHECKED_SEQUENCE_NUMBERS = 4_096  # the invariants remember this many
@@ -45,9 +45,9 @@ def measure_work(sim: PbftRun) -> Work:
     return Work(
         "request",
         "answered",
-        sim.meters.value("answered"),
+        counters.ANSWERED.value(sim),
         sum([1 + len(client.backlog) for client in clients]),
-        delay="latency",
+        delay=counters.LATENCY.name,
         open_arrivals=cluster.open_arrivals,
         oldest_arrival=min([client.sent_at for client in clients], default=0),
     )

@@ -2,12 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import ClassVar
-
 from engine.base.duration import seconds
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import counter, hears, live_metric, metric, one_of, percentile
+from engine.declarations.decorators import Row, counter, hears, live_metric, metric, one_of, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.events import SOURCE
 from engine.runtime.trace.trace import Noted
@@ -15,9 +12,10 @@ from engine.views.main_metrics import with_secondary
 from engine.views.parts.replicated import summarize_requests
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client
+from scenarios.pbft.protocol.messages import Commit, NewView, Prepare, PrePrepare, ViewChange
 from scenarios.pbft.protocol.params import PbftParams
 from scenarios.pbft.protocol.replica import Replica
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, counters
 from scenarios.pbft.queries.executions import ExecutionCounts
 from scenarios.pbft.queries.run import PbftRun
 
@@ -27,46 +25,29 @@ class PbftMetrics(Scenario):
 
     params: PbftParams
     rate_window = 3.0
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "committed": "answered",
-        "view_changes": "view changes",
-        "commit_latency_p50": "latency p50",
-        "throughput": "throughput",
-        "rejected_messages": "rejected",
-        "resent_messages": "peer resends",
-        "messages_per_request": "msgs/request",
-        "view": "view",
-        "height": "height",
-        "requests": "requests",
-        "commit_latency_p95": "latency p95",
-        "checkpoint_height": "checkpoint",
-        "state_transfers": "state transfers",
-        "messages_per_request_total": "all msgs/request",
-        "view_change_messages": "VIEW-CHANGEs",
-        "new_view_messages": "NEW-VIEWs",
-    }
 
     # Observers
 
     @hears(notes.Answered)
     def record_latency(self, sim: PbftRun, noted: Noted[notes.Answered]) -> None:
-        sim.meters.observe("latency", seconds(noted.time - one_of(Client, sim, noted.agent).arrivals[0]))
-        sim.meters.tick("committed", noted.time)
+        counters.LATENCY.add(sim, seconds(noted.time - one_of(Client, sim, noted.agent).arrivals[0]))
+        counters.ANSWER_RATE.tick(sim)
 
     @hears(notes.Multicast)
     def count_multicast(self, sim: PbftRun, noted: Noted[notes.Multicast]) -> None:
-        sim.meters.count(f"sent {noted.data.what.__name__}", noted.data.copies)
+        if sent := counters.SENT.get(noted.data.what):
+            sent.add(sim, noted.data.copies)
 
     @hears(notes.HoldsBack)
     def count_watermark_stall(self, sim: PbftRun, noted: Noted[notes.HoldsBack]) -> None:
-        sim.meters.count("watermark stalls")
+        counters.WATERMARK_STALLS.add(sim)
 
     @hears(notes.Rejects)
     def count_rejection(self, sim: PbftRun, noted: Noted[notes.Rejects]) -> None:
         """Count a rejected message. Report the first three, and then every hundredth."""
-        total = sim.meters.count("rejected")
+        total = counters.REJECTED.add(sim)
         if sim.record and (delivery := sim.trace.ring.at(noted.index)):  # only the status line reads this
-            sim.meters.count(cluster.rejections_of(delivery[SOURCE]))
+            counters.REJECTED_FROM.per(delivery[SOURCE]).add(sim)
         if total < 4 or total % 100 == 0:
             sim.note(noted.agent, notes.Rejected(noted.data.what, noted.data.claims, total))
 
@@ -78,18 +59,17 @@ class PbftMetrics(Scenario):
 
     @hears("crash")
     def count_crash(self, sim: PbftRun, noted: Noted) -> None:
-        sim.meters.count("replica crashes", isinstance(sim.agent(noted.agent), Replica))
+        counters.REPLICA_CRASHES.add(sim, isinstance(sim.agent(noted.agent), Replica))
 
     @hears(notes.Executed)
     def count_execution(self, sim: PbftRun, noted: Noted[notes.Executed]) -> None:
         """Count the replicas that have executed a block, and report the block when they are a quorum."""
-        meters = sim.meters
         executed: notes.Executed = noted.data
-        count = meters.records[ExecutionCounts].add(executed.seq, executed.block)
-        meters.count("replies", len(executed.requests))
+        count = sim.meters.records[ExecutionCounts].add(executed.seq, executed.block)
+        counters.REPLIES.add(sim, len(executed.requests))
         # f+1 replicas always execute a block themselves. The rest may skip it by state transfer.
         if count == sim.params.f + 1:
-            meters.count("ordered", len(executed.requests))
+            counters.ORDERED.add(sim, len(executed.requests))
         if count == sim.params.quorum:
             new_keys = {request[:2] for request in executed.requests}
             batch = cluster.replicas(sim)[noted.agent].chain[-1].block.batch
@@ -102,7 +82,7 @@ class PbftMetrics(Scenario):
     def count_view_change(self, sim: PbftRun, noted: Noted[notes.WantsView]) -> None:
         """Report the first view-change for a view, with its cause."""
         view = noted.data.view
-        if sim.meters.count(f"view-changes for {view}") > 1:
+        if counters.VIEW_CHANGES_FOR.per(view).add(sim) > 1:
             return
         old_primary = noted.data.before % sim.params.replicas
         if noted.data.joins:
@@ -116,55 +96,66 @@ class PbftMetrics(Scenario):
     @hears(notes.HoldsQuorum)
     def report_view_change_quorum(self, sim: PbftRun, noted: Noted[notes.HoldsQuorum]) -> None:
         view = noted.data.view
-        if sim.meters.count(f"quorums for {view}") == 1:
+        if counters.QUORUMS_FOR.per(view).add(sim) == 1:
             sim.note(noted.agent, notes.ViewChange(view, noted.agent, noted.data.count, ""))
 
     @hears(notes.NewView)
     def count_replaced_primary(self, sim: PbftRun, noted: Noted[notes.NewView]) -> None:
         old_primary = (noted.data.view - 1) % sim.params.replicas
-        sim.meters.count("live primaries replaced", sim.lifecycle.is_alive(old_primary))
+        counters.LIVE_PRIMARIES_REPLACED.add(sim, sim.lifecycle.is_alive(old_primary))
 
     @hears(notes.CutsLog)
     def report_stable_checkpoint(self, sim: PbftRun, noted: Noted[notes.CutsLog]) -> None:
-        if noted.data.seq > sim.meters.gauges.get("stable", 0):
-            sim.meters.gauge("stable", noted.data.seq)
+        if noted.data.seq > counters.LAST_STABLE.value(sim, 0):
+            counters.LAST_STABLE.set(sim, noted.data.seq)
             sim.note(noted.agent, notes.Stable(noted.data.seq, sim.params.quorum))
 
     # Metrics
 
-    requests = counter(notes.Asked, "requests sent by clients")
+    requests = counter(notes.Asked, "requests sent by clients", row=Row("requests", place=10))
     committed = counter(
-        notes.Answered, "requests for which the client received f+1 matching replies", counts_operations=True
+        counters.ANSWERED,
+        "requests for which the client received f+1 matching replies",
+        counts_operations=True,
+        row=Row("answered", place=1),
     )
 
-    @metric(theory="2n(n−1) for n replicas, without batching: Castro & Liskov 1999", cumulative=True)
+    @metric(
+        theory="2n(n−1) for n replicas, without batching: Castro & Liskov 1999",
+        cumulative=True,
+        row=Row("msgs/request", place=7),
+    )
     def messages_per_request(self, sim: PbftRun) -> float | None:
         """pre-prepares, prepares and commits per request, excluding retransmissions"""
         return _messages_per_request(sim, client_messages=0)
 
-    @metric()
+    @metric(row=Row("view", place=8))
     def view(self, sim: PbftRun) -> int:
         """the current view; its primary is replica (view mod n)"""
         return cluster.current_view(sim)
 
-    view_changes = counter(notes.NewView, "new views that their primary has started")
+    view_changes = counter(
+        notes.NewView, "new views that their primary has started", row=Row("view changes", place=2, summary_place=1)
+    )
 
     commit_latency_p50 = percentile(
-        "latency",
+        counters.LATENCY.name,
         0.5,
         "median time from a request's arrival at its client to f+1 matching replies",
         theory="five message delays: request, pre-prepare, prepare, commit, reply",
         open_arrivals=cluster.open_arrivals,
+        row=Row("latency p50", place=3),
     )
 
     commit_latency_p95 = percentile(
-        "latency",
+        counters.LATENCY.name,
         0.95,
         "95th percentile of the time from a request's arrival at its client to its result",
         open_arrivals=cluster.open_arrivals,
+        row=Row("latency p95", place=11),
     )
 
-    @metric(unit="/s", cumulative=True)
+    @metric(unit="/s", cumulative=True, row=Row("throughput", place=4))
     def throughput(self, sim: PbftRun) -> float:
         """requests answered per second, over the whole run"""
         return self.committed(sim) / sim.seconds if sim.now else 0.0
@@ -172,32 +163,42 @@ class PbftMetrics(Scenario):
     @live_metric(unit="/s", replaces="throughput")
     def recent_throughput(self, sim: PbftRun) -> float:
         """requests answered per second"""
-        return sim.meters.rate("committed", sim.now)
+        return counters.ANSWER_RATE.value(sim)
 
-    @metric()
+    @metric(row=Row("checkpoint", place=12))
     def checkpoint_height(self, sim: PbftRun) -> int:
         """sequence number of the latest stable checkpoint"""
         return max([replica.last_stable for replica in cluster.correct_replicas(sim)])
 
-    rejected_messages = counter("rejected", "messages discarded as forged or invalid")
+    rejected_messages = counter(
+        counters.REJECTED, "messages discarded as forged or invalid", row=Row("rejected", place=5, summary_place=2)
+    )
 
-    @metric(theory="18f²+9f+2 for 3f+1 replicas, without batching", cumulative=True)
+    @metric(theory="18f²+9f+2 for 3f+1 replicas, without batching", cumulative=True, row=Row("all msgs/req"))
     def messages_per_request_total(self, sim: PbftRun) -> float | None:
         """messages_per_request plus the client's request and the replies"""
-        return _messages_per_request(sim, client_messages=self.requests(sim) + sim.meters.value("replies"))
+        return _messages_per_request(sim, client_messages=self.requests(sim) + counters.REPLIES.value(sim))
 
     view_change_messages = counter(
-        "sent ViewChange",
+        counters.SENT[ViewChange],
         "view-change messages, excluding retransmissions",
         theory="(n−1)² per crashed primary, for n replicas",
+        row=Row("VIEW-CHANGEs"),
     )
     new_view_messages = counter(
-        "sent NewView", "new-view messages, excluding retransmissions", theory="n−1 per view, for n replicas"
+        counters.SENT[NewView],
+        "new-view messages, excluding retransmissions",
+        theory="n−1 per view, for n replicas",
+        row=Row("NEW-VIEWs"),
     )
-    resent_messages = counter(notes.SendsAgain, "messages retransmitted between replicas")
-    state_transfers = counter(notes.CatchesUp, "checkpoints that a lagging replica fetched and installed")
+    resent_messages = counter(
+        notes.SendsAgain, "messages retransmitted between replicas", row=Row("peer resends", place=6, summary_place=3)
+    )
+    state_transfers = counter(
+        notes.CatchesUp, "checkpoints that a lagging replica fetched and installed", row=Row("state fetches", place=13)
+    )
 
-    @metric()
+    @metric(row=Row("height", place=9))
     def height(self, sim: PbftRun) -> int:
         """highest sequence number executed on 2f+1 replicas; each is one block of the chain"""
         return cluster.replica_group(sim).highest_final_seq
@@ -209,6 +210,6 @@ class PbftMetrics(Scenario):
 
 
 def _messages_per_request(sim: PbftRun, client_messages: int) -> float | None:
-    value = sim.meters.value
-    ordering_messages = value("sent PrePrepare") + value("sent Prepare") + value("sent Commit")
-    return (ordering_messages + client_messages) / value("ordered") if value("ordered") else None
+    ordering_messages = sum([counters.SENT[kind].value(sim) for kind in (PrePrepare, Prepare, Commit)])
+    ordered = counters.ORDERED.value(sim)
+    return (ordering_messages + client_messages) / ordered if ordered else None

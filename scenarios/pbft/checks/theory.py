@@ -10,6 +10,7 @@ from typing import Any
 
 from engine.base.duration import SECOND
 from engine.declarations.theory import Theory, approximately, broken_premise, first_false_premise
+from scenarios.pbft.queries import counters
 from scenarios.pbft.queries.run import PbftRun
 
 DELAYS_PER_REQUEST = 5  # request, pre-prepare, prepare, commit, reply
@@ -30,7 +31,7 @@ def _normal_case_theories(sim: PbftRun, measured: Mapping[str, Any]) -> dict[str
     params = sim.params
     n = params.replicas
     # Under such load the primary waits for checkpoints, or slow backups fall behind.
-    is_overloaded = sim.meters.value("watermark stalls") or measured["state_transfers"]
+    is_overloaded = counters.WATERMARK_STALLS.value(sim) or measured["state_transfers"]
     violated = first_false_premise(
         {
             "assumes no message loss": not params.loss,
@@ -63,8 +64,8 @@ def _view_change_theories(sim: PbftRun, measured: Mapping[str, Any]) -> dict[str
     """Return the values for a run whose only faults are crashes of the primary."""
     n = sim.params.replicas
     count = measured["view_changes"]
-    value = sim.meters.value
-    only_primaries = count == measured["view"] == value("replica crashes") and not value("live primaries replaced")
+    crashes, live_replaced = counters.REPLICA_CRASHES.value(sim), counters.LIVE_PRIMARIES_REPLACED.value(sim)
+    only_primaries = count == measured["view"] == crashes and not live_replaced
     reason = broken_premise(sim.disturbed, (*LOAD_COMMANDS, "crash")) or first_false_premise(
         {
             "assumes no message loss": not sim.params.loss,

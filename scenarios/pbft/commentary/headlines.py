@@ -18,7 +18,8 @@ from scenarios.pbft.commentary.why import status
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import waiting
-from scenarios.pbft.queries.cluster import byzantine_warning, current_view, rejections_of, replicas, votes_at_primary
+from scenarios.pbft.queries.cluster import byzantine_warning, current_view, replicas, votes_at_primary
+from scenarios.pbft.queries.counters import REJECTED_FROM
 from scenarios.pbft.queries.run import PbftRun
 
 NO_QUORUM_RANK = 55
@@ -59,7 +60,7 @@ def _tolerated_attack_headline(sim: PbftRun) -> Iterator[ExplainedHeadline]:
     names = [f"{agent.name} ({agent.mode})" for agent in attackers]
     if names and not sim.invariant_checker.broken:
         brief = f"Agreement holds despite {abbreviate_list(names, 2)}"
-        rejected = sum([count_during_attack(sim, agent, rejections_of(agent.id)) for agent in attackers])
+        rejected = sum([count_during_attack(sim, agent, REJECTED_FROM.per(agent.id).name) for agent in attackers])
         detail = f"{plural(rejected, 'message')} rejected" if rejected else "requests still commit"
         headline = Headline((f"{brief}: {detail}", brief, "Agreement holds"), "accent", ATTACK)
         yield ExplainedHeadline(headline, partial(status.tolerated_attack, attackers=attackers))

@@ -1,4 +1,4 @@
-"""The notes of a PBFT run. Replicas and clients record their own steps; `metrics.py` adds group summaries."""
+"""The notes of a PBFT run. Replicas and clients record their own steps; `checks/` adds group summaries."""
 
 from __future__ import annotations
 

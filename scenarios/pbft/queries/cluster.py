@@ -78,11 +78,6 @@ def votes_at_primary(sim: PbftRun, view: int) -> int:
     return quorum if has_started_view else min(quorum, held_view_changes(primary, view))
 
 
-def rejections_of(sender: int) -> str:
-    """Return the name of the counter of rejected messages that the agent `sender` really sent."""
-    return f"rejected from {sender}"
-
-
 def waiting_clients(sim: PbftRun) -> list[Client]:
     """Return the running correct clients that wait for a result."""
     return [one for one in sim.alive(Client) if one.pending is not None and one.id not in sim.lifecycle.misbehaved]

@@ -12,9 +12,4 @@ def _margin(sim: PbftRun) -> AgentMargin:
     return quorum_margin(sim, "replicas", range(sim.params.replicas), sim.params.quorum, is_all_to_all=True)
 
 
-SCOREBOARD = ScoreboardSpec(
-    level="requests waiting",
-    margin=_margin,
-    gauges=(PresentCount(("view",), current_view),),
-    metrics=("view_changes", "rejected_messages", "resent_messages"),
-)
+SCOREBOARD = ScoreboardSpec(level="requests waiting", margin=_margin, gauges=(PresentCount(("view",), current_view),))

@@ -52,6 +52,14 @@ MESSAGE_KINDS = (
     MessageKind("new-view", "■", "accent"),
     *[MessageKind(kind, "·", "dim", quiet=True) for kind in ("checkpoint", "status", "committed", "fetch", "state")],
 )
+KEY_EVENTS = {
+    "catches-up": "state transfer",
+    "rejected": "message rejected",
+    "final": "executed",
+    "equivocates": "equivocation",
+    "unfair": "censorship",
+    "two-faced": "client equivocation",
+}
 NOTE_GLYPHS: dict[str, tuple[str, Tone]] = {
     "executed": ("✓", "good"),
     "answered": ("✓", "good"),

@@ -12,6 +12,7 @@ from engine.protocols.replicated import digest_of
 from engine.runtime.events import IN_FLIGHT
 from engine.simulation import Simulation
 from scenarios.launch import launch
+from scenarios.pbft.checks import faults
 from scenarios.pbft.checks.faults import conflicting_batch, corrupt_message
 from scenarios.pbft.protocol.messages import Checkpoint, PrePrepare, PrePrepared, State, StoredCheckpoint, ViewChange
 from scenarios.pbft.protocol.replica import Replica
@@ -290,10 +291,12 @@ def test_a_two_faced_client_has_one_request_executed_per_timestamp(seed: int) ->
 
 
 @pytest.mark.parametrize("authentication", ["mac", "signature"])
-def test_forged_messages_are_rejected(authentication: str) -> None:
+def test_forged_messages_are_rejected(authentication: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    forgeries = []
+    monkeypatch.setattr(faults, "report_forgery", lambda agent, to, message: forgeries.append(message))
     sim = play(requests=24, authentication=authentication, script="at 2s byzantine r2 forger")
     assert succeeded(sim)
-    assert sim.metrics()["rejected_messages"] == sim.meters.value("forged") > 100
+    assert sim.metrics()["rejected_messages"] == len(forgeries) > 100
 
 
 def test_forged_messages_are_accepted_without_authentication() -> None:
