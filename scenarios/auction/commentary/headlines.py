@@ -1,0 +1,97 @@
+"""Status lines about missing leaders, failed awards and attacks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from engine.base.plural import plural
+from engine.base.viewdata.panes import Headline
+from engine.tools.explanation.reasons.hooks import ExplainedHeadline
+from engine.views.behaviours import active_attackers, count_during_attack
+from engine.views.headline import ATTACK
+from engine.views.parts.countdowns import status_texts
+from scenarios.auction.checks.faults import SHILLED_AWARDS, SHILLED_CENTS
+from scenarios.auction.commentary.why import attacks, leadership, status
+from scenarios.auction.protocol.contractor import Contractor
+from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.queries import waiting
+from scenarios.auction.queries.run import AuctionRun
+from scenarios.common.silence import describe_isolation
+
+NO_LEADER_RANK = 50
+FAILED_AWARD_RANK = 45
+
+
+def headlines(sim: AuctionRun) -> Iterator[Headline]:
+    """Yield status lines for markets without a leader or contractors, for failed awards, and for attacks."""
+    for explained in explained_headlines(sim):
+        yield explained.headline
+
+
+def explained_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
+    """Yield the status lines with their reasons."""
+    yield from _attack_headlines(sim)
+    remedy = "heal" if sim.network.cuts else ""
+    contractors = [agent.id for agent in sim.agents if isinstance(agent, Contractor)]
+    for managers in waiting.managers_by_market(sim):
+        leader = waiting.working_leader(sim, managers)
+        if leader is None:
+            headline = Headline(_no_leader_texts(sim, managers), "warn", NO_LEADER_RANK, remedy)
+            yield ExplainedHeadline(headline, partial(leadership.no_leader, managers=managers))
+        elif isolation := describe_isolation(sim, leader.id, contractors, "contractor"):
+            headline = Headline((f"{leader.name} {isolation}",), "warn", NO_LEADER_RANK, remedy)
+            yield ExplainedHeadline(headline, partial(status.no_contractor, leader=leader))
+        else:
+            yield from _failed_awards(sim, leader, remedy)
+
+
+def _attack_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
+    """Yield what each attack has achieved so far, unless a violation or a failed award shows that."""
+    for agent in active_attackers(sim):
+        count = partial(count_during_attack, sim, agent)
+        if agent.mode == "shill":
+            loss = f"{count(SHILLED_CENTS) / 100:,.2f} in {plural(count(SHILLED_AWARDS), 'award')}"
+            texts = (f"Fake bids have cost the contractors {loss}", f"Fake bids cost contractors {loss}")
+        elif agent.mode == "doubler":
+            bids = plural(count("duplicate"), "duplicate bid")
+            texts = (f"The manager counts the bid that arrives first, and has ignored {bids}", f"{bids} ignored so far")
+        elif agent.mode == "late":
+            bids = plural(count("late"), "late bid")
+            texts = (f"The manager has rejected {bids} so far", f"{bids} rejected so far")
+        else:
+            continue
+        yield ExplainedHeadline(Headline(texts, "warn", ATTACK), partial(attacks.attack, agent=agent))
+
+
+def _no_leader_texts(sim: AuctionRun, managers: list[Manager]) -> tuple[str, ...]:
+    """Say why a market has no working leader, and when a standby tries to take over or why none can."""
+    holder = next((one for one in managers if one.is_leader and sim.lifecycle.is_alive(one.id)), None)
+    if holder is None:
+        brief = "No leading manager"
+    elif sim.lifecycle.is_frozen(holder.id):
+        brief = f"Leader {holder.name} is frozen"
+    else:
+        brief = f"Leader {holder.name} cannot renew its lease"
+    running = [one for one in managers if sim.lifecycle.is_up(one.id)]
+    if not any(waiting.has_majority(sim, one) for one in running):
+        return f"{brief}: no manager can get 2 of the 3 votes", brief
+    if late := waiting.renewing_manager(sim, managers):
+        return f"{brief}: {late.name} got no ack in time to renew its lease", brief
+    return status_texts(brief, waiting.failover_wait(sim, managers))
+
+
+def _failed_awards(sim: AuctionRun, manager: Manager, remedy: str) -> Iterator[ExplainedHeadline]:
+    """Yield a status line about the open tasks whose last award failed."""
+    lost = [(task, task.failed_award) for task in manager.open if task.failed_award is not None]
+    if not lost:
+        return
+    unawarded = [(task, award) for task, award in lost if task.state != "awarded"]
+    record, award = (unawarded or lost)[-1]
+    name = record.task.id
+    brief = f"Re-announcing {name}" if unawarded else f"Re-awarded {name} to {sim.name_of(record.winner)}"
+    detailed = f"{brief} (was assigned to {sim.name_of(award[0])})"
+    more = f"; {plural(len(lost) - 1, 'other task')} affected" if len(lost) > 1 else ""
+    texts = dict.fromkeys((detailed + more, detailed, brief))
+    headline = Headline(tuple(texts), "warn" if unawarded else "accent", FAILED_AWARD_RANK, remedy if unawarded else "")
+    yield ExplainedHeadline(headline, partial(status.failed_award, leader=manager, record=record))
