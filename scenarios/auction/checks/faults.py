@@ -10,11 +10,11 @@ from scenarios.auction.protocol import messages
 from scenarios.auction.protocol.contractor import Job
 from scenarios.auction.protocol.params import CAPABILITIES
 from scenarios.auction.protocol.trader import TASKS_PER_SLOT
+from scenarios.auction.queries import counters
 
 UNDERCUT_RATIO = 0.5  # an undercutting bid, as a share of the true cost
 FAKES_WORK = "defaulter"  # the mode of a contractor that reports progress and never finishes
 UNLIMITED_SLOTS = 1 << 30
-SHILLED_AWARDS, SHILLED_CENTS = "shilled awards", "shilled cents"  # counters of what shills have cost the winners
 
 
 class Deceiver(Misbehaviour):
@@ -140,7 +140,7 @@ class Doubler(Misbehaviour):
     def outgoing(self, agent: Any, to: int, message: Any) -> Any:
         if not isinstance(message, messages.Bid) or message.step:
             return message
-        world_of(agent).meters.count("protocol")
+        counters.PROTOCOL_MESSAGES.add(world_of(agent))
         return [message, message.but(amount=message.amount * UNDERCUT_RATIO)]
 
 
@@ -154,8 +154,8 @@ class Shill(Misbehaviour):
         if record.rule != "second-price":
             return message
         if difference := abs(record.price - record.bids[to].amount):
-            world_of(agent).meters.count(SHILLED_AWARDS)
-            world_of(agent).meters.count(SHILLED_CENTS, round(100 * difference))
+            counters.SHILLED_AWARDS.add(world_of(agent))
+            counters.SHILLED_CENTS.add(world_of(agent), round(100 * difference))
         record.price = record.bids[to].amount
         return message.but(price=record.price)
 

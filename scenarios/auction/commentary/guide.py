@@ -12,7 +12,7 @@ from scenarios.auction.commentary.stories.cheat import Cheat
 from scenarios.auction.commentary.stories.contractors import WinnerCrash
 from scenarios.auction.commentary.stories.managers import Failover
 from scenarios.auction.protocol.contractor import Contractor
-from scenarios.auction.protocol.manager.agent import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST
+from scenarios.auction.protocol.manager.reputation import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST
 from scenarios.auction.protocol.params import AuctionParams
 from scenarios.auction.queries.run import AuctionRun
 from scenarios.common.agent_names import names_of

@@ -11,11 +11,10 @@ from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
-from scenarios.auction.checks.faults import SHILLED_AWARDS, SHILLED_CENTS
 from scenarios.auction.commentary.why import attacks, leadership, status
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.queries import waiting
+from scenarios.auction.queries import counters, waiting
 from scenarios.auction.queries.run import AuctionRun
 from scenarios.common.silence import describe_isolation
 
@@ -51,13 +50,14 @@ def _attack_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
     for agent in active_attackers(sim):
         count = partial(count_during_attack, sim, agent)
         if agent.mode == "shill":
-            loss = f"{count(SHILLED_CENTS) / 100:,.2f} in {plural(count(SHILLED_AWARDS), 'award')}"
+            awards = plural(count(counters.SHILLED_AWARDS.name), "award")
+            loss = f"{count(counters.SHILLED_CENTS.name) / 100:,.2f} in {awards}"
             texts = (f"Fake bids have cost the contractors {loss}", f"Fake bids cost contractors {loss}")
         elif agent.mode == "doubler":
-            bids = plural(count("duplicate"), "duplicate bid")
+            bids = plural(count(counters.DUPLICATE_BIDS.name), "duplicate bid")
             texts = (f"The manager counts the bid that arrives first, and has ignored {bids}", f"{bids} ignored so far")
         elif agent.mode == "late":
-            bids = plural(count("late"), "late bid")
+            bids = plural(count(counters.LATE_BIDS.name), "late bid")
             texts = (f"The manager has rejected {bids} so far", f"{bids} rejected so far")
         else:
             continue
@@ -83,7 +83,7 @@ def _no_leader_texts(sim: AuctionRun, managers: list[Manager]) -> tuple[str, ...
 
 def _failed_awards(sim: AuctionRun, manager: Manager, remedy: str) -> Iterator[ExplainedHeadline]:
     """Yield a status line about the open tasks whose last award failed."""
-    lost = [(task, task.failed_award) for task in manager.open if task.failed_award is not None]
+    lost = [(task, task.failed_award) for task in manager.contract_net.open if task.failed_award is not None]
     if not lost:
         return
     unawarded = [(task, award) for task, award in lost if task.state != "awarded"]

@@ -2,7 +2,8 @@
 
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
-from scenarios.auction.protocol.manager.agent import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST, OVERDUE_FACTOR
+from scenarios.auction.protocol.manager.contract_net import OVERDUE_FACTOR
+from scenarios.auction.protocol.manager.reputation import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST
 
 WINNERS_CRASH = Experiment(
     name="winners-crash",

@@ -1,4 +1,4 @@
-"""The summary of the auction in Metrics."""
+"""The first rows of the summary in Metrics. A metric joins them with the `summary_place` of its row."""
 
 from __future__ import annotations
 
@@ -9,7 +9,9 @@ from scenarios.auction.queries.run import AuctionRun
 
 
 def _lowest_trust(sim: AuctionRun) -> str:
-    trusts = [cluster.next_trust(manager, one) for manager in cluster.acting_managers(sim) for one in manager.trust]
+    trusts = [
+        cluster.next_trust(manager, one) for manager in cluster.acting_managers(sim) for one in manager.reputation.trust
+    ]
     return format_percent(min(trusts, default=1.0))
 
 
@@ -17,5 +19,4 @@ SCOREBOARD = ScoreboardSpec(
     work=("tasks completed", "tasks done", "done"),
     latency=("wait to start", "wait"),
     gauges=(PresentCount(("lowest trust", "trust"), _lowest_trust),),
-    metrics=("tasks_reawarded", "revenue_mean", "utilisation"),
 )

@@ -12,8 +12,10 @@ from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory, unfinished_award
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.contractor import Contractor
-from scenarios.auction.protocol.manager.agent import FAILURE_TRUST_FACTOR, MIN_TRUST, OVERDUE_FACTOR, Manager
+from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.award_text import RoundReasons, format_trust
+from scenarios.auction.protocol.manager.contract_net import OVERDUE_FACTOR
+from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR, MIN_TRUST
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
 
@@ -92,7 +94,10 @@ class Cheat(TaskStory):
         record, manager = self.subject.record(sim), self.subject.manager(sim)
         if record is None or not record.overdue:
             return self._early_ending(sim)
-        age, lease = format_span(sim.now - self.subject.leases[0].start), format_span(manager.leases.length)
+        age, lease = (
+            format_span(sim.now - self.subject.leases[0].start),
+            format_span(manager.contract_net.leases.length),
+        )
         promised = self.subject.promised
         limit = f"{OVERDUE_FACTOR} × the promised {format_span(promised)}" if promised else "the longest time allowed"
         return StoryStop(
@@ -167,8 +172,8 @@ class Cheat(TaskStory):
         task, winner = record.task.id, sim.names[record.winner]
         lowest = f"{self.name} bids lowest for {task}, {bid.amount:.2f}"
         win = f"{winner} wins with {reasons.amount(record.winner):.2f}."
-        if self.cheat in manager.barred and reasons.is_ignored(self.cheat):
-            trust = format_trust(manager.trust[self.cheat])
+        if self.cheat in manager.reputation.barred and reasons.is_ignored(self.cheat):
+            trust = format_trust(manager.reputation.trust[self.cheat])
             return StoryStop(
                 f"{lowest}. But failed awards have cut its trust to {trust}, and below {MIN_TRUST:.0%} "
                 f"{manager.name} ignores its bids. {win}",

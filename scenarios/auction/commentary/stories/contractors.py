@@ -9,8 +9,8 @@ from engine.declarations.stories import Stage, Story, StoryStop, stage
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory
 from scenarios.auction.protocol import notes
-from scenarios.auction.protocol.manager.agent import FAILURE_TRUST_FACTOR
 from scenarios.auction.protocol.manager.award_text import format_trust
+from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
 
@@ -60,7 +60,7 @@ class WinnerCrash(LostTask):
 
     def open(self, sim: AuctionRun) -> StoryStop:
         manager = self.subject.manager(sim)
-        lease = format_span(manager.leases.length)
+        lease = format_span(manager.contract_net.leases.length)
         return StoryStop(
             f"{self.name} crashes while it holds {self.task}, and {manager.name} is not told. "
             f"But an award is only a lease, which each progress report renews for {lease}.",

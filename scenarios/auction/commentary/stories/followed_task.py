@@ -136,7 +136,7 @@ def unfinished_award(sim: AuctionRun, contractor: int) -> TaskRecord | None:
     """Return the record of a task on which `contractor` has a lease and no result yet, or None."""
     delivered = next(one.delivered for one in cluster.workers(sim) if one.id == contractor)
     for manager in cluster.acting_managers(sim):
-        for name, lease in manager.leases.held.items():
+        for name, lease in manager.contract_net.leases.held.items():
             if lease.holder == contractor and name not in delivered:
                 return manager.tasks[name]
     return None

@@ -13,9 +13,8 @@ from engine.runtime.trace.trace import Noted
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory
 from scenarios.auction.protocol import notes
-from scenarios.auction.protocol.manager.agent import Manager, partner_timeout
+from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.award_text import format_trust
-from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
 
@@ -37,10 +36,12 @@ def _describe_role(sim: AuctionRun, voter: int) -> str:
 def _uncopied_trust(sim: AuctionRun, voter: int) -> tuple[int, float] | None:
     """Return a contractor that a crashed leader trusted less than its standby does, with that trust, or None."""
     leader = sim.agents[voter]
-    if not isinstance(leader, Manager) or not leader.acting or sim.lifecycle.is_up(voter):
+    if not isinstance(leader, Manager) or not leader.leadership.acting or sim.lifecycle.is_up(voter):
         return None
-    standby = one_of(Manager, sim, leader.partner)
-    lower = [(one, trust) for one, trust in leader.trust.items() if trust < standby.trust.get(one, 1.0)]
+    standby = one_of(Manager, sim, leader.leadership.partner)
+    lower = [
+        (one, trust) for one, trust in leader.reputation.trust.items() if trust < standby.reputation.trust.get(one, 1.0)
+    ]
     return min(lower, key=lambda pair: pair[1], default=None)
 
 
@@ -68,7 +69,8 @@ class Failover(TaskStory):
                 "can give the market a leader.",
                 f"{name} restarts. Nobody awards tasks until a standby wins an election.",
             )
-        if not getattr(sim.agents[self.voter], "acting", False):
+        agent = sim.agents[self.voter]
+        if not (isinstance(agent, Manager) and agent.leadership.acting):
             brief = f"{name} crashes before any manager leads. The others can still vote."
             return StoryStop(f"{brief} Nobody awards tasks until a standby wins an election.", brief)
         return StoryStop(
@@ -83,7 +85,7 @@ class Failover(TaskStory):
         grant = sim.trace.raw_event(takeover.index) if takeover else None
         if takeover is None or grant is None:
             return None
-        self.leader, voter = sim.names[takeover.agent], one_of(Witness, sim, grant[SOURCE])
+        self.leader, voter = sim.names[takeover.agent], cluster.voter(sim, grant[SOURCE])
         self._uncopied_trust = _uncopied_trust(sim, self.voter)  # a copy may have been in flight at the crash
         lease = format_span(voter.leadership_lease)
         return StoryStop(
@@ -107,7 +109,10 @@ class Failover(TaskStory):
     @stage("See why it waits", "{leader} did not start to lead")
     def old_leases(self, sim: AuctionRun) -> StoryStop:
         manager = cluster.acting_manager(sim, self.market)
-        held, wait = [one.task.id for one in waiting.held_back_tasks(manager)], format_span(manager.takeover_delay)
+        held, wait = (
+            [one.task.id for one in waiting.held_back_tasks(manager)],
+            format_span(manager.handover.takeover_delay),
+        )
         if not held:
             return StoryStop(
                 f"An award that {manager.name} has not heard of could last another {wait}, so it would hold back "
@@ -145,7 +150,7 @@ class Failover(TaskStory):
     @stage("Let old leases expire", "The old leases did not expire")
     def outcome(self, sim: AuctionRun) -> StoryStop | None:
         manager, award = cluster.acting_manager(sim, self.market), self._first_award()
-        if award is None or manager.ctx.steady < manager.old_leases_expiry:
+        if award is None or manager.ctx.steady < manager.handover.old_leases_expiry:
             return None
         gap, cause = format_span(award.time - self.start), "restart" if sim.lifecycle.is_up(self.voter) else "crash"
         return _with_guarantee(
@@ -174,14 +179,14 @@ class VoterCrash(Story):
         super().__init__(sim)
         self.leader = leader.id
         self.voter = voter
-        self._is_standby = voter == leader.partner
+        self._is_standby = voter == leader.leadership.partner
 
     def stages(self) -> Sequence[Stage]:
         return [self.payment] if self._is_standby else []
 
     def open(self, sim: AuctionRun) -> StoryStop:
         leader = one_of(Manager, sim, self.leader)
-        other = next(sim.names[voter] for voter in leader.voters if voter != self.voter)
+        other = next(sim.names[voter] for voter in leader.leadership.voters if voter != self.voter)
         crash = f"{_describe_role(sim, self.voter)} crashes."
         return StoryStop(
             f"{crash} {leader.name} and {other} are still 2 of the 3 voters, so the acks of {other} renew the "
@@ -196,7 +201,7 @@ class VoterCrash(Story):
             return None
         leader, task, standby = one_of(Manager, sim, self.leader), paid.data.task, sim.names[self.voter]
         result = self.first(notes.Delivered, lambda note: note.data.task == task)
-        silence = format_span(partner_timeout(leader))
+        silence = format_span(leader.leadership.partner_timeout(leader.ctx))
         since, cause = (result.time, "the work ended") if result else (self.start, "the crash")
         return StoryStop(
             f"{leader.name} pays only once its standby has a copy of the result, or has been silent for {silence}. "
@@ -214,7 +219,7 @@ class VoterRestart(Story):
         self.market = leader.market
         self.voter = voter
         self.name = sim.names[voter]
-        self._is_manager = voter == leader.partner
+        self._is_manager = voter == leader.leadership.partner
 
     def stages(self) -> Sequence[Stage]:
         return [self.caught_up] if self._is_manager else []
@@ -231,12 +236,12 @@ class VoterRestart(Story):
     @stage("Let it catch up", "{name} got no copy of the records")
     def caught_up(self, sim: AuctionRun) -> StoryStop | None:
         standby, leader = one_of(Manager, sim, self.voter), cluster.acting_manager(sim, self.market)
-        if standby.stale or standby.acting:
+        if standby.leadership.stale or standby.leadership.acting:
             return None
-        time = format_span(sim.now - self.start)
+        time, term = format_span(sim.now - self.start), standby.leadership.term
         return _with_guarantee(
             sim,
-            f"{self.name} follows the heartbeats of {leader.name} in term {standby.term}, and copies its records.",
+            f"{self.name} follows the heartbeats of {leader.name} in term {term}, and copies its records.",
             f"Catching up took {time}.",
             f"{self.name} copied {leader.name}'s records in {time}.",
         )

@@ -6,9 +6,10 @@ from engine.base.duration import format_span
 from engine.base.plural import join_with_and
 from engine.declarations.stories import StoryStop
 from scenarios.auction.commentary.stories.followed_task import FollowedTask
-from scenarios.auction.protocol.manager.agent import MIN_TRUST, Manager
+from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.award_text import RoundReasons, format_trust
 from scenarios.auction.protocol.manager.records import TaskRecord
+from scenarios.auction.protocol.manager.reputation import MIN_TRUST
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
 from scenarios.auction.queries.tally import TaskTally
@@ -37,7 +38,7 @@ def trust_effect(sim: AuctionRun, manager: Manager, contractor: int) -> tuple[st
     """Say how `manager` treats the next bid of `contractor`, in full and briefly."""
     trust, name = cluster.next_trust(manager, contractor), manager.name
     percent, bidder = format_trust(trust), sim.names[contractor]
-    if manager.barred.get(contractor, 0) > manager.ctx.steady:
+    if manager.reputation.barred.get(contractor, 0) > manager.ctx.steady:
         text = (
             f"The trust in {bidder} fell to {percent}, below {MIN_TRUST:.0%}, so {name} ignores its bids for a while."
         )

@@ -14,7 +14,7 @@ from engine.views.stopped import STOP_KINDS
 from scenarios.auction.commentary.why import leadership, leases, rounds, status, trading
 from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.contractor import Contractor, Job
-from scenarios.auction.protocol.manager.agent import Manager, partner_timeout
+from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.trader import Trader
 from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster, waiting
@@ -63,16 +63,16 @@ def stopped_agent(evidence: AuctionEvidence, agent: Agent) -> Points:
 
 
 def _manager(evidence: AuctionEvidence, manager: Manager) -> Points:
-    if manager.acting and not waiting.working_leader(evidence.sim, [manager]):
+    if manager.leadership.acting and not waiting.working_leader(evidence.sim, [manager]):
         yield from leadership.unrenewed_leadership(evidence, manager)
         return
     yield from leadership.latest_decision(evidence, manager)
-    if not manager.acting:
+    if not manager.leadership.acting:
         yield from leadership.standby(evidence, manager)
         return
     yield from status.obstacles(evidence, manager)
     yield from status.unassigned_task(evidence, manager)
-    for record in [one for one in manager.open if one.state == "bidding"][:1]:
+    for record in [one for one in manager.contract_net.open if one.state == "bidding"][:1]:
         yield from rounds.open_round(evidence, manager, record)
     yield from _held_payments(evidence, manager)
     yield leadership.leadership_lease(evidence, manager)
@@ -82,9 +82,9 @@ def _held_payments(evidence: AuctionEvidence, leader: Manager) -> Points:
     """Yield why `leader` holds back payments, if it cannot reach its standby."""
     records = [leader.tasks[name] for name in leader.replicator.unreplicated]
     unpaid = [record for record in records if record.state == "done" and not record.paid]
-    if unpaid and not can_exchange(evidence.sim, leader.id, leader.partner):
-        timeout = brief_duration(partner_timeout(leader))
-        since = clock_moment(evidence, leader, leader.last_partner_ack)
+    if unpaid and not can_exchange(evidence.sim, leader.id, leader.leadership.partner):
+        timeout = brief_duration(leader.leadership.partner_timeout(leader.ctx))
+        since = clock_moment(evidence, leader, leader.leadership.last_partner_ack)
         yield by_rule(
             f"A leader pays once the other manager has a copy of the result, or after waiting {timeout} for its ack.",
             f"{leader.name} has waited since {since}, and holds back {plural(len(unpaid), 'payment')}.",
@@ -93,7 +93,7 @@ def _held_payments(evidence: AuctionEvidence, leader: Manager) -> Points:
 
 def _witness(evidence: AuctionEvidence, witness: Witness) -> Points:
     markets = [managers[0].market for managers in waiting.managers_by_market(evidence.sim) if len(managers) > 1]
-    market = max(markets, key=witness.time_since_heartbeat, default=0)
+    market = max(markets, key=lambda one: witness.voter.time_since_heartbeat(witness.ctx, one), default=0)
     yield leadership.witness_vote(evidence, witness, market)
     leaders = [one.id for one in cluster.acting_managers(evidence.sim) if one.market == market]
     since = leadership.silence_start(evidence, witness, market)
@@ -131,14 +131,19 @@ def _stopped_contractor(evidence: AuctionEvidence, contractor: Contractor, since
     """Yield what became of the tasks of a `contractor` that stopped at `since` (µs), and how rounds wait for it."""
     sim = evidence.sim
     leaders = [one for one in cluster.acting_managers(sim) if one.is_leader and sim.lifecycle.is_up(one.id)]
-    held = [(one, task) for one in leaders for task, lease in one.leases.held.items() if lease.holder == contractor.id]
+    held = [
+        (one, task)
+        for one in leaders
+        for task, lease in one.contract_net.leases.held.items()
+        if lease.holder == contractor.id
+    ]
     for leader, task in held[:1]:
         yield from islice(leases.late_lease(evidence, leader, leader.tasks[task]), 1)
     if not held:
         yield from [note for note in leases.failures_of(evidence, contractor.id) if note.time >= since][-1:]
     for leader in leaders[:1]:
         facts = f"{leader.name} still asks {contractor.name}, so each round takes that long."
-        yield by_rule(rounds.window_rule(leader.bid_window), facts)
+        yield by_rule(rounds.window_rule(leader.bidding.bid_window), facts)
 
 
 def _contractor(evidence: AuctionEvidence, contractor: Contractor) -> Points:
@@ -146,7 +151,9 @@ def _contractor(evidence: AuctionEvidence, contractor: Contractor) -> Points:
         yield from _running_job(evidence, contractor, job)
     for job in [one for one in contractor.unpaid.values() if one.unanswered > 1][:1]:
         yield from _unpaid_job(evidence, contractor, job)
-    is_barred = any(one.ctx.steady < one.barred.get(contractor.id, 0) for one in cluster.acting_managers(evidence.sim))
+    is_barred = any(
+        one.ctx.steady < one.reputation.barred.get(contractor.id, 0) for one in cluster.acting_managers(evidence.sim)
+    )
     idle = [] if contractor.jobs or contractor.valid_bids() or is_barred else list(_idle(evidence, contractor))
     if missed := [point for point in idle if isinstance(point, Fates) and is_disturbed(point)]:
         yield from missed if contractor.unpaid else idle  # its trust matters only for a bid that arrives
@@ -189,8 +196,8 @@ def _trust(evidence: AuctionEvidence, contractor: Contractor) -> Points:
     for manager in cluster.acting_managers(evidence.sim):
         failures = leases.latest_failures(evidence, manager.id, contractor.id)
         trust = cluster.next_trust(manager, contractor.id)
-        if manager.ctx.steady < manager.barred.get(contractor.id, 0):
-            end = clock_moment(evidence, manager, manager.barred[contractor.id])
+        if manager.ctx.steady < manager.reputation.barred.get(contractor.id, 0):
+            end = clock_moment(evidence, manager, manager.reputation.barred[contractor.id])
             yield by_rule(leases.bar_rule(manager), f"{manager.name} bars {contractor.name} until {end}.")
             yield from failures[-1:]
             return

@@ -24,7 +24,7 @@ def attack(evidence: AuctionEvidence, agent: Agent) -> Points:
         yield rounds.fake_bid(agent)
         if (rule := evidence.sim.current_params.rule) != "second-price":
             yield f"Under rule={rule}, no sealed second bid sets the price, so the fake bid has no effect."
-        elif not agent.acting:
+        elif not agent.leadership.acting:
             yield f"{agent.name} is the standby now, so it makes no awards."
 
 

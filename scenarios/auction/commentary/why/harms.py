@@ -75,7 +75,7 @@ def _ended_task(evidence: AuctionEvidence, end: Noted[Any], period: HarmPeriod) 
     """
     manager = evidence.sim.agents[end.agent]
     if isinstance(manager, Manager) and isinstance(end.data, notes.Expired) and end.data.task in manager.tasks:
-        is_joined = not period.is_over and any(record.failed_award for record in manager.open)
+        is_joined = not period.is_over and any(record.failed_award for record in manager.contract_net.open)
         return rounds.missed_deadline(evidence, end, manager.tasks[end.data.task]) if is_joined else end
     return end
 
@@ -219,7 +219,7 @@ def _is_absent(message: MessageFate, window: int) -> bool:
 
 
 def _window_rule(evidence: AuctionEvidence) -> str:
-    windows = [manager.bid_window for manager in cluster.acting_managers(evidence.sim)]
+    windows = [manager.bidding.bid_window for manager in cluster.acting_managers(evidence.sim)]
     return rounds.window_rule(max(windows, default=evidence.sim.params.reply_timeout))
 
 

@@ -13,8 +13,9 @@ from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction.protocol import messages, notes
-from scenarios.auction.protocol.manager.agent import Manager, renew_deadline
-from scenarios.auction.protocol.witness import HEARTBEATS_PER_LEASE, Witness
+from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.voter import HEARTBEATS_PER_LEASE
+from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster, waiting
 from scenarios.common.reason_facts import (
     clock_moment,
@@ -41,18 +42,18 @@ def lease_rule(lease: int) -> str:
     return f"A manager leads for {brief_duration(lease)} from each heartbeat that its standby or the witness acks."
 
 
-def silence_start(evidence: AuctionEvidence, voter: Witness, market: int) -> int:
-    """Return the time (µs) from which `voter` counts the silence of the leader of `market`."""
-    return true_time(evidence, voter, voter.last_heartbeat.get(market, voter.started))
+def silence_start(evidence: AuctionEvidence, agent: Manager | Witness, market: int) -> int:
+    """Return the time (µs) from which `agent` counts the silence of the leader of `market`."""
+    return true_time(evidence, agent, agent.voter.last_heartbeat.get(market, agent.voter.started))
 
 
-def describe_silence(evidence: AuctionEvidence, voter: Witness, market: int) -> str:
-    """Say since when `voter` has had no heartbeat from the leader of `market`."""
-    start = format_moment(silence_start(evidence, voter, market))
-    if market not in voter.last_heartbeat:
-        return f"{voter.name} has had no heartbeat since its start at {start}."
-    sender = "the other manager" if isinstance(voter, Manager) else "a manager"
-    return f"{voter.name} last heard from {sender} at {start}."
+def describe_silence(evidence: AuctionEvidence, agent: Manager | Witness, market: int) -> str:
+    """Say since when `agent` has had no heartbeat from the leader of `market`."""
+    start = format_moment(silence_start(evidence, agent, market))
+    if market not in agent.voter.last_heartbeat:
+        return f"{agent.name} has had no heartbeat since its start at {start}."
+    sender = "the other manager" if isinstance(agent, Manager) else "a manager"
+    return f"{agent.name} last heard from {sender} at {start}."
 
 
 def witness_vote(evidence: AuctionEvidence, witness: Witness, market: int) -> Statement:
@@ -78,17 +79,25 @@ def no_leader(evidence: AuctionEvidence, managers: list[Manager]) -> Points:
     elif renewing := waiting.renewing_manager(sim, managers) or _deaf_leader(evidence, running):
         yield from unrenewed_leadership(evidence, renewing)
     else:
-        running.sort(key=lambda one: (not waiting.has_majority(sim, one), not one.acting))
+        running.sort(key=lambda one: (not waiting.has_majority(sim, one), not one.leadership.acting))
         first = running[0]
         yield from _earlier_stops(evidence, first)
-        yield from unrenewed_leadership(evidence, first) if first.acting else standby(evidence, first)
+        yield from unrenewed_leadership(evidence, first) if first.leadership.acting else standby(evidence, first)
 
 
 def _earlier_stops(evidence: AuctionEvidence, manager: Manager) -> Points:
     """Yield the stops of the voters of `manager`, if one that has ended makes up most of the time without a leader."""
     now = evidence.sim.now
-    since = _lease_start(evidence, manager) if manager.acting else silence_start(evidence, manager, manager.market)
-    stops = [span for one in (manager.id, *manager.voters) for span in faults_of(evidence, one, since, *STOP_KINDS)]
+    since = (
+        _lease_start(evidence, manager)
+        if manager.leadership.acting
+        else silence_start(evidence, manager, manager.market)
+    )
+    stops = [
+        span
+        for one in (manager.id, *manager.leadership.voters)
+        for span in faults_of(evidence, one, since, *STOP_KINDS)
+    ]
     ended = [span for span in stops if span.end and span.end_time - span.start.time > now - span.end_time]
     if ended and len(stops) > 1:
         yield by_rule(
@@ -101,16 +110,21 @@ def _deaf_leader(evidence: AuctionEvidence, running: list[Manager]) -> Manager |
     for manager in running:
         is_heard = any(
             not evidence.sim.network.blocks(manager.id, voter) and evidence.sim.lifecycle.is_up(voter)
-            for voter in manager.voters
+            for voter in manager.leadership.voters
         )
-        is_latest = all(one.term <= manager.term for one in running)
-        if manager.acting and is_latest and is_heard and not manager.is_past_renew_deadline:
+        is_latest = all(one.leadership.term <= manager.leadership.term for one in running)
+        if (
+            manager.leadership.acting
+            and is_latest
+            and is_heard
+            and not manager.leadership.is_past_renew_deadline(manager.ctx)
+        ):
             return manager
     return None
 
 
 def _renew_deadline_rule(manager: Manager) -> str:
-    deadline = brief_duration(renew_deadline(manager))
+    deadline = brief_duration(manager.leadership.renew_deadline(manager.ctx))
     return f"Heartbeats prevent an election, so a leader stops renewing its lease after {deadline} without an ack."
 
 
@@ -118,16 +132,16 @@ def unrenewed_leadership(evidence: AuctionEvidence, manager: Manager) -> Points:
     """Yield when the lease of the acting `manager` ends, and why no ack has renewed it."""
     yield leadership_lease(evidence, manager)
     yield from missing_acks(evidence, manager)
-    if manager.is_past_renew_deadline:
+    if manager.leadership.is_past_renew_deadline(manager.ctx):
         yield by_rule(_renew_deadline_rule(manager), f"{manager.name} has passed that limit.")
-    elif manager.unacked_heartbeats > HEARTBEATS_PER_LEASE and _deaf_leader(evidence, [manager]):
+    elif manager.leadership.unacked_heartbeats > HEARTBEATS_PER_LEASE and _deaf_leader(evidence, [manager]):
         yield by_rule(_renew_deadline_rule(manager))
 
 
 def _lease_start(evidence: AuctionEvidence, manager: Manager) -> int:
     """Return when `manager` sent the heartbeat or claim from which its latest leadership lease counts (µs)."""
-    lease = manager.params.leadership_lease + manager.granted_extension
-    return true_time(evidence, manager, manager.lease_expiry - lease)
+    lease = manager.params.leadership_lease + manager.leadership.granted_extension
+    return true_time(evidence, manager, manager.leadership.lease_expiry - lease)
 
 
 def missing_acks(evidence: AuctionEvidence, manager: Manager) -> Points:
@@ -141,9 +155,9 @@ def missing_acks(evidence: AuctionEvidence, manager: Manager) -> Points:
 
 def _missing_heartbeats(evidence: AuctionEvidence, standby: Manager, since: int) -> Points:
     """Yield why no heartbeat has reached `standby` after the time `since` (µs)."""
-    partner = one_of(Manager, evidence.sim, standby.partner)
+    partner = one_of(Manager, evidence.sim, standby.leadership.partner)
     stop = latest_note(evidence, notes.StoppedRenewing, lambda one: one.agent == partner.id)
-    is_probing = partner.acting and partner.is_past_renew_deadline
+    is_probing = partner.leadership.acting and partner.leadership.is_past_renew_deadline(partner.ctx)
     if stop and is_probing and not evidence.sim.network.blocks(partner.id, standby.id):
         yield stop
     else:
@@ -160,10 +174,10 @@ def standby(evidence: AuctionEvidence, manager: Manager) -> Points:
         "without a heartbeat.",
         describe_silence(evidence, manager, manager.market),
     )
-    if manager.claimed_term and true_time(evidence, manager, manager.claimed_at) > since:
+    if manager.leadership.claimed_term and true_time(evidence, manager, manager.leadership.claimed_at) > since:
         yield from _failed_claims(evidence, manager, since)
     is_missed = evidence.sim.now - since > 2 * manager.params.leadership_lease // HEARTBEATS_PER_LEASE
-    if is_missed or not can_exchange(evidence.sim, manager.id, manager.partner):
+    if is_missed or not can_exchange(evidence.sim, manager.id, manager.leadership.partner):
         yield from _missing_heartbeats(evidence, manager, since)
 
 
@@ -175,9 +189,9 @@ def _failed_claims(evidence: AuctionEvidence, manager: Manager, since: int) -> P
     if is_disturbed(votes):
         yield votes
         return
-    for witness in {one.receiver for one in claims.with_outcome(*DELIVERED)} - {manager.partner}:
+    for witness in {one.receiver for one in claims.with_outcome(*DELIVERED)} - {manager.leadership.partner}:
         voter = one_of(Witness, sim, witness)
-        if not votes.messages and voter.time_since_heartbeat(manager.market) < voter.leadership_lease:
+        if not votes.messages and voter.voter.time_since_heartbeat(voter.ctx, manager.market) < voter.leadership_lease:
             yield witness_vote(evidence, voter, manager.market)
             return
     yield to_disturbed_receivers(claims)
@@ -186,22 +200,22 @@ def _failed_claims(evidence: AuctionEvidence, manager: Manager, since: int) -> P
 def held_back(evidence: AuctionEvidence, leader: Manager) -> Points:
     """Yield why a new `leader` does not announce its old tasks yet, if it has any."""
     if held := waiting.held_back_tasks(leader):
+        delay = brief_duration(leader.handover.takeover_delay)
         yield by_rule(
-            f"A new leader announces no old task for {brief_duration(leader.takeover_delay)}, in case its predecessor "
-            "has awarded it.",
+            f"A new leader announces no old task for {delay}, in case its predecessor has awarded it.",
             f"{leader.name} {'held' if evidence.is_past else 'holds'} back {plural(len(held), 'task')} until "
-            f"{clock_moment(evidence, leader, leader.old_leases_expiry)}.",
+            f"{clock_moment(evidence, leader, leader.handover.old_leases_expiry)}.",
         )
 
 
 def leadership_lease(evidence: AuctionEvidence, manager: Manager) -> Statement:
     """State until when the acting `manager` may lead."""
-    if manager.lease_expiry >= NEVER:
+    if manager.leadership.lease_expiry >= NEVER:
         return by_rule("A manager without a standby leads without a lease.")
     end = "lasts until" if manager.is_leader else "expired at"
     return by_rule(
-        lease_rule(manager.params.leadership_lease + manager.granted_extension),
-        f"The lease of {manager.name} {end} {clock_moment(evidence, manager, manager.lease_expiry)}.",
+        lease_rule(manager.params.leadership_lease + manager.leadership.granted_extension),
+        f"The lease of {manager.name} {end} {clock_moment(evidence, manager, manager.leadership.lease_expiry)}.",
     )
 
 
@@ -211,9 +225,13 @@ def latest_decision(evidence: AuctionEvidence, manager: Manager) -> Points:
     crashes = faults_of(evidence, manager.id, note.time if note else 0, *DOWN_KINDS)
     if note and not crashes:
         yield note
-    elif crashes and not manager.acting:
-        partner = one_of(Manager, evidence.sim, manager.partner)
-        leads = f"{partner.name} leads in term {partner.term}." if cluster.is_leader(evidence.sim, partner) else ""
+    elif crashes and not manager.leadership.acting:
+        partner = one_of(Manager, evidence.sim, manager.leadership.partner)
+        leads = (
+            f"{partner.name} leads in term {partner.leadership.term}."
+            if cluster.is_leader(evidence.sim, partner)
+            else ""
+        )
         rule = "A manager restarts as a standby, because the other manager may have taken over."
         yield by_rule(rule, f"{manager.name} restarted at {format_moment(crashes[-1].end_time)}.", leads)
 
@@ -225,7 +243,7 @@ def takeover(evidence: AuctionEvidence, note: Noted[notes.TookOver]) -> Points:
     """Give the rule of the election, why the heartbeats were missing, and the wait that followed."""
     manager = one_of(Manager, evidence.sim, note.agent)
     since = silence_start(evidence, manager, manager.market)
-    start = "" if manager.market in manager.last_heartbeat else "its start at "
+    start = "" if manager.market in manager.voter.last_heartbeat else "its start at "
     yield by_rule(
         f"A standby can take over after {brief_duration(manager.leadership_lease)} without a heartbeat, with the vote "
         "of the witness or the other manager.",
@@ -252,17 +270,19 @@ def step_down(evidence: AuctionEvidence, note: Noted[notes.SteppedDown]) -> Poin
     manager, event = one_of(Manager, evidence.sim, note.agent), evidence.event(note.index)
     term, time = note.data.term, format_moment(note.time)
     if event is not None and isinstance(event[MESSAGE], messages.Claim):
+        expiry = clock_moment(evidence, manager, manager.leadership.lease_expiry)
         yield by_rule(
             "A leader whose lease has expired votes for its standby, and steps down.",
-            f"The lease of {manager.name} expired at {clock_moment(evidence, manager, manager.lease_expiry)}, and it "
-            f"read the vote request at {time}.",
+            f"The lease of {manager.name} expired at {expiry}, and it read the vote request at {time}.",
         )
     elif event is not None and getattr(event[MESSAGE], "term", None) == term:
         rule = "A leader steps down when it learns of a higher term."
         yield by_rule(rule, f"{manager.name} heard of term {term} at {time}.")
     else:
         yield f"{manager.name} stepped down at {time}."
-    if won := latest_note(evidence, notes.TookOver, lambda one: (one.agent, one.data.term) == (manager.partner, term)):
+    if won := latest_note(
+        evidence, notes.TookOver, lambda one: (one.agent, one.data.term) == (manager.leadership.partner, term)
+    ):
         yield won
     else:
         yield from missing_acks(evidence, manager)

@@ -18,13 +18,9 @@ from scenarios.auction.commentary.why import leadership
 from scenarios.auction.commentary.why.rounds import FAILED_AWARDS, failed_winner
 from scenarios.auction.protocol import contractor, messages, notes
 from scenarios.auction.protocol.contractor import Contractor
-from scenarios.auction.protocol.manager.agent import (
-    FAILURE_TRUST_FACTOR,
-    MIN_TRUST,
-    OVERDUE_FACTOR,
-    Manager,
-    bar_length,
-)
+from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.manager.contract_net import OVERDUE_FACTOR
+from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR, MIN_TRUST
 from scenarios.auction.protocol.participant import bid_validity
 from scenarios.auction.queries import cluster
 from scenarios.common.reason_facts import (
@@ -87,7 +83,7 @@ def bar_rule(manager: Manager) -> str:
     """State how failed awards lead to a bar."""
     return (
         f"Each failed award multiplies trust by {FAILURE_TRUST_FACTOR:g}, and below {MIN_TRUST:.0%} a manager ignores "
-        f"the bids for {brief_duration(bar_length(manager))}."
+        f"the bids for {brief_duration(manager.reputation.bar_length)}."
     )
 
 
@@ -101,12 +97,12 @@ def unrenewed_lease(
     if record.overdue:
         yield from _overdue_work(evidence, manager, record, award, end)
         return
-    holder, length = one_of(Contractor, evidence.sim, award.holder), manager.leases.length
+    holder, length = one_of(Contractor, evidence.sim, award.holder), manager.contract_net.leases.length
     takeover = latest_note(evidence, notes.TookOver, lambda one: one.agent == manager.id)
-    is_inherited = award.round // messages.ROUNDS_PER_TERM < manager.term
+    is_inherited = award.round // messages.ROUNDS_PER_TERM < manager.leadership.term
     start = max(true_time(evidence, manager, record.awarded), takeover.time if takeover else 0)
     renewals = award.fates(evidence, messages.Renewed, senders=[manager.id]).messages
-    if renewals and renewals[-1].sent >= start + manager.first_lease_margin:
+    if renewals and renewals[-1].sent >= start + manager.contract_net.first_lease_margin(manager.ctx):
         yield by_rule(
             f"A lease ends {brief_duration(length)} after the last progress report.",
             f"{manager.name} last renewed {award.task} for {holder.name} at {format_moment(renewals[-1].sent)}, and "
@@ -119,7 +115,7 @@ def unrenewed_lease(
             if is_inherited
             else f"awarded {award.task} to {holder.name}"
         )
-        limit = brief_duration(length + manager.first_lease_margin)
+        limit = brief_duration(length + manager.contract_net.first_lease_margin(manager.ctx))
         rule = f"A lease ends {limit} after the award unless the winner {reply}."
         yield by_rule(rule, f"{manager.name} {action} at {format_moment(start)}, and {end}.")
     if not record.accepted:
@@ -137,7 +133,7 @@ def _overdue_work(
     """Yield the rule for work that takes too long, and the holder's fault."""
     holder = one_of(Contractor, evidence.sim, award.holder)
     start = true_time(evidence, manager, record.awarded)
-    if award.round // messages.ROUNDS_PER_TERM == manager.term:
+    if award.round // messages.ROUNDS_PER_TERM == manager.leadership.term:
         promised = brief_duration(holder.profile.work_time(record.task))
         facts = f"{holder.name} won {award.task} at {format_moment(start)} with a promise of {promised}"
     else:
@@ -182,7 +178,7 @@ def _missing_reports(evidence: AuctionEvidence, manager: Manager, award: TaskAwa
 def late_lease(evidence: AuctionEvidence, leader: Manager, record: TaskRecord) -> Points:
     """Yield why the lease on the task of `record` is about to expire."""
     name = record.task.id
-    expiry = clock_moment(evidence, leader, leader.leases.held[name].expires)
+    expiry = clock_moment(evidence, leader, leader.contract_net.leases.held[name].expires)
     award = TaskAward(name, record.winner, record.round)
     yield from unrenewed_lease(evidence, leader, record, award, f"the lease ends at {expiry}")
 
@@ -197,31 +193,34 @@ def _failed_award(record: TaskRecord) -> TaskAward:
 def lost_lease(evidence: AuctionEvidence, note: Noted[notes.LeaseLost]) -> Points:
     """Give the rule by which a manager ended a lease, and why no report had renewed it."""
     manager, name = one_of(Manager, evidence.sim, note.agent), note.data.task
-    partner, record = one_of(Manager, evidence.sim, manager.partner), manager.tasks[name]
+    partner, record = one_of(Manager, evidence.sim, manager.leadership.partner), manager.tasks[name]
     award, time = _failed_award(record), format_moment(note.time)
     freezes = faults_of(evidence, manager.id, note.time, FaultKind.FREEZE)
     if freezes and freezes[-1].start.time < note.time:
         frozen = own_fault(evidence, manager.id, note.time, FaultKind.FREEZE)
-        rule = f"A manager ends a lease that it has not renewed for {brief_duration(manager.leases.length)}."
+        rule = (
+            f"A manager ends a lease that it has not renewed for {brief_duration(manager.contract_net.leases.length)}."
+        )
         yield by_rule(rule, f"{frozen}, and its timer for {name} fired at the thaw.")
     elif not manager.is_leader and not record.overdue and not faults_of(evidence, award.holder, note.time, *STOP_KINDS):
+        expiry = clock_moment(evidence, manager, manager.leadership.lease_expiry)
         yield by_rule(
             RENEWAL_RULE,
-            f"The leadership of {manager.name} expired at {clock_moment(evidence, manager, manager.lease_expiry)}, and "
+            f"The leadership of {manager.name} expired at {expiry}, and "
             f"the lease of {evidence.names([award.holder])} on {name} at {time}.",
         )
         yield from islice(leadership.missing_acks(evidence, manager), 2)
     else:
         end = f"the lease ended at {time}{_circumstance(evidence, manager, award)}"
         yield from unrenewed_lease(evidence, manager, record, award, end)
-    if partner.acting and partner.term > manager.term:
+    if partner.leadership.acting and partner.leadership.term > manager.leadership.term:
         yield f"Only the stale record of {manager.name} changed, because {partner.name} had taken over."
 
 
 def _circumstance(evidence: AuctionEvidence, manager: Manager, award: TaskAward) -> str:
     """Return a suffix with what happened to the holder of `award` during its last lease, if anything did."""
     sim, holder = evidence.sim, award.holder
-    since = sim.now - manager.leases.length
+    since = sim.now - manager.contract_net.leases.length
     if faults := faults_of(evidence, holder, since, *STOP_KINDS, FaultKind.SLOWDOWN):
         return f", after {sim.names[holder]}'s {faults[-1].noun}"
     return (

@@ -13,8 +13,9 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MISSED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.auction.protocol import messages, notes
-from scenarios.auction.protocol.manager.agent import KEPT_BIDS, Manager
+from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.award_text import RoundReasons
+from scenarios.auction.protocol.manager.contract_net import KEPT_BIDS
 from scenarios.auction.protocol.participant import bid_validity
 from scenarios.common.reason_facts import (
     arrival,
@@ -52,7 +53,7 @@ def _window_from(evidence: AuctionEvidence, manager: Manager, task: str, start: 
     for event in chain(evidence.sim.trace.ring, manager.ctx.timers.values()):
         if event[SENT] == start and event[TARGET] == manager.id and event[MESSAGE] == ("close", task):
             return event[TIME] - start
-    return manager.bid_window
+    return manager.bidding.bid_window
 
 
 def _latest_window(evidence: AuctionEvidence, manager: Manager, record: TaskRecord) -> int:
@@ -90,7 +91,7 @@ def _price(manager: Manager, record: TaskRecord, reasons: RoundReasons) -> State
         return Statement(f"The price of {record.task.id} was {record.price:.2f}.")
     if manager.mode == "shill":
         return fake_bid(manager, is_past=True)
-    if record.price == manager.price_at_step(record.task, 0):
+    if record.price == manager.bidding.price_at_step(record.task, 0):
         return by_rule(f"A winner without a close rival gets the {worst} price that the manager accepts.")
     rule = f"The {best} bid wins, and the price is the {worst} bid with which it would still have won."
     return by_rule(rule, f"Here that is {reasons.price_source()}.")
@@ -178,7 +179,7 @@ def open_round(evidence: AuctionEvidence, manager: Manager, record: TaskRecord) 
 
 def _is_beyond_limit(manager: Manager, record: TaskRecord, amount: float) -> bool:
     """Return whether `amount` is worse than the worst price that `manager` accepts for the task of `record`."""
-    limit = manager.price_at_step(record.task, 0)
+    limit = manager.bidding.price_at_step(record.task, 0)
     return amount < limit if manager.params.is_sale else amount > limit
 
 
@@ -188,7 +189,7 @@ def round_without_award(evidence: AuctionEvidence, manager: Manager, record: Tas
     if record.valid_bids:
         yield by_rule("Only a leader awards tasks.", f"The lease of {manager.name} expired during {round}.")
         return
-    if barred := record.bids.keys() & manager.barred.keys():
+    if barred := record.bids.keys() & manager.reputation.barred.keys():
         rule = f"A manager ignores the bids of barred contractors, here {evidence.names(barred)}."
     elif any(_is_beyond_limit(manager, record, bid.amount) for bid in record.bids.values()):
         rule = f"A manager ignores bids {'below its reserve' if manager.params.is_sale else 'above its highest'} price."
@@ -277,7 +278,9 @@ def late_bid(evidence: AuctionEvidence, note: Noted[notes.Late]) -> Points:
         return
     calls, bids = _round_fates(evidence, name, round, 0, [bidder.id])
     asked = f" was asked at {format_moment(calls.messages[0].sent)}, and its" if calls.messages else "'s"
-    window = _window_from(evidence, manager, name, calls.messages[0].sent) if calls.messages else manager.bid_window
+    window = (
+        _window_from(evidence, manager, name, calls.messages[0].sent) if calls.messages else manager.bidding.bid_window
+    )
     yield by_rule(window_rule(window), f"{bidder.name}{asked} bid for {name} arrived at {time}.")
     if bidder.mode == "late":
         yield f"In the mode late, {bidder.name} held each bid back for longer than that."
@@ -327,7 +330,7 @@ def expired_task(evidence: AuctionEvidence, note: Noted[notes.Expired]) -> Point
     yield missed_deadline(evidence, note, record)
     failure = latest_note(evidence, FAILED_AWARDS, lambda one: one.data.task == name)
     takeovers = evidence.notes(notes.TookOver, since=record.task.released)
-    takeovers = [one for one in takeovers if one.agent in (manager.id, manager.partner)]
+    takeovers = [one for one in takeovers if one.agent in (manager.id, manager.leadership.partner)]
     has_discarded_refusals = record.called - len(record.awaiting) > KEPT_BIDS  # see `end_task`
     if has_discarded_refusals and not (record.bids or record.refusals or takeovers):
         yield f"Every reply in the last round for {name} was a refusal."

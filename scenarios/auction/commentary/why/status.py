@@ -58,7 +58,7 @@ def obstacles(evidence: AuctionEvidence, leader: Manager) -> Points:
 def unassigned_task(evidence: AuctionEvidence, leader: Manager) -> Points:
     """Yield why the newest task that waits for another round has found no contractor."""
     held = waiting.held_back_tasks(leader)
-    repeated = [one for one in leader.open if one.state == "waiting" and one not in held]
+    repeated = [one for one in leader.contract_net.open if one.state == "waiting" and one not in held]
     for record in repeated[-1:]:
         yield from rounds.unawarded_task(evidence, leader, record)
 
@@ -66,9 +66,9 @@ def unassigned_task(evidence: AuctionEvidence, leader: Manager) -> Points:
 def _slowest_award(evidence: AuctionEvidence, leader: Manager) -> TaskRecord | None:
     """Return the oldest task whose winner keeps its lease, although the promised time has passed."""
     late = dict(waiting.late_leases(evidence.sim, leader))
-    for record in leader.open:
+    for record in leader.contract_net.open:
         bid = record.bids.get(record.winner)
         is_renewed = record.state == "awarded" and record.task.id not in late and not record.overdue
-        if is_renewed and bid and leader.ctx.steady > record.awarded + bid.lasts + leader.bid_window:
+        if is_renewed and bid and leader.ctx.steady > record.awarded + bid.lasts + leader.bidding.bid_window:
             return record
     return None

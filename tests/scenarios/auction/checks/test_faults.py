@@ -100,7 +100,7 @@ def test_failed_awards_lower_trust_and_win_rate(mode: str) -> None:
 def test_a_contractor_that_becomes_honest_regains_trust() -> None:
     script = "at 0s byzantine c-01 overbidder\nat 10s byzantine c-01 honest"
     sim = play(tasks=200, skills=2, script=script)
-    assert manager(sim, "m-1").trust[0] == 1.0
+    assert manager(sim, "m-1").reputation.trust[0] == 1.0
     late = [note for note in notes(sim, "awarded") if note.data["to"] == 0 and note.time > 60e6]
     assert late
 
@@ -165,7 +165,7 @@ def test_a_task_that_only_a_crashed_manager_knew_is_not_forgotten() -> None:
 def test_the_witness_grants_nothing_while_it_hears_the_manager() -> None:
     sim = play(until=20, tasks=60, script="at 3s partition m-1 | s-1")
     assert notes(sim, "took-over") == []
-    assert manager(sim, "m-1").acting
+    assert manager(sim, "m-1").leadership.acting
 
 
 def test_an_award_with_a_stale_term_is_ignored() -> None:
@@ -235,7 +235,11 @@ def test_one_manager_detects_a_forged_vote() -> None:
     sim = launch("auction", {"tasks": 8}, 1)
     sim.run(until=2.0)
     standby = manager(sim, "s-1")
-    standby.claimed_term, standby.claimed_at, standby.last_heartbeat[0] = 2, standby.ctx.now, -(10**9)
+    standby.leadership.claimed_term, standby.leadership.claimed_at, standby.voter.last_heartbeat[0] = (
+        2,
+        standby.ctx.now,
+        -(10**9),
+    )
     standby.on_message(sim.ids["w-1"], Grant(0, 2))
     assert "one-manager" in violated(sim)
 

@@ -16,7 +16,7 @@ def test_two_managers_may_not_pay_different_contractors_for_a_replicated_task(
     manager = idle_agent("m-1")
     sim = world_of(manager)
     sim.note(manager.id, notes.Paid("x", 0, 0.5, alone))
-    sim.note(manager.partner, notes.Paid("x", second_payee, 0.5))
+    sim.note(manager.leadership.partner, notes.Paid("x", second_payee, 0.5))
     assert ("paid-once" not in sim.invariant_checker.broken) == holds
 
 

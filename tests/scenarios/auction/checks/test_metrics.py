@@ -20,7 +20,7 @@ from scenarios.auction.scenario import Auction
 from scenarios.launch import launch
 from swarmscope import simulate
 
-FIRST = [
+DOCUMENTED = [
     "tasks_announced",
     "tasks_done",
     "tasks_reawarded",
@@ -40,7 +40,7 @@ def play(seed: int = 1, until: float | None = None, script: str = "", **params: 
 
 def test_metrics_have_the_documented_names() -> None:
     assert list(play(until=1).metrics()) == [spec.name for spec in Auction.metrics]
-    assert [spec.name for spec in Auction.metrics][: len(FIRST)] == FIRST
+    assert {spec.name for spec in Auction.metrics} >= set(DOCUMENTED)
     assert all(spec.help for spec in Auction.metrics)
 
 

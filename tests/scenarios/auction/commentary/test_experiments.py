@@ -75,11 +75,11 @@ def test_standby(seed: int) -> None:
     sim.run(until=13.9)
     [taken] = notes(sim, "took-over")
     assert sim.names[taken.agent] == "s-1" and 5e6 < taken.time < 7e6
-    assert manager(sim, "s-1").acting
+    assert manager(sim, "s-1").leadership.acting
     to_the_end(sim)
     assert sim.metrics()["tasks_done"] == 40
     assert sim.metrics()["takeovers"] == 1
-    assert not manager(sim, "m-1").acting
+    assert not manager(sim, "m-1").leadership.acting
     assert violated(sim) == []
 
 
@@ -88,12 +88,12 @@ def test_two_managers(seed: int) -> None:
     sim = start("two-managers", seed)
     sim.run(until=15.9)
     old, new = manager(sim, "m-1"), manager(sim, "s-1")
-    assert old.acting and old.ctx.now >= old.lease_expiry, "it runs on, without a lease"
-    assert new.acting and new.ctx.now < new.lease_expiry
+    assert old.leadership.acting and old.ctx.now >= old.leadership.lease_expiry, "it runs on, without a lease"
+    assert new.leadership.acting and new.ctx.now < new.leadership.lease_expiry
     late = [note for note in notes(sim, "awarded") if note.time > 4e6 + 2e6 and note.agent == old.id]
     assert late == []
     to_the_end(sim)
-    assert not old.acting
+    assert not old.leadership.acting
     assert sim.metrics()["tasks_done"] == 40
     assert violated(sim) == []
 

@@ -7,7 +7,7 @@ import pytest
 from engine.base.duration import SECOND, format_span
 from scenarios.auction.commentary.stories import cheat, contractors, managers
 from scenarios.auction.protocol import notes
-from scenarios.auction.protocol.manager import agent
+from scenarios.auction.protocol.manager import contract_net, reputation
 from scenarios.auction.protocol.messages import Grant
 from scenarios.auction.queries import cluster
 from scenarios.auction.screen.activities import activities
@@ -57,11 +57,11 @@ def check_winner_crash(seed):
     sim, stops = stops_of("Crash a busy contractor", seed)
     text = next(stops)
     task, crashed = find(TASK, text), agent(sim, find(CONTRACTOR, text))
-    assert sim.lifecycle.is_down(crashed.id) and leader(sim).leases.held[task].holder == crashed.id
+    assert sim.lifecycle.is_down(crashed.id) and leader(sim).contract_net.leases.held[task].holder == crashed.id
 
     text = next(stops)
     [lost] = noted(sim, notes.LeaseLost, task=task)
-    assert lost.data.holder == crashed.id and text.endswith(f"to {leader(sim).trust[crashed.id]:.0%}.")
+    assert lost.data.holder == crashed.id and text.endswith(f"to {leader(sim).reputation.trust[crashed.id]:.0%}.")
 
     text = next(stops)
     if "is not done" in text:
@@ -78,7 +78,7 @@ def check_winner_crash(seed):
     assert f"began {format_span(second.time - first.time)} after" in text
 
     text = next(stops)
-    assert sim.lifecycle.is_up(crashed.id) and f"counts as {1 / leader(sim).trust[crashed.id]:.2f}" in text
+    assert sim.lifecycle.is_up(crashed.id) and f"counts as {1 / leader(sim).reputation.trust[crashed.id]:.2f}" in text
     assert next(stops).startswith(f"{task} was done once, and paid once.")
     assert len(noted(sim, notes.Delivered, task=task)) == len(noted(sim, notes.Paid, task=task)) == 1
     return True
@@ -113,7 +113,11 @@ def check_failover(seed):
     assert "never led at once" in text and f"{format_span(award.time - crash)} after the crash" in text
 
     assert next(stops).startswith("m-1 restarts")
-    assert "in term 2" in next(stops) and not agent(sim, "m-1").acting and agent(sim, "m-1").term == 2
+    assert (
+        "in term 2" in next(stops)
+        and not agent(sim, "m-1").leadership.acting
+        and agent(sim, "m-1").leadership.term == 2
+    )
     return True
 
 
@@ -130,7 +134,7 @@ def check_cheat(seed):
 
     assert f"in {format_span(bid.lasts)}" in next(stops) and sim.now > awarded + bid.lasts and not record.overdue
     assert "stops renewing" in next(stops) and record.overdue
-    assert sim.now - awarded > agent.OVERDUE_FACTOR * bid.lasts + sim.params.lease * SECOND
+    assert sim.now - awarded > contract_net.OVERDUE_FACTOR * bid.lasts + sim.params.lease * SECOND
 
     text = next(stops)
     [lowered] = noted(sim, notes.TrustLowered, task=task)
@@ -142,7 +146,7 @@ def check_cheat(seed):
         return False
     other = leader(sim).tasks[find(TASK, text)]
     assert min(other.bids, key=lambda one: other.bids[one].amount) == cheater.id != other.winner
-    assert ("ignores its bids" in text) == (cheater.id in leader(sim).barred)
+    assert ("ignores its bids" in text) == (cheater.id in leader(sim).reputation.barred)
 
     text = next(stops)
     won = {note.data.task for note in noted(sim, notes.Awarded, to=cheater.id) if note.time > start}
@@ -209,7 +213,10 @@ def test_a_failover_reports_the_trust_that_the_standby_lacks():
     text = next(one.told.stop.text for one in play_through(driver, 25) if "starts at" in one.told.stop.text)
     contractor = driver.sim.ids["c-01"]
     assert text == "m-1's trust in c-01 was 50%. As the standby, s-1 had no copy of that trust, so it starts at 100%."
-    assert agent(driver.sim, "m-1").trust[contractor] == 0.5 and leader(driver.sim).trust.get(contractor, 1) == 1
+    assert (
+        agent(driver.sim, "m-1").reputation.trust[contractor] == 0.5
+        and leader(driver.sim).reputation.trust.get(contractor, 1) == 1
+    )
 
 
 def test_a_contractor_awaits_its_payment_throughout_a_failover():
@@ -232,7 +239,7 @@ def test_a_broken_guarantee_is_told_as_broken():
 
 
 def test_the_stories_follow_another_trust_factor(monkeypatch):
-    for module in agent, contractors:
+    for module in reputation, contractors:
         monkeypatch.setattr(module, "FAILURE_TRUST_FACTOR", 0.4)
     texts = [one.told.stop.text for one in told("at 5s crash 1 of state:working; at 12s restart *", 13)]
     assert "by 0.4, to 40%." in texts[1] and any("counts as 2.50" in text for text in texts)

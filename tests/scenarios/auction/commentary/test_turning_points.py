@@ -27,11 +27,11 @@ ROUNDING = 0.03  # of amounts in cents, after weighting
 def facts(sim: Simulation) -> Iterator[tuple[tuple[str, object], Round | None]]:
     """Yield ((text, occurrence), round) for each fact in the acting managers' state. Only an award has a round."""
     for manager in cluster.managers(sim):
-        if not manager.acting:
+        if not manager.leadership.acting:
             continue
-        if manager.term > 1:
-            yield (f"{manager.name} takes over", manager.term), None
-        for contractor, until in manager.barred.items():
+        if manager.leadership.term > 1:
+            yield (f"{manager.name} takes over", manager.leadership.term), None
+        for contractor, until in manager.reputation.barred.items():
             yield (f"bars {sim.names[contractor]}", until), None
         for name, record in manager.tasks.items():
             if record.state == "awarded":
@@ -39,7 +39,13 @@ def facts(sim: Simulation) -> Iterator[tuple[tuple[str, object], Round | None]]:
                 yield (text, record.round), Round(manager, record)
             if record.failed_award and record.why == "the lease expired":
                 holder, round, _ = record.failed_award
-                yield (f"Lease on {name} expired at {manager.name}: {sim.names[holder]}", (manager.term, round)), None
+                yield (
+                    (
+                        f"Lease on {name} expired at {manager.name}: {sim.names[holder]}",
+                        (manager.leadership.term, round),
+                    ),
+                    None,
+                )
 
 
 def assert_rows_give_the_award(sim: Simulation, round: Round) -> None:
@@ -118,4 +124,4 @@ def test_events_says_which_failed_award_lowered_the_trust() -> None:
     [sim] = recorded_demo("auction", 22, "at 3.6s crash s-1\nat 3.6s loss 100% c-03 > m-1")
     lines = [line for step in narrated_steps(sim, until=9) for line in step if "its trust" in line]
     assert lines == ["m-1 lowers its trust in c-03 to 50%, because the award of t-04 failed."]
-    assert cluster.acting_managers(sim)[0].trust[sim.ids["c-03"]] == 0.5
+    assert cluster.acting_managers(sim)[0].reputation.trust[sim.ids["c-03"]] == 0.5

@@ -168,7 +168,7 @@ def test_a_restarted_manager_is_a_standby():
 
 def test_a_leader_without_voters_cannot_renew_its_lease():
     moment = moment_at(has_no_leader, "at 5s crash s-1,w-1")
-    expiry = format_moment(moment.sim.agents[moment.sim.ids["m-1"]].lease_expiry)
+    expiry = format_moment(moment.sim.agents[moment.sim.ids["m-1"]].leadership.lease_expiry)
     rule, heartbeats = moment.agent("m-1").points[:2]
     assert rule.startswith("A manager leads for 2s from each heartbeat") and rule.endswith(f"expired at {expiry}.")
     assert "to s-1 and w-1" in heartbeats and "was down" in heartbeats

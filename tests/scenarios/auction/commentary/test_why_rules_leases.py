@@ -101,7 +101,7 @@ def test_the_trust_below_which_a_contractor_is_barred():
     def run_to_failure(initial_percent):
         run = run_of("at 0s byzantine c-01 silent", tasks=1, lease=0.1, **ALONE)
         award = next_note(run, notes.Awarded)
-        run.sim.agents[award.agent].trust[award.data.to] = initial_percent / 100
+        run.sim.agents[award.agent].reputation.trust[award.data.to] = initial_percent / 100
         return run_until(run, After(notes.TrustLowered))
 
     sim = run_to_failure(threshold(range(1, 101), lambda percent: not notes_of(run_to_failure(percent), notes.Barred)))

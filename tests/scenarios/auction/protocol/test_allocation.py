@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.declarations.misbehaviour import world_of
 from scenarios.auction.protocol import messages, notes
-from scenarios.auction.protocol.manager.agent import BEAT_TIMER, WATCH_TIMER
+from scenarios.auction.protocol.manager.leadership import BEAT_TIMER, WATCH_TIMER
 from scenarios.auction.protocol.manager.records import TaskRecord
 from scenarios.auction.protocol.messages import ROUNDS_PER_TERM
 from tests.scenarios.auction.support import TASK, announced_task, idle_agent
@@ -19,7 +19,7 @@ def test_rounds_back_off_exponentially_up_to_eight_windows() -> None:
     manager, record, _ = announced_task(lease=60.0)
     pauses = []
     for record.tries in range(1, 6):
-        manager.schedule_next_round(record, "")
+        manager.contract_net.schedule_next_round(manager.ctx, record, "")
         pauses.append(timer_delay(manager, ("announce", "x")) // manager.params.reply_timeout)
     assert pauses == [1, 2, 4, 8, 8]
 
@@ -34,11 +34,13 @@ def test_a_task_is_announced_up_to_its_deadline(delay: int, state: str) -> None:
 
 def test_a_task_waits_for_the_leadership_lease() -> None:
     manager = idle_agent("m-1")
-    now = manager.lease_expiry
+    now = manager.leadership.lease_expiry
     set_time(manager, now)
     assert sent_during(manager, manager.accept_task, TASK) == []
-    assert types_of(receive(manager, manager.partner, messages.HeartbeatAck(0, 1, now))) == [messages.Call] * 2
-    assert not manager.postponed
+    assert (
+        types_of(receive(manager, manager.leadership.partner, messages.HeartbeatAck(0, 1, now))) == [messages.Call] * 2
+    )
+    assert not manager.contract_net.postponed
 
 
 def test_the_loser_is_rejected_and_the_winner_is_not() -> None:
@@ -51,7 +53,7 @@ def test_the_loser_is_rejected_and_the_winner_is_not() -> None:
 @pytest.mark.parametrize(("rule", "price"), [("first-price", None), ("english", 1.0)])
 def test_a_call_names_its_round_the_managers_the_rule_and_an_opening_price(rule: str, price: float | None) -> None:
     manager = idle_agent("m-1", rule=rule, costs="uniform")
-    call = messages.Call(TASK, ROUNDS_PER_TERM + 1, 1, 2, (manager.id, manager.partner), price, rule)
+    call = messages.Call(TASK, ROUNDS_PER_TERM + 1, 1, 2, (manager.id, manager.leadership.partner), price, rule)
     assert sent_during(manager, manager.accept_task, TASK) == [(0, call), (1, call)]
     assert timer_delay(manager, ("close", "x")) == manager.params.reply_timeout
 
@@ -65,7 +67,7 @@ def test_a_standby_stores_a_task_and_does_none_of_the_leaders_work() -> None:
     standby = idle_agent("s-1", tasks=2, gap=0.0)
     standby.accept_task(TASK)
     assert expire(standby, BEAT_TIMER) == []
-    assert (list(standby.tasks), standby.postponed, list(standby.ctx.timers)) == (["x"], {}, [WATCH_TIMER])
+    assert (list(standby.tasks), standby.contract_net.postponed, list(standby.ctx.timers)) == (["x"], {}, [WATCH_TIMER])
 
 
 def test_a_round_without_bids_is_repeated_after_the_pause_and_reported_once() -> None:
@@ -138,7 +140,7 @@ def test_an_ended_task_keeps_at_most_six_answers_and_prefers_the_best_bids(bidde
 
 def test_an_ended_task_keeps_the_bids_of_the_winner_and_the_runner_up_even_if_six_were_lower() -> None:
     manager, record, contractors = announced_task(contractors=9)
-    manager.trust = dict.fromkeys(range(6), 0.5)
+    manager.reputation.trust = dict.fromkeys(range(6), 0.5)
     for bidder in contractors:
         receive(manager, bidder, messages.Bid("x", 0, record.round, 1 + bidder / 10, SECOND, 0))
     receive(manager, 6, messages.Result("x", 0, record.round))

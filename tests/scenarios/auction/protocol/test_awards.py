@@ -6,7 +6,7 @@ import pytest
 
 from engine.base.duration import SECOND
 from scenarios.auction.protocol import messages, notes
-from scenarios.auction.protocol.manager.agent import LEASE_TIMER
+from scenarios.auction.protocol.manager.contract_net import LEASE_TIMER
 from scenarios.auction.protocol.messages import ROUNDS_PER_TERM
 from tests.scenarios.auction.support import TASK, announced_task, awarded_task
 from tests.support.handlers import expire, notes_of, receive, set_time, timer_delay, types_of
@@ -20,14 +20,16 @@ def test_the_first_lease_is_longer_and_an_early_report_does_not_shorten_it() -> 
     manager, record, (winner, _) = awarded_task()
     (renewed,) = receive(manager, winner, report(record))
     assert renewed.sent == 7
-    assert manager.leases.next_expiry() == manager.leases.length + manager.params.reply_timeout
+    assert (
+        manager.contract_net.leases.next_expiry() == manager.contract_net.leases.length + manager.params.reply_timeout
+    )
 
 
 def test_a_later_report_renews_the_lease() -> None:
     manager, record, (winner, _) = awarded_task()
     set_time(manager, SECOND)
     receive(manager, winner, report(record))
-    assert manager.leases.next_expiry() == SECOND + manager.leases.length
+    assert manager.contract_net.leases.next_expiry() == SECOND + manager.contract_net.leases.length
 
 
 def test_an_award_is_resent_until_the_first_report() -> None:
@@ -50,7 +52,7 @@ def test_an_unknown_award_of_a_predecessor_is_neither_renewed_nor_cancelled() ->
 
 def test_a_manager_without_its_lease_does_not_award_renew_or_complete() -> None:
     manager, record, (winner, _) = awarded_task()
-    manager.lease_expiry = 0
+    manager.leadership.lease_expiry = 0
     assert expire(manager, ("send award", "x")) == []
     assert receive(manager, winner, report(record)) == []
     assert receive(manager, winner, messages.Result("x", 0, record.round)) == []
@@ -60,27 +62,27 @@ def test_a_manager_without_its_lease_does_not_award_renew_or_complete() -> None:
 @pytest.mark.parametrize(("delay", "reply"), [(0, messages.Renewed), (1, messages.Cancel)])
 def test_overdue_work_is_cancelled_but_keeps_its_lease(delay: int, reply: type) -> None:
     manager, record, (winner, _) = awarded_task()
-    manager.leases.grant("x", winner, 5 * SECOND)
-    set_time(manager, 3 * SECOND + manager.leases.length + delay)
+    manager.contract_net.leases.grant("x", winner, 5 * SECOND)
+    set_time(manager, 3 * SECOND + manager.contract_net.leases.length + delay)
     assert types_of(receive(manager, winner, report(record))) == [reply]
-    assert record.state == "awarded" and manager.leases.holder("x", manager.ctx.steady) == winner
+    assert record.state == "awarded" and manager.contract_net.leases.holder("x", manager.ctx.steady) == winner
 
 
 def test_an_expired_lease_is_not_renewed() -> None:
     manager, record, (winner, _) = awarded_task()
-    set_time(manager, manager.leases.next_expiry())
+    set_time(manager, manager.contract_net.leases.next_expiry())
     assert receive(manager, winner, report(record)) == []
 
 
 def test_a_late_result_counts_if_the_task_was_not_awarded_again() -> None:
     manager, record, (winner, loser) = awarded_task()
     round = record.round
-    set_time(manager, manager.leases.next_expiry())
+    set_time(manager, manager.contract_net.leases.next_expiry())
     expire(manager, LEASE_TIMER)
     receive(manager, loser, messages.Result("x", 0, round))
-    assert (record.state, manager.trust[winner]) == ("bidding", 0.5)
+    assert (record.state, manager.reputation.trust[winner]) == ("bidding", 0.5)
     receive(manager, winner, messages.Result("x", 0, round))
-    assert (record.state, record.round, record.price, manager.trust[winner]) == ("done", round, 0.5, 0.625)
+    assert (record.state, record.round, record.price, manager.reputation.trust[winner]) == ("done", round, 0.5, 0.625)
 
 
 def test_only_the_winner_can_return_or_complete_a_task() -> None:
@@ -93,25 +95,25 @@ def test_only_the_winner_can_return_or_complete_a_task() -> None:
 
 def test_a_second_failure_bars_a_contractor_for_ten_leases() -> None:
     manager, record, (winner, _) = awarded_task()
-    bid, manager.trust[winner] = record.bids[winner], 0.5
+    bid, manager.reputation.trust[winner] = record.bids[winner], 0.5
     receive(manager, winner, messages.Result("x", 0, record.round, "it failed"))
-    set_time(manager, 10 * manager.leases.length - 1)
-    assert not manager.may_win(winner, bid, TASK)
-    set_time(manager, 10 * manager.leases.length)
-    assert manager.may_win(winner, bid, TASK) and manager.trust[winner] == 0.5
+    set_time(manager, 10 * manager.contract_net.leases.length - 1)
+    assert not manager.bidding.may_win(manager.ctx, winner, bid, TASK)
+    set_time(manager, 10 * manager.contract_net.leases.length)
+    assert manager.bidding.may_win(manager.ctx, winner, bid, TASK) and manager.reputation.trust[winner] == 0.5
 
 
 def test_a_result_for_an_ended_task_is_not_paid() -> None:
     manager, record, (winner, loser) = awarded_task()
     receive(manager, winner, messages.Result("x", 0, record.round))
     (payment,) = receive(manager, loser, messages.Result("x", 0, record.round))
-    assert (payment.due, payment.amount, manager.trust[winner]) == (False, 0.0, 1.0)
+    assert (payment.due, payment.amount, manager.reputation.trust[winner]) == (False, 0.0, 1.0)
 
 
 def test_an_award_starts_timers_for_its_resend_and_its_lease() -> None:
     manager, _, _ = awarded_task()
     assert timer_delay(manager, ("send award", "x")) == manager.params.reply_timeout
-    assert timer_delay(manager, LEASE_TIMER) == manager.leases.next_expiry()
+    assert timer_delay(manager, LEASE_TIMER) == manager.contract_net.leases.next_expiry()
 
 
 def test_a_late_result_does_not_count_once_the_task_is_awarded_again() -> None:
@@ -131,7 +133,7 @@ def test_a_late_result_ends_an_open_round_and_rejects_its_bidders() -> None:
 
 def test_a_standby_ignores_bids_and_results() -> None:
     manager, record, (winner, loser) = awarded_task()
-    manager.acting = False
+    manager.leadership.acting = False
     assert receive(manager, loser, messages.Bid("x", 0, 1, 0.5, SECOND, 0)) == []
     receive(manager, winner, messages.Result("x", 0, record.round, "it failed"))
     assert record.state == "awarded"
@@ -151,7 +153,7 @@ def test_a_report_records_the_progress_and_a_result_completes_it() -> None:
     record.why = "no bid arrived"
     receive(manager, winner, messages.Result("x", 0, record.round))
     assert (record.progress, record.why, manager.finished["x"]) == (1.0, "", (TASK, winner))
-    assert not manager.leases.held
+    assert not manager.contract_net.leases.held
 
 
 @pytest.mark.parametrize(
@@ -166,7 +168,7 @@ def test_an_expired_lease_is_reported_with_its_cause_and_the_next_award_starts_a
     set_time(manager, 8 * SECOND)
     expire(manager, LEASE_TIMER)
     assert [note.why for note in notes_of(manager, notes.LeaseLost)] == [why]
-    assert (record.progress, record.why, manager.barred) == (0.0, "the lease expired", {})
+    assert (record.progress, record.why, manager.reputation.barred) == (0.0, "the lease expired", {})
     receive(manager, second, messages.Bid("x", 0, record.round, 0.5, SECOND, 7))
     assert expire(manager, ("close", "x"))[0] == messages.Award("x", 0, record.round, 1, record.price, 7)
     assert types_of(receive(manager, second, report(record))) == [messages.Renewed] and not record.overdue
@@ -175,7 +177,7 @@ def test_an_expired_lease_is_reported_with_its_cause_and_the_next_award_starts_a
 def test_a_returned_award_ends_its_lease_and_is_not_resent() -> None:
     manager, record, (winner, _) = awarded_task()
     receive(manager, winner, messages.Result("x", 0, record.round, "it failed"))
-    assert not manager.leases.held and ("send award", "x") not in manager.ctx.timers
+    assert not manager.contract_net.leases.held and ("send award", "x") not in manager.ctx.timers
     assert expire(manager, ("send award", "x")) == []
 
 
@@ -183,7 +185,7 @@ def test_the_former_winner_has_no_rights_in_the_next_round() -> None:
     manager, record, (winner, _) = awarded_task()
     for why in ("it failed", "it failed", ""):
         receive(manager, winner, messages.Result("x", 0, record.round, why))
-    assert (record.state, manager.trust[winner]) == ("bidding", 0.5)
+    assert (record.state, manager.reputation.trust[winner]) == ("bidding", 0.5)
     for round in (record.round, record.round + 1):
         assert receive(manager, winner, report(record, round)) == [messages.Cancel("x", 0, round, 1)]
 
@@ -201,17 +203,20 @@ def test_the_lease_timer_follows_a_renewal_when_it_fires() -> None:
     set_time(manager, SECOND)
     receive(manager, winner, report(record))
     assert timer_delay(manager, LEASE_TIMER) == first_expiry - SECOND
-    set_time(manager, SECOND + manager.leases.length - 1)
+    set_time(manager, SECOND + manager.contract_net.leases.length - 1)
     assert expire(manager, LEASE_TIMER) == [] and timer_delay(manager, LEASE_TIMER) == 1
 
 
 def test_an_extension_lengthens_the_first_lease_and_an_excessive_promise_does_not() -> None:
     manager, record, (winner,) = announced_task(contractors=1)
-    receive(manager, manager.partner, messages.HeartbeatAck(0, 1, 0, extension=20 * SECOND))
+    receive(manager, manager.leadership.partner, messages.HeartbeatAck(0, 1, 0, extension=20 * SECOND))
     award, _ = receive(manager, winner, messages.Bid("x", 0, record.round, 0.5, 1000 * SECOND, 0))
-    extended = 20 * SECOND + manager.leases.length
-    assert (award.extension, manager.leases.next_expiry()) == (20 * SECOND, extended + manager.params.reply_timeout)
-    manager.lease_expiry = 1000 * SECOND
+    extended = 20 * SECOND + manager.contract_net.leases.length
+    assert (award.extension, manager.contract_net.leases.next_expiry()) == (
+        20 * SECOND,
+        extended + manager.params.reply_timeout,
+    )
+    manager.leadership.lease_expiry = 1000 * SECOND
     for delay in (0, 1):
         set_time(manager, 3 * TASK.longest_work() + extended + delay)
         assert types_of(receive(manager, winner, report(record))) == [messages.Cancel] * delay
@@ -219,10 +224,10 @@ def test_an_extension_lengthens_the_first_lease_and_an_excessive_promise_does_no
 
 def test_a_bar_counts_from_the_failure() -> None:
     manager, record, (winner, _) = awarded_task()
-    manager.trust[winner] = 0.5
+    manager.reputation.trust[winner] = 0.5
     set_time(manager, 7)
     receive(manager, winner, messages.Result("x", 0, record.round, "it failed"))
-    assert manager.barred == {winner: 7 + 30 * SECOND}
+    assert manager.reputation.barred == {winner: 7 + 30 * SECOND}
 
 
 @pytest.mark.parametrize(("round", "replies"), [(1, [messages.Takeover(0, 1)]), (ROUNDS_PER_TERM, [])])

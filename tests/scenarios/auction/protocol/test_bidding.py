@@ -37,16 +37,16 @@ def test_a_bid_for_another_market_is_ignored() -> None:
 def test_a_manager_whose_lease_has_expired_does_not_award() -> None:
     manager, record, (first, _) = announced_task()
     receive(manager, first, bid_in(record))
-    set_time(manager, manager.lease_expiry)
+    set_time(manager, manager.leadership.lease_expiry)
     expire(manager, ("close", "x"))
-    assert record.state == "waiting" and list(manager.postponed) == ["x"]
+    assert record.state == "waiting" and list(manager.contract_net.postponed) == ["x"]
 
 
 def test_a_bid_may_equal_the_highest_price_but_not_exceed_it() -> None:
     manager, record, (first, _) = announced_task()
     highest = manager.params.max_price(TASK)
-    assert manager.may_win(first, bid_in(record, highest), TASK)
-    assert not manager.may_win(first, bid_in(record, highest + 0.01), TASK)
+    assert manager.bidding.may_win(manager.ctx, first, bid_in(record, highest), TASK)
+    assert not manager.bidding.may_win(manager.ctx, first, bid_in(record, highest + 0.01), TASK)
 
 
 @pytest.mark.parametrize(("window", "factor"), [(0.0, 2), (0.5, 1)])
@@ -55,14 +55,14 @@ def test_a_round_with_only_late_bids_doubles_an_automatic_window_once(window: fl
     expire(manager, ("close", "x"))
     for contractor in contractors:
         receive(manager, contractor, bid_in(record))
-    assert manager.bid_window == factor * manager.params.reply_timeout
+    assert manager.bidding.bid_window == factor * manager.params.reply_timeout
 
 
 def test_the_bid_window_never_exceeds_the_leadership_lease() -> None:
     manager, _, _ = announced_task()
     for _ in range(10):
-        manager.widen_bid_window()
-    assert manager.bid_window == manager.leadership_lease
+        manager.bidding.widen_window(manager.ctx)
+    assert manager.bidding.bid_window == manager.leadership_lease
 
 
 def test_a_task_is_not_refused_while_a_contractor_is_silent() -> None:
@@ -75,10 +75,10 @@ def test_a_task_is_not_refused_while_a_contractor_is_silent() -> None:
 def test_an_exit_price_is_clamped_between_the_last_two_prices() -> None:
     manager, record, (first, _) = announced_task(rule="english")
     previous = record.clock_price
-    record.step, record.clock_price = 1, manager.price_at_step(TASK, 1)
+    record.step, record.clock_price = 1, manager.bidding.price_at_step(TASK, 1)
     for named, expected in ((0.0, record.clock_price), (2 * previous, previous), (None, previous)):
         record.refusals[first] = messages.Refusal("x", 0, record.round, "", exit=named)
-        assert manager.exit_price(record, first) == expected
+        assert manager.bidding.exit_price(record, first) == expected
 
 
 def test_the_lower_id_wins_a_tie() -> None:
@@ -119,7 +119,7 @@ def test_only_the_first_answer_of_a_called_contractor_counts() -> None:
     manager, record, (first, second, _) = announced_task(contractors=3)
     receive(manager, first, bid_in(record))
     receive(manager, second, refusal_in(record))
-    for sender in (first, second, manager.partner):
+    for sender in (first, second, manager.leadership.partner):
         receive(manager, sender, bid_in(record, 0.1))
     assert record.bids == {first: bid_in(record)}
     assert [note.bidder for note in notes_of(manager, notes.Duplicate)] == [first, second]
@@ -138,7 +138,7 @@ def test_a_late_bid_does_not_widen_the_window_if_another_answer_was_in_time(answ
     receive(manager, first, answer(record))
     expire(manager, ("close", "x"))
     receive(manager, second, bid_in(record))
-    assert manager.bid_window == manager.params.reply_timeout
+    assert manager.bidding.bid_window == manager.params.reply_timeout
 
 
 def test_the_next_round_uses_the_wider_window() -> None:
@@ -167,7 +167,7 @@ def test_a_task_is_refused_only_if_no_contractor_can_ever_do_it(never: bool, sta
 @pytest.mark.parametrize(("amount", "why"), [(0.25, "no bid"), (0.5, "only barred bidders")])
 def test_an_item_is_unsold_if_each_buyer_refuses_bids_too_little_or_is_barred(amount: float, why: str) -> None:
     manager, record, _ = announced_task(mode="single-item", reserve=0.5, contractors=3)
-    manager.barred[0] = SECOND
+    manager.reputation.barred[0] = SECOND
     for buyer, answer in enumerate((bid_in(record, amount), bid_in(record, 0.25), refusal_in(record))):
         receive(manager, buyer, answer)
     assert record.state == "refused" and record.why.startswith(why)
@@ -185,7 +185,7 @@ def test_the_second_price_of_a_single_bid_is_the_worst_acceptable_price(params: 
 @pytest.mark.parametrize(("mode", "winner", "best"), [("contract-net", 1, 0.5), ("single-item", 0, 0.75)])
 def test_the_best_bid_loses_if_its_bidder_is_distrusted(mode: str, winner: int, best: float) -> None:
     manager, record, _ = announced_task(mode=mode)
-    manager.trust = {winner: 1.0, 1 - winner: 0.5}
+    manager.reputation.trust = {winner: 1.0, 1 - winner: 0.5}
     for bidder, amount in enumerate((0.5, 0.75)):
         receive(manager, bidder, bid_in(record, amount))
     (awarded,) = notes_of(manager, notes.Awarded)
@@ -249,7 +249,7 @@ def test_the_price_moves_for_the_remaining_bidders_and_the_others_are_rejected(p
     clock = messages.Price(*header, 2, price)
     assert accept_price(manager, record, 1, 2) == [(0, messages.Rejection(*header)), (1, clock), (2, clock)]
     assert (list(record.bids), record.refusals) == ([1, 2], {})
-    assert timer_delay(manager, ("close", "x")) == manager.bid_window
+    assert timer_delay(manager, ("close", "x")) == manager.bidding.bid_window
 
 
 def test_a_copy_of_an_earlier_english_bid_leaves_its_bidder_in_the_auction() -> None:
@@ -328,7 +328,7 @@ def test_a_round_with_only_fast_replies_halves_a_widened_window(
     window: int, slowest_reply: int, extension: int, narrowed: int, is_one_silent: bool
 ) -> None:
     manager = idle_agent("m-1", contractors=2 + is_one_silent)
-    manager.bid_window, manager.granted_extension = window * MILLISECOND, extension * MILLISECOND
+    manager.bidding.bid_window, manager.leadership.granted_extension = window * MILLISECOND, extension * MILLISECOND
     set_time(manager, SECOND)
     manager.accept_task(TASK)
     record, (first, second, *_) = manager.tasks["x"], manager.ctx.peers("contractor")
@@ -337,11 +337,11 @@ def test_a_round_with_only_fast_replies_halves_a_widened_window(
     receive(manager, second, refusal_in(record))
     set_time(manager, SECOND + window * MILLISECOND)
     expire(manager, ("close", "x"))
-    assert manager.bid_window == narrowed * MILLISECOND
+    assert manager.bidding.bid_window == narrowed * MILLISECOND
 
 
 def test_a_round_without_replies_leaves_a_widened_window_unchanged() -> None:
     manager, _, _ = announced_task()
-    manager.bid_window = 2 * SECOND
+    manager.bidding.bid_window = 2 * SECOND
     expire(manager, ("close", "x"))
-    assert manager.bid_window == 2 * SECOND
+    assert manager.bidding.bid_window == 2 * SECOND

@@ -77,4 +77,4 @@ def test_a_heartbeat_for_an_unknown_market_is_ignored() -> None:
     sim.run(until=1)
     for beat in (Heartbeat(2, -(1 << 53), 0), Heartbeat(0, -(1 << 53), 0), Heartbeat(-1, 5, 0)):
         witness.on_message(sim.ids["m-1"], beat)
-    assert witness.state()["promised"] in ({}, {0: 1})
+    assert witness.voter.promised in ({}, {0: 1})

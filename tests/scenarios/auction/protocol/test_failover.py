@@ -10,7 +10,8 @@ from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.contractor import Contractor
-from scenarios.auction.protocol.manager.agent import BEAT_TIMER, WATCH_TIMER, Manager
+from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.manager.leadership import BEAT_TIMER, WATCH_TIMER
 from scenarios.auction.protocol.messages import ROUNDS_PER_TERM, Holding, Result, Takeover
 from scenarios.launch import launch
 from tests.scenarios.auction.support import MANAGER, announced_task, idle_agent, ids_of
@@ -122,9 +123,9 @@ def test_failover_works_at_extreme_latency() -> None:
 def test_a_manager_believes_contractors_only_about_awards_of_its_predecessors(term: int, is_believed: bool) -> None:
     """For awards of its own term, the manager's records take precedence."""
     sim = launch("auction", {"tasks": 3, "gap": 0.0}, 1, "at 10ms crash m-1")
-    while not (manager := sim.agent(sim.ids["s-1"])).acting:  # type: ignore[attr-defined]
+    while not (manager := sim.agent(sim.ids["s-1"])).leadership.acting:  # type: ignore[attr-defined]
         sim.step()
-    assert isinstance(manager, Manager) and manager.term == 2
+    assert isinstance(manager, Manager) and manager.leadership.term == 2
     contractor, round = sim.ids["c-01"], term * ROUNDS_PER_TERM + 1
     at_work, done, late = manager.tasks.values()
     assert {record.state for record in manager.tasks.values()} == {"waiting"}
@@ -141,7 +142,7 @@ def test_a_manager_believes_contractors_only_about_awards_of_its_predecessors(te
 
 def delays(sim: Simulation) -> list[float]:
     """Return the seconds for which each new leader held back the old tasks."""
-    return [manager.takeover_delay / 1e6 for manager in sim.alive(Manager) if manager.takeover_delay]
+    return [manager.handover.takeover_delay / 1e6 for manager in sim.alive(Manager) if manager.handover.takeover_delay]
 
 
 @pytest.mark.integration
@@ -183,7 +184,7 @@ def test_the_extension_ends_when_the_network_is_fast_again() -> None:
 def test_the_late_acks_of_frozen_voters_do_not_extend_the_lease() -> None:
     sim = launch("auction", {"tasks": 2}, 1, "at 1s freeze s-1,w-1\nat 9s thaw *")
     sim.run(until=12)
-    assert [manager.extension for manager in sim.alive(Manager)] == [0, 0]
+    assert [manager.voter.extension for manager in sim.alive(Manager)] == [0, 0]
 
 
 @pytest.mark.integration
@@ -231,10 +232,14 @@ def test_a_witness_grants_only_a_higher_term_after_a_full_lease() -> None:
 def test_a_restarted_witness_keeps_its_promise_and_counts_its_start_as_a_heartbeat() -> None:
     witness = idle_agent("w-1")
     world_of(witness).apply("crash m-1, s-1")
-    witness.promised[0], witness.extension = 3, 700
+    witness.voter.promised[0], witness.voter.extension = 3, 700
     world_of(witness).run(until=5)
     witness = restarted(witness)
-    assert (witness.promised_term(0), witness.time_since_heartbeat(0), witness.current_extension) == (3, 0, 700)
+    assert (
+        witness.voter.promised_term(0),
+        witness.voter.time_since_heartbeat(witness.ctx, 0),
+        witness.voter.current_extension(witness.ctx),
+    ) == (3, 0, 700)
 
 
 def test_a_witness_honours_the_longest_extension_until_its_leases_have_expired() -> None:
@@ -253,16 +258,18 @@ def test_a_witness_honours_the_longest_extension_until_its_leases_have_expired()
 def test_an_ack_of_this_term_renews_the_lease_from_the_heartbeat(term: int, sent: int, start: int) -> None:
     manager = idle_agent("m-1")
     set_time(manager, 50_000)
-    receive(manager, manager.partner, messages.HeartbeatAck(0, term, sent))
-    receive(manager, manager.partner, messages.HeartbeatAck(0, 1, 0))  # an older ack does not shorten the lease
-    assert manager.lease_expiry == start + manager.leadership_lease
+    receive(manager, manager.leadership.partner, messages.HeartbeatAck(0, term, sent))
+    receive(
+        manager, manager.leadership.partner, messages.HeartbeatAck(0, 1, 0)
+    )  # an older ack does not shorten the lease
+    assert manager.leadership.lease_expiry == start + manager.leadership_lease
 
 
 def test_an_ack_of_the_witness_does_not_count_for_the_partner() -> None:
     manager = idle_agent("m-1")
     set_time(manager, 50_000)
     receive(manager, *ids_of(manager, "w-1"), messages.HeartbeatAck(0, 1, 0))
-    assert manager.last_partner_ack == 0
+    assert manager.leadership.last_partner_ack == 0
 
 
 @pytest.mark.parametrize("term", [1, 2])
@@ -270,20 +277,27 @@ def test_an_ack_of_the_witness_does_not_count_for_the_partner() -> None:
 def test_a_leader_steps_down_only_for_a_higher_term(term: int, is_heartbeat: bool) -> None:
     manager, record, _ = announced_task()
     set_time(manager, 50_000)
-    receive(manager, manager.partner, messages.Heartbeat(0, term, 0) if is_heartbeat else messages.Later(0, term))
+    receive(
+        manager, manager.leadership.partner, messages.Heartbeat(0, term, 0) if is_heartbeat else messages.Later(0, term)
+    )
     expected = (True, False, "bidding", True) if term == 1 else (False, True, "waiting", False)
-    assert (manager.acting, manager.stale, record.state, ("close", "x") in manager.ctx.timers) == expected
+    assert (
+        manager.leadership.acting,
+        manager.leadership.stale,
+        record.state,
+        ("close", "x") in manager.ctx.timers,
+    ) == expected
 
 
 def test_a_leader_grants_its_partners_claim_only_well_after_its_lease() -> None:
     manager = idle_agent("m-1")
-    earliest = manager.lease_expiry + manager.leadership_lease // 4
+    earliest = manager.leadership.lease_expiry + manager.leadership_lease // 4
     set_time(manager, earliest - 1)
-    assert receive(manager, manager.partner, messages.Claim(0, 2)) == []
+    assert receive(manager, manager.leadership.partner, messages.Claim(0, 2)) == []
     set_time(manager, earliest)
     assert receive(manager, *ids_of(manager, "c-01"), messages.Claim(0, 2)) == []
-    assert receive(manager, manager.partner, messages.Claim(0, 2)) == [messages.Grant(0, 2)]
-    assert not manager.acting
+    assert receive(manager, manager.leadership.partner, messages.Claim(0, 2)) == [messages.Grant(0, 2)]
+    assert not manager.leadership.acting
 
 
 def claiming_standby():
@@ -302,11 +316,11 @@ def test_a_standby_claims_only_after_more_than_a_lease_without_heartbeats() -> N
 
 def test_a_new_leader_counts_its_lease_from_the_claim() -> None:
     standby = claiming_standby()
-    claimed_at = standby.claimed_at
+    claimed_at = standby.leadership.claimed_at
     set_time(standby, claimed_at + 1000)
     receive(standby, MANAGER, messages.Grant(0, 2, claimed_at))
-    assert (standby.is_leader, standby.term, standby.promised_term(0)) == (True, 2, 2)
-    assert standby.lease_expiry == claimed_at + standby.leadership_lease
+    assert (standby.is_leader, standby.leadership.term, standby.voter.promised_term(0)) == (True, 2, 2)
+    assert standby.leadership.lease_expiry == claimed_at + standby.leadership_lease
 
 
 @pytest.mark.parametrize("obstacle", ["heartbeat", "promise", "expired", "other term"])
@@ -315,11 +329,11 @@ def test_a_grant_that_no_longer_applies_makes_no_leader(obstacle: str) -> None:
     if obstacle == "heartbeat":
         receive(standby, MANAGER, messages.Heartbeat(0, 1, 0))
     elif obstacle == "promise":
-        standby.promised[0] = 2
+        standby.voter.promised[0] = 2
     elif obstacle == "expired":
-        set_time(standby, standby.claimed_at + standby.leadership_lease)
-    receive(standby, MANAGER, messages.Grant(0, 3 if obstacle == "other term" else 2, standby.claimed_at))
-    assert not standby.acting
+        set_time(standby, standby.leadership.claimed_at + standby.leadership_lease)
+    receive(standby, MANAGER, messages.Grant(0, 3 if obstacle == "other term" else 2, standby.leadership.claimed_at))
+    assert not standby.leadership.acting
 
 
 def test_a_leader_sends_four_heartbeats_per_lease() -> None:
@@ -332,17 +346,17 @@ def test_two_late_round_trips_request_an_extension_and_a_fast_one_ends_it() -> N
     manager, requested = idle_agent("m-1"), []
     for sent, now in ((0, 2), (2, 4), (4, 5), (5, 5)):
         set_time(manager, now * SECOND)
-        receive(manager, manager.partner, messages.HeartbeatAck(0, 1, sent * SECOND))
-        requested.append(manager.requested_extension // SECOND)
+        receive(manager, manager.leadership.partner, messages.HeartbeatAck(0, 1, sent * SECOND))
+        requested.append(manager.leadership.requested_extension // SECOND)
     assert requested == [0, 4, 4, 0]
 
 
 def test_a_leader_relies_only_on_an_extension_that_a_voter_has_confirmed() -> None:
     manager = idle_agent("m-1")
-    base, manager.requested_extension = manager.lease_expiry, 5 * SECOND
+    base, manager.leadership.requested_extension = manager.leadership.lease_expiry, 5 * SECOND
     for confirmed in (0, SECOND):
-        receive(manager, manager.partner, messages.HeartbeatAck(0, 1, 0, extension=confirmed))
-        assert (manager.lease_expiry, manager.granted_extension) == (base + confirmed, confirmed)
+        receive(manager, manager.leadership.partner, messages.HeartbeatAck(0, 1, 0, extension=confirmed))
+        assert (manager.leadership.lease_expiry, manager.leadership.granted_extension) == (base + confirmed, confirmed)
 
 
 def test_a_standby_adopts_the_extension_and_is_stale_only_in_a_new_term() -> None:
@@ -352,21 +366,24 @@ def test_a_standby_adopts_the_extension_and_is_stale_only_in_a_new_term() -> Non
     for term in (1, 2):
         (ack,) = receive(standby, MANAGER, messages.Heartbeat(0, term, 0, lease))
         assert ack.stale == (term == 2)
-    assert (standby.requested_extension, standby.election_timeout) == (lease, 2 * timeout)
+    assert (standby.leadership.requested_extension, standby.election_timeout) == (lease, 2 * timeout)
 
 
 def test_a_new_leader_gives_its_partner_two_leases_to_answer() -> None:
     standby = claiming_standby()
-    receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at + 1))
-    assert not standby.acting  # the grant answers a claim that was never sent
-    receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at))
-    assert standby.last_partner_ack == standby.ctx.steady
+    receive(standby, MANAGER, messages.Grant(0, 2, standby.leadership.claimed_at + 1))
+    assert not standby.leadership.acting  # the grant answers a claim that was never sent
+    receive(standby, MANAGER, messages.Grant(0, 2, standby.leadership.claimed_at))
+    assert standby.leadership.last_partner_ack == standby.ctx.steady
 
 
 def test_each_manager_starts_with_the_voters_and_timers_of_its_role() -> None:
     leader = idle_agent("m-2", managers=2)
-    standby = world_of(leader).agents[leader.partner]
-    assert (leader.voters, standby.voters) == (ids_of(leader, "s-2", "w-1"), ids_of(leader, "m-2", "w-1"))
+    standby = world_of(leader).agents[leader.leadership.partner]
+    assert (leader.leadership.voters, standby.leadership.voters) == (
+        ids_of(leader, "s-2", "w-1"),
+        ids_of(leader, "m-2", "w-1"),
+    )
     assert BEAT_TIMER in leader.ctx.timers and timer_delay(leader, WATCH_TIMER) == leader.election_timeout // 2
     assert timer_delay(standby, WATCH_TIMER) == standby.election_timeout
 
@@ -387,7 +404,7 @@ def test_a_heartbeat_restarts_the_election_timeout() -> None:
 
 def test_each_claim_has_a_higher_term_and_a_new_random_timeout() -> None:
     standby, timeouts = idle_agent("s-1"), []
-    standby.promised[0] = 4
+    standby.voter.promised[0] = 4
     set_time(standby, 10 * SECOND)
     for term in range(5, 45):
         assert expire(standby, WATCH_TIMER) == [messages.Claim(0, term, 10 * SECOND)] * 2
@@ -403,7 +420,7 @@ def test_a_manager_without_a_partner_leads_without_a_lease_and_adopts_a_higher_t
     manager = restarted(sim.agents[-1])
     set_time(manager, 1000 * SECOND)
     receive(manager, 0, messages.Later(manager.market, 3))
-    assert (manager.is_leader, manager.is_single, manager.term) == (True, True, 3)
+    assert (manager.is_leader, manager.leadership.is_single(manager.ctx), manager.leadership.term) == (True, True, 3)
     assert expire(manager, BEAT_TIMER) == []
 
 
@@ -411,11 +428,11 @@ def test_a_leader_that_steps_down_rejects_its_old_term_and_stays_stale() -> None
     manager = idle_agent("m-1")
     set_time(manager, SECOND)
     receive(manager, 0, messages.Later(0, 3))
-    assert manager.term == 3 and not manager.is_leader
-    assert receive(manager, manager.partner, messages.Heartbeat(0, 2, 0, SECOND)) == [messages.Later(0, 3)]
-    assert manager.requested_extension == 0
+    assert manager.leadership.term == 3 and not manager.is_leader
+    assert receive(manager, manager.leadership.partner, messages.Heartbeat(0, 2, 0, SECOND)) == [messages.Later(0, 3)]
+    assert manager.leadership.requested_extension == 0
     for _ in range(2):
-        assert receive(manager, manager.partner, messages.Heartbeat(0, 3, 0))[0].stale
+        assert receive(manager, manager.leadership.partner, messages.Heartbeat(0, 3, 0))[0].stale
     assert len(notes_of(manager, notes.SteppedDown)) == 1
 
 
@@ -424,7 +441,7 @@ def test_a_standby_ignores_the_replies_that_are_meant_for_a_leader() -> None:
     set_time(standby, SECOND)
     for message in (messages.HeartbeatAck(0, 1, SECOND), messages.Later(0, 2)):
         receive(standby, MANAGER, message)
-    assert (standby.lease_expiry, standby.term) == (0, 1)
+    assert (standby.leadership.lease_expiry, standby.leadership.term) == (0, 1)
 
 
 @pytest.mark.parametrize(("delay", "term"), [(-1, 1), (0, 2)])
@@ -433,13 +450,13 @@ def test_a_standby_grants_a_claim_after_a_lease_and_then_needs_a_full_copy(delay
     receive(standby, MANAGER, messages.Heartbeat(0, 1, 0))
     set_time(standby, standby.leadership_lease + delay)
     receive(standby, MANAGER, messages.Claim(0, 2))
-    assert (standby.term, standby.stale) == (term, term == 2)
+    assert (standby.leadership.term, standby.leadership.stale) == (term, term == 2)
 
 
 def test_a_grant_is_valid_for_the_extension_that_it_confirms() -> None:
     standby = claiming_standby()
-    set_time(standby, standby.claimed_at + standby.leadership_lease + SECOND - 1)
-    receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at, SECOND))
+    set_time(standby, standby.leadership.claimed_at + standby.leadership_lease + SECOND - 1)
+    receive(standby, MANAGER, messages.Grant(0, 2, standby.leadership.claimed_at, SECOND))
     assert standby.is_leader
 
 
@@ -453,7 +470,7 @@ def test_two_late_grants_in_a_row_request_an_extension(hears_leader: bool, exten
         if hears_leader:
             receive(standby, MANAGER, messages.Heartbeat(0, 1, 0))
         receive(standby, MANAGER, messages.Grant(0, 2, sent))
-    assert standby.requested_extension == extension
+    assert standby.leadership.requested_extension == extension
     assert standby.election_timeout == (timeout if hears_leader else 4 * timeout)
 
 
@@ -482,7 +499,7 @@ def test_an_ack_is_late_if_the_lease_of_the_previous_heartbeat_has_expired(round
     for round_trip in round_trips_ms:
         sent = manager.ctx.steady
         set_time(manager, sent + round_trip * MILLISECOND)
-        receive(manager, manager.partner, messages.HeartbeatAck(0, 1, sent, extension=confirmed))
+        receive(manager, manager.leadership.partner, messages.HeartbeatAck(0, 1, sent, extension=confirmed))
     assert expire(manager, BEAT_TIMER)[0].extension == requested_ms * MILLISECOND
 
 
@@ -492,8 +509,15 @@ def test_the_automatic_timeouts_follow_an_extension_and_its_end(window: float, w
     manager.replicator.copy_timeout = 6 * SECOND
     for time, extension, bid_window, copy_timeout in zip((0, 60), (5, 0), windows, (6, 2), strict=True):
         set_time(manager, time * SECOND)
-        receive(manager, manager.partner, messages.HeartbeatAck(0, 1, time * SECOND, extension=extension * SECOND))
-        assert (manager.bid_window, manager.replicator.copy_timeout) == (bid_window * SECOND, copy_timeout * SECOND)
+        receive(
+            manager,
+            manager.leadership.partner,
+            messages.HeartbeatAck(0, 1, time * SECOND, extension=extension * SECOND),
+        )
+        assert (manager.bidding.bid_window, manager.replicator.copy_timeout) == (
+            bid_window * SECOND,
+            copy_timeout * SECOND,
+        )
 
 
 def test_a_heartbeat_without_an_extension_does_not_prolong_an_earlier_one() -> None:
@@ -501,21 +525,21 @@ def test_a_heartbeat_without_an_extension_does_not_prolong_an_earlier_one() -> N
     for time, extension, honoured in ((20, SECOND, SECOND), (28, 0, SECOND), (29, 0, 0)):
         set_time(witness, time * SECOND)
         receive(witness, MANAGER, messages.Heartbeat(0, 1, 0, extension))
-        assert witness.current_extension == honoured
+        assert witness.voter.current_extension(witness.ctx) == honoured
 
 
 def test_a_restarted_manager_grants_no_claim_for_a_full_lease() -> None:
     manager = idle_agent("m-1")
     set_time(manager, 10 * SECOND)
     manager.on_restart()
-    assert receive(manager, manager.partner, messages.Claim(0, 2)) == []
+    assert receive(manager, manager.leadership.partner, messages.Claim(0, 2)) == []
 
 
 def test_a_standby_votes_for_itself_from_one_lease_after_the_last_heartbeat() -> None:
     standby = claiming_standby()
     receive(standby, MANAGER, messages.Heartbeat(0, 1, 0))
-    set_time(standby, standby.claimed_at + standby.leadership_lease)
-    receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at, SECOND))
+    set_time(standby, standby.leadership.claimed_at + standby.leadership_lease)
+    receive(standby, MANAGER, messages.Grant(0, 2, standby.leadership.claimed_at, SECOND))
     assert standby.is_leader
 
 
@@ -523,19 +547,19 @@ def test_late_grants_do_not_make_a_leader_request_an_extension() -> None:
     manager = idle_agent("m-1")
     for sent in (0, 3 * SECOND):
         set_time(manager, sent + 3 * SECOND)
-        receive(manager, manager.partner, messages.Grant(0, 1, sent))
-    assert manager.requested_extension == 0
+        receive(manager, manager.leadership.partner, messages.Grant(0, 1, sent))
+    assert manager.leadership.requested_extension == 0
 
 
 def test_a_probe_neither_delays_an_election_nor_renews_a_lease() -> None:
     manager, witness = idle_agent("m-1"), idle_agent("w-1")
-    expiry = manager.lease_expiry
+    expiry = manager.leadership.lease_expiry
     for agent in manager, witness:
         set_time(agent, 10 * SECOND)
     [ack] = receive(witness, manager.id, messages.Heartbeat(0, 1, 10 * SECOND, is_probe=True))
-    assert witness.time_since_heartbeat(0) == 10 * SECOND
+    assert witness.voter.time_since_heartbeat(witness.ctx, 0) == 10 * SECOND
     receive(manager, witness.id, ack)
-    assert manager.lease_expiry == expiry
+    assert manager.leadership.lease_expiry == expiry
 
 
 @pytest.mark.integration

@@ -10,6 +10,7 @@ import pytest
 from engine.simulation import Simulation
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.manager.contract_net import ContractNet
 from scenarios.auction.protocol.manager.replication import Replicator
 from scenarios.auction.protocol.messages import ROUNDS_PER_TERM, Holding
 from scenarios.auction.scenario import Auction
@@ -87,8 +88,8 @@ def test_a_permanently_crashed_standby_delays_no_payment() -> None:
 
 @pytest.mark.integration
 def test_paid_once_is_violated_if_managers_do_not_replicate(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Manager, "_may_pay", lambda manager, record: True)
-    monkeypatch.setattr(Replicator, "replicate", lambda replicator, manager, *records: replicator.unreplicated.clear())
+    monkeypatch.setattr(ContractNet, "_may_pay", lambda net, ctx, record: True)
+    monkeypatch.setattr(Replicator, "replicate", lambda replicator, ctx, *records: replicator.unreplicated.clear())
     script = EXPERIMENTS["two-managers"].script
     found = []
     for seed in range(10):
@@ -119,11 +120,15 @@ def test_a_claimed_award_from_the_current_term_is_ignored() -> None:
     sim = launch("auction", {"tasks": 8, "contractors": 1, "capacity": 1}, 1, "at 2s crash m-1")
     sim.run(until=7)
     standby = sim.agent(sim.ids["s-1"])
-    assert isinstance(standby, Manager) and standby.acting and standby.ctx.now < standby.lease_expiry
+    assert (
+        isinstance(standby, Manager) and standby.leadership.acting and standby.ctx.now < standby.leadership.lease_expiry
+    )
     name = next(one for one, record in standby.tasks.items() if record.state == "waiting")
-    for term, state in ((standby.term, "waiting"), (standby.term - 1, "awarded")):
+    for term, state in ((standby.leadership.term, "waiting"), (standby.leadership.term - 1, "awarded")):
         round = term * ROUNDS_PER_TERM + 1
-        sim.guarded(standby.id, partial(standby.on_message, 0, Holding(0, standby.term, ((name, round, 1.0),), ())))
+        sim.guarded(
+            standby.id, partial(standby.on_message, 0, Holding(0, standby.leadership.term, ((name, round, 1.0),), ()))
+        )
         assert standby.tasks[name].state == state
 
 
@@ -131,14 +136,16 @@ def test_a_claimed_payment_needs_a_valid_seal() -> None:
     sim = launch("auction", {"tasks": 8, "contractors": 1, "capacity": 1}, 1, "at 2s crash m-1")
     sim.run(until=7)
     standby = sim.agent(sim.ids["s-1"])
-    assert isinstance(standby, Manager) and standby.acting and standby.ctx.now < standby.lease_expiry
+    assert (
+        isinstance(standby, Manager) and standby.leadership.acting and standby.ctx.now < standby.leadership.lease_expiry
+    )
     name = next(one for one, record in standby.tasks.items() if record.state == "waiting")
-    round = (standby.term - 1) * ROUNDS_PER_TERM + 1
+    round = (standby.leadership.term - 1) * ROUNDS_PER_TERM + 1
     for seal, state in (
         ("", "waiting"),
         ("0" * 20, "waiting"),
-        (standby.payment_mac(name, 0, round, 1.0), "done"),
+        (standby.contract_net.payment_mac(standby.ctx, name, 0, round, 1.0), "done"),
     ):
-        claim = Holding(0, standby.term, (), (), ((name, round, 1.0, seal),))
+        claim = Holding(0, standby.leadership.term, (), (), ((name, round, 1.0, seal),))
         sim.guarded(standby.id, partial(standby.on_message, 0, claim))
         assert standby.tasks[name].state == state

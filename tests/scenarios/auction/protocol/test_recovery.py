@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from engine.base.duration import SECOND
+from engine.declarations.agent import flat_state
 from scenarios.auction.protocol.manager.agent import Manager
 from swarmscope import simulate
 from tests.support.handlers import agent_named
@@ -20,9 +21,9 @@ SLOW_PERIOD = "at 5s latency 500ms\nat 15s latency default\n"
 def test_the_timeouts_return_to_their_initial_values_after_a_slow_period(crash: str) -> None:
     sim = simulate("auction", seed=13000, until=15, script=crash + SLOW_PERIOD, preset="demo")
     manager, initial = agent_named(sim, "m-1"), sim.params.reply_timeout
-    assert manager.bid_window > initial and manager.replicator.copy_timeout > initial
+    assert manager.bidding.bid_window > initial and manager.replicator.copy_timeout > initial
     sim.run(until=30)
-    assert manager.bid_window == manager.replicator.copy_timeout == initial
+    assert manager.bidding.bid_window == manager.replicator.copy_timeout == initial
 
 
 def test_an_earlier_slow_period_does_not_make_a_crash_worse() -> None:
@@ -54,10 +55,10 @@ def test_a_manager_keeps_its_own_timeout_through_a_start_and_a_restart(name: str
 
     def init_with_own_timeout(self: Manager, *args: Any, **kwargs: Any) -> None:
         init(self, *args, **kwargs)
-        setattr(self, name, value)
+        setattr(self.replicator if name == "copy_timeout" else self.bidding, name, value)
 
     monkeypatch.setattr(Manager, "__init__", init_with_own_timeout)
     sim = simulate("auction", {"latency": 0.001}, 1, 3, script="at 3.5s crash m-1\nat 4s restart m-1", preset="demo")
-    assert getattr(agent_named(sim, "m-1"), name) == value
+    assert flat_state(agent_named(sim, "m-1"))[name] == value
     sim.run(until=10)
-    assert getattr(agent_named(sim, "m-1"), name) == value
+    assert flat_state(agent_named(sim, "m-1"))[name] == value

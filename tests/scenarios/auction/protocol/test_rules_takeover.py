@@ -14,7 +14,7 @@ def leader_of_term_2():
     standby = idle_agent("s-1")
     set_time(standby, standby.election_timeout)
     expire(standby, ("watch", ""))
-    receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at))
+    receive(standby, MANAGER, messages.Grant(0, 2, standby.leadership.claimed_at))
     return standby
 
 
@@ -26,7 +26,7 @@ def test_an_adopted_task_waits_until_the_predecessors_leases_have_expired() -> N
     leader = leader_of_term_2()
     sent = receive(leader, MANAGER, update_with(messages.Entry(TASK, "awarded", 1, 0, 0.5, 1.0)))
     assert types_of(sent) == [messages.Copied]
-    assert timer_delay(leader, ("announce", "x")) == leader.leases.length + leader.params.reply_timeout
+    assert timer_delay(leader, ("announce", "x")) == leader.contract_net.leases.length + leader.params.reply_timeout
 
 
 def test_an_adopted_task_is_done_only_if_the_partner_has_paid_for_it() -> None:
@@ -38,10 +38,10 @@ def test_an_adopted_task_is_done_only_if_the_partner_has_paid_for_it() -> None:
 
 def test_a_new_leader_introduces_itself_and_holds_back_the_tasks_that_arrived_earlier() -> None:
     standby = idle_agent("s-1", continuous=True, gap=10.0)
-    standby.stale, standby.tasks["x"] = True, TaskRecord(TASK, "done")
+    standby.leadership.stale, standby.tasks["x"] = True, TaskRecord(TASK, "done")
     set_time(standby, standby.election_timeout)
     expire(standby, ("watch", ""))
-    sent = receive(standby, MANAGER, messages.Grant(0, 2, standby.claimed_at))
+    sent = receive(standby, MANAGER, messages.Grant(0, 2, standby.leadership.claimed_at))
     assert types_of(sent) == [messages.Heartbeat] * 2 + [messages.Takeover] * 2
     assert {name: record.state for name, record in standby.tasks.items()} == {"x": "done", "t-01": "waiting"}
-    assert ("take orders", "") in standby.ctx.timers and not standby.stale
+    assert ("take orders", "") in standby.ctx.timers and not standby.leadership.stale

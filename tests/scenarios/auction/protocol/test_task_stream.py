@@ -62,9 +62,9 @@ def test_an_owner_discards_an_open_task_with_its_timer() -> None:
 
 def test_a_manager_discards_an_awarded_task_with_its_lease() -> None:
     manager = agent_named(short_stream(0.5), "m-1")
-    assert manager.count_tasks("awarded") == 1
+    assert manager.contract_net.count("awarded") == 1
     compact_much_later(manager)
-    assert (manager.tasks, manager.leases.held, manager.discarded) == ({}, {}, {"awarded": 1})
+    assert (manager.tasks, manager.contract_net.leases.held, manager.discarded) == ({}, {}, {"awarded": 1})
     assert all(task != "t-01" for _, task in manager.ctx.timers)
 
 
@@ -72,7 +72,7 @@ def test_a_late_update_does_not_restore_a_discarded_task() -> None:
     standby = agent_named(short_stream(0.5), "s-1")
     entry = messages.Entry(standby.tasks["t-01"].task, "done", 1, 0, 0.5, 1.0)
     compact_much_later(standby)
-    [reply] = receive(standby, standby.partner, messages.Update(0, 1, (entry,), number=9))
+    [reply] = receive(standby, standby.leadership.partner, messages.Update(0, 1, (entry,), number=9))
     assert isinstance(reply, messages.Copied) and not standby.tasks
 
 
@@ -135,10 +135,10 @@ def test_a_message_discards_old_tasks_only_in_an_endless_stream(continuous: bool
     manager = idle_agent("m-1", continuous=continuous)
     for name in ("t-01", "t-02"):
         manager.accept_task(replace(TASK, id=name))
-        manager.postponed[name], manager.replicator.unreplicated[name] = None, 1
+        manager.contract_net.postponed[name], manager.replicator.unreplicated[name] = None, 1
     set_time(manager, 1000 * SECOND)
     receive(manager, 0, messages.Later(0, 1))
-    assert len(manager.tasks) == len(manager.postponed) == len(manager.replicator.unreplicated) == kept
+    assert len(manager.tasks) == len(manager.contract_net.postponed) == len(manager.replicator.unreplicated) == kept
     assert manager.discarded.get("bidding", 0) == 2 - kept
     assert (("close", "t-02") in manager.ctx.timers) == bool(kept)
 
@@ -160,5 +160,5 @@ def test_the_entries_after_a_discarded_one_are_still_copied() -> None:
     standby = agent_named(short_stream(0), "s-1")
     compact_much_later(standby)
     entries = [messages.Entry(replace(TASK, id=name), "done", 1, 0, 0.5, 1.0) for name in ("t-01", "x")]
-    receive(standby, standby.partner, messages.Update(0, 1, tuple(entries)))
+    receive(standby, standby.leadership.partner, messages.Update(0, 1, tuple(entries)))
     assert list(standby.tasks) == ["x"]

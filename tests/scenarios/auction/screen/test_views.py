@@ -421,7 +421,7 @@ def test_a_former_leader_shows_no_bids_for_an_award_that_its_successor_completed
 def test_a_contractor_is_no_longer_shown_as_barred_once_its_bar_has_expired() -> None:
     sim = play(1, **DEMO | {"gap": 60})
     manager = sim.agent(sim.ids["m-1"])
-    manager.trust[0], manager.barred[0] = 0.25, 2 * SECOND
+    manager.reputation.trust[0], manager.reputation.barred[0] = 0.25, 2 * SECOND
     assert Auction.agent_row(sim, sim.agents[0]).state == "barred"
     sim.run(until=3)
     row = Auction.agent_row(sim, sim.agents[0])
