@@ -23,7 +23,7 @@ from engine.simulation import Simulation
 from scenarios.common.side_by_side import SideBySide
 from scenarios.finality.scenario import Finality
 from scenarios.finality.screen import LEGEND, NEVER_SENT, PENDING, REINCLUDED, RESETTLED, REVERTED, SETTLED
-from scenarios.hybrid.checks import Silent as SilentValidator
+from scenarios.hybrid.checks.faults import Silent as SilentValidator
 from scenarios.launch import launch_sides
 from tests.support.app import Clock, open_live_screen, press, screen_text
 from widgets.inspector.pane import Inspector

@@ -9,9 +9,9 @@ from engine.base.duration import SECOND
 from engine.declarations.misbehaviour import world_of
 from engine.views.framing import Framer
 from scenarios.launch import launch
+from scenarios.pow.checks.pruning import _common_height, _cut_points
 from scenarios.pow.protocol.messages import Order
 from scenarios.pow.queries import cluster
-from scenarios.pow.queries.pruning import _common_height, _cut_points
 from tests.scenarios.pow.support import (
     PEER,
     child_of,
@@ -188,7 +188,7 @@ def test_blocks_are_kept_for_one_message_delay(age, root):
 
 def test_a_subclass_can_forbid_a_root(monkeypatch):
     monkeypatch.setattr(
-        "scenarios.pow.queries.pruning.PowPruning.can_be_root", lambda self, sim, record: record.height == 2
+        "scenarios.pow.checks.pruning.PowPruning.can_be_root", lambda self, sim, record: record.height == 2
     )
     sim = quiet_run(retain=1, confirmations=1)
     mine_blocks(sim, *[1] * 6)

@@ -1,0 +1,1 @@
+"""Invariants, metrics, theory and Byzantine behaviours."""
