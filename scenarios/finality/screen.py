@@ -1,18 +1,12 @@
-"""The state of each payment in each node's ledger, for the three sides of the finality scenario."""
+"""The main view of each side: the state of each payment in each node's ledger."""
 
 from __future__ import annotations
-
-from collections.abc import Sequence
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Ledgers, MatrixCell, Share, Stay
 from engine.simulation import Simulation
-from engine.views.memoize import memoize
 from engine.views.partitions import partition_periods
-from scenarios.finality.protocol.payments import Client, PayingMiner, PayingValidator, Payment, payment_schedule
-from scenarios.hybrid.protocol.node import Node
-from scenarios.pbft.queries import cluster
-from scenarios.pow.protocol.miner import Miner
+from scenarios.finality import queries
 
 LEGEND = (
     MatrixCell("–", "never sent", "dim"),
@@ -21,103 +15,24 @@ LEGEND = (
     MatrixCell("█", "settled", "good"),
     *[MatrixCell("▞", "reverted", "bad")] * 3,  # the mark stays after the payment is mined again, and settles again
 )
-NEVER_SENT, PENDING, IN_BLOCK, SETTLED, REVERTED, REINCLUDED, RESETTLED = range(len(LEGEND))
+"""The mark of each state of a payment, in the order of their numbers."""
 
 
-@memoize()
 def chain_ledgers(sim: Simulation) -> Ledgers:
-    """Return the payment states on a chain. A payment settles by confirmations or, with Casper FFG, by finality."""
-    payments = payment_schedule(sim.seed, sim.params.transactions, sim.params.miners).recent_payments(sim.now)
-    nodes = [agent for agent in sim.agents[: sim.params.miners] if isinstance(agent, (PayingMiner, PayingValidator))]
-    transfer_ids = [nodes[payment.payer].wallet.transfer_ids.get(payment.number, "") for payment in payments]
-    rows = []
-    ever_reverted: set[str] = set()
-    for node in nodes:
-        depths = _confirmation_depths(node, payments[0].time if payments else 0)
-        # A Casper FFG node never leaves a block that it has finalized, so its reorgs revert no settled payment.
-        reverted = set() if isinstance(node, Node) else _reverted_transfers(node, sim.params.confirmations)
-        ever_reverted |= reverted.intersection(transfer_ids)
-        required = node.tree.tip.height - node.final.height + 1 if isinstance(node, Node) else sim.params.confirmations
-        states = [
-            _payment_state(depths.get(transfer_id, 0), required, transfer_id in reverted) if transfer_id else NEVER_SENT
-            for transfer_id in transfer_ids
-        ]
-        rows.append(bytes(states))
-    return _ledgers_view(sim, payments, rows, len(ever_reverted), in_blocks=True)
+    """Return the view of the payments under proof of work or Casper FFG."""
+    return _ledgers_view(sim, queries.chain_states(sim), in_blocks=True)
 
 
-def count_reverted_since(sim: Simulation, since: int) -> int:
-    """Return the number of settled payments that proof of work has reverted on any node from `since` (µs) on."""
-    nodes = [agent for agent in sim.agents if isinstance(agent, PayingMiner)]
-    return len({one for node in nodes for one in _reverted_transfers(node, sim.params.confirmations, since)})
-
-
-def _payment_state(depth: int, required: int, was_reverted: bool) -> int:
-    """Return the index into `LEGEND` for a sent payment that has `depth` of the `required` confirmations."""
-    if depth >= max(1, required):
-        return RESETTLED if was_reverted else SETTLED
-    if not depth:
-        return REVERTED if was_reverted else PENDING
-    return REINCLUDED if was_reverted else IN_BLOCK
-
-
-@memoize()
 def pbft_ledgers(sim: Simulation) -> Ledgers:
-    """Return the payment states under PBFT, where a payment is pending until it is executed."""
-    payments = payment_schedule(sim.seed, sim.params.rate, sim.params.replicas).recent_payments(sim.now)
-    client = sim.agents[sim.params.replicas]
-    assert isinstance(client, Client)
-    timestamps = [client.request_timestamps.get(payment.number, 1 << 60) for payment in payments]
-    last_executed = [replica.bank.last_timestamp(client.id) for replica in cluster.replicas(sim)]
-    rows = [bytes([SETTLED if timestamp <= last else PENDING for timestamp in timestamps]) for last in last_executed]
-    return _ledgers_view(sim, payments, rows, 0, in_blocks=False)
+    """Return the view of the payments under PBFT."""
+    return _ledgers_view(sim, queries.pbft_states(sim), in_blocks=False)
 
 
-def majority_states(sim: Simulation, rows: Sequence[bytes]) -> list[int]:
-    """Return the most common state of each payment across the running nodes, or across all if none runs."""
-    rows = [row for node, row in enumerate(rows) if sim.lifecycle.is_up(node)] or rows
-    return [max(sorted(set(column)), key=column.count) for column in zip(*rows, strict=True)]
-
-
-def _confirmation_depths(node: Miner, since: int) -> dict[str, int]:
-    """Return the confirmations of each transfer in the node's active blocks from the time `since` (µs) on."""
-    tree = node.tree
-    depths: dict[str, int] = {}
-    for depth, block_id in enumerate(reversed(tree.active), 1):
-        record = tree.records[block_id]
-        if record.times[-1] < since:
-            break
-        for transfer in record.body.transfers:
-            depths[transfer.id] = depth
-    return depths
-
-
-def _reverted_transfers(node: Miner, confirmations: int, since: int = 0) -> set[str]:
-    """Return the ids of the transfers that had at least `confirmations` when a recent reorg reverted their block.
-
-    Reorgs before the time `since` (µs) are left out.
-    """
-    transfer_ids = set()
-    for reorg in [reorg for reorg in node.reorgs if reorg.time >= since]:
-        block_id = reorg.left
-        for depth in range(1, reorg.depth + 1):
-            record = node.tree.records.get(block_id)
-            if record is None:
-                break
-            if depth >= confirmations:
-                transfer_ids |= {transfer.id for transfer in record.body.transfers}
-            block_id = record.parent
-    return transfer_ids
-
-
-def _ledgers_view(
-    sim: Simulation, payments: Sequence[Payment], rows: Sequence[bytes], reverted: int, *, in_blocks: bool
-) -> Ledgers:
+def _ledgers_view(sim: Simulation, states: queries.PaymentStates, *, in_blocks: bool) -> Ledgers:
     """Build the view from one row of states per node, with totals by majority state."""
-    majority = majority_states(sim, rows)
-    waiting = [payment.time for payment, state in zip(payments, majority, strict=True) if state in (PENDING, REVERTED)]
-    settled = sum([state in (SETTLED, RESETTLED) for state in majority])
-    confirming = sum([state in (IN_BLOCK, REINCLUDED) for state in majority])
+    waiting, reverted = states.times_in(queries.PENDING, queries.REVERTED), states.reverted
+    settled = len(states.times_in(queries.SETTLED, queries.RESETTLED))
+    confirming = len(states.times_in(queries.IN_BLOCK, queries.REINCLUDED))
     age = (sim.now - waiting[0]) // SECOND if waiting else 0
     longest = f", up to {age}s" if age else ", no delay"  # similar widths keep the layout stable
     shares = [
@@ -127,15 +42,15 @@ def _ledgers_view(
     ]
     if in_blocks:
         shares.append(Share("in a block", confirming, "accent", "░"))
-    if unsent := majority.count(NEVER_SENT):
+    if unsent := states.majority.count(queries.NEVER_SENT):
         shares.append(Share("never sent", unsent, "dim", "–"))
-    count = len(rows)
+    count = len(states.rows)
     return Ledgers(
         title="payments",
         rows=tuple(sim.names[:count]),
         row_ids=tuple(range(count)),
-        times=tuple([payment.time for payment in payments]),
-        cells=tuple(rows),
+        times=states.times,
+        cells=states.rows,
         legend=LEGEND,
         shares=tuple(shares),
         outages=tuple([Stay(period.start, period.end, "partition", "bad") for period in partition_periods(sim)]),

@@ -1,13 +1,21 @@
-"""Queries about the nodes of a run: conflicting finalized checkpoints, and slashable validators."""
+"""Facts about a whole run: conflicting checkpoints, slashable validators, and the time to finality."""
 
 from itertools import combinations
 from typing import Any, cast
 
+from engine.declarations.counters import Count, SampleSet
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.hybrid.protocol.casper import slashable_validators
 from scenarios.hybrid.protocol.node import Node
+from scenarios.pow.protocol.chain import BlockRecord
+from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries.cluster import canonical_chain
+from scenarios.pow.queries.forks import found_at
+
+HIGHEST_FINALIZED = Count("highest finalized")  # the highest height that any node has finalized
+TIME_TO_FINALITY = SampleSet("time to finality")  # in seconds
+FINALITY_DELAY = SampleSet("finality delay")  # in blocks
 
 
 def nodes(sim: Simulation) -> list[Node[Any]]:
@@ -46,3 +54,15 @@ def slashable_share(sim: Simulation) -> float:
     """Return the offenders' share of the stake or seats."""
     weights = canonical_node(sim).weights
     return sum(weights.get(offender, 0) for offender in proven_offences(sim)) / max(1, sum(weights.values()))
+
+
+def mining_times(sim: Simulation, node: Miner, last: BlockRecord) -> list[int]:
+    """Return when each block up to `last` was mined (µs), above the highest checkpoint that any node has finalized."""
+    count = max(0, last.height - HIGHEST_FINALIZED.value(sim))
+    return [found_at(sim, record) for record in node.tree.ancestors(last, count)]
+
+
+def open_arrivals(sim: Simulation) -> list[int]:
+    """Return when each canonical block that no node has finalized was mined (µs)."""
+    node = canonical_node(sim)
+    return mining_times(sim, node, node.tree.tip)

@@ -7,20 +7,11 @@ from math import ceil
 
 from engine.base.duration import NEVER, SECOND, format_span
 from engine.base.plural import plural
-from engine.base.viewdata.main_view import Ledgers
 from engine.base.viewdata.panes import Headline
 from engine.declarations.work import work_of
 from engine.simulation import Simulation
 from engine.views.headline import COMMANDED
-from scenarios.finality.screen import (
-    NEVER_SENT,
-    RESETTLED,
-    SETTLED,
-    chain_ledgers,
-    count_reverted_since,
-    majority_states,
-    pbft_ledgers,
-)
+from scenarios.finality import queries
 from scenarios.pow.protocol.miner import Miner
 
 LAG_RANK = 0
@@ -43,7 +34,7 @@ def _outcome_headline(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[Hea
     before, after = period.before.work, period.repair.totals.work
     if not (is_recent and before and after and _has_resolved_forks(pow_sim, period.repaired)):
         return
-    reverted = count_reverted_since(pow_sim, period.repaired)
+    reverted = queries.count_reverted_since(pow_sim, period.repaired)
     loss = f"reverted {plural(reverted, 'settled payment')}" if reverted else "reverted no settled payment"
     settled, length = after.done - before.done, format_span(period.repaired - period.start.time)
     response = f"settled {settled:,} in the {length} of the fault" if settled else f"waited for {length}"
@@ -70,22 +61,14 @@ def _lag_headline(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[Headlin
 
     The lag is at most the age of the oldest payment that was sent on both sides and that only PBFT has settled.
     """
-    chain = chain_ledgers(pow_sim)
-    pbft = pbft_ledgers(pbft_sim)
-    states = zip(chain.times, majority_states(pow_sim, chain.cells), strict=True)
-    oldest_unsettled = min(
-        [time for time, state in states if state not in (NEVER_SENT, SETTLED, RESETTLED)], default=NEVER
-    )
-    if oldest_unsettled <= _settled_until(pbft_sim, pbft):
-        settled, reverted = (share.count for share in chain.shares[:2])
+    chain = queries.chain_states(pow_sim)
+    unsettled = chain.times_in(queries.PENDING, queries.IN_BLOCK, queries.REVERTED, queries.REINCLUDED)
+    oldest_unsettled = min(unsettled, default=NEVER)
+    settled_by_pbft = queries.pbft_states(pbft_sim).times_in(queries.SETTLED)
+    if oldest_unsettled <= max(settled_by_pbft, default=0):
+        settled, reverted = chain.times_in(queries.SETTLED, queries.RESETTLED), chain.reverted
         brief = f"Proof of work is now up to {ceil((pow_sim.now - oldest_unsettled) / SECOND)} s behind PBFT"
         if not settled:
-            brief = f"PBFT has settled {plural(pbft.shares[0].count, 'payment')}, proof of work none yet"
+            brief = f"PBFT has settled {plural(len(settled_by_pbft), 'payment')}, proof of work none yet"
         full = f"{brief}, and has reverted {plural(reverted, 'payment')}"
         yield Headline((full, brief) if reverted else (brief,), "dim", LAG_RANK)
-
-
-def _settled_until(sim: Simulation, view: Ledgers) -> int:
-    """Return the time (µs) of the last payment that most running nodes consider settled, or 0 if there is none."""
-    states = zip(view.times, majority_states(sim, view.cells), strict=True)
-    return max([time for time, state in states if state in (SETTLED, RESETTLED)], default=0)

@@ -18,6 +18,7 @@ from scenarios.finality.protocol import former_names
 from scenarios.hybrid.protocol.gadget import GadgetNode
 from scenarios.pbft.protocol.client import Client as PbftClient
 from scenarios.pbft.protocol.params import PbftParams
+from scenarios.pbft.protocol.replica import Replica
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.wallet import Wallet
 
@@ -133,6 +134,10 @@ class PayingValidator(GadgetNode):
     wallet_class = ScheduledWallet
     wallet: ScheduledWallet
     renamed_attributes = former_names.PAYING_MINER
+
+
+class Node(Replica):
+    """A PBFT replica with the role `node`, so that selectors match it on every side."""
 
 
 class Client(PbftClient):

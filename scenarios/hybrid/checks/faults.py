@@ -10,10 +10,10 @@ from scenarios.hybrid.protocol.casper import Vote
 from scenarios.hybrid.protocol.committee import Entry
 from scenarios.hybrid.protocol.gadget import GadgetNode
 from scenarios.hybrid.protocol.statements import Statement
+from scenarios.pow.checks.faults import MISBEHAVIOURS as POW_MISBEHAVIOURS
 from scenarios.pow.checks.faults import PrivateMining
 from scenarios.pow.protocol.chain import Block
 from scenarios.pow.protocol.messages import Headers, Inv
-from scenarios.pow.scenario import ProofOfWork
 
 
 class VotingFault(Misbehaviour):
@@ -106,5 +106,5 @@ MISBEHAVIOURS = (
     Surrounds(breaks=BROKEN_BY_CONFLICT, role="gadget-node"),
     Silent(breaks=("finality-follows", "paid")),
     Rewriter(breaks=()),
-    *[replace(attack, breaks=()) for attack in ProofOfWork.misbehaviours],
+    *[replace(attack, breaks=()) for attack in POW_MISBEHAVIOURS],
 )

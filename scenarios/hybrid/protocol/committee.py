@@ -24,6 +24,7 @@ from scenarios.pbft.protocol.embedded import EmbeddedReplica, embedded_params
 from scenarios.pbft.protocol.participant import Participant
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.protocol.strategy import StrategyFactory
 from scenarios.pow.protocol.wallet import Wallet
 
 # Each node acts as two PBFT clients, so that payments and stop requests do not wait for each other.
@@ -116,8 +117,10 @@ class CommitteeNode(Node[Entry]):
         timers={"ask again": "request timeout", GuestTimer: _format_guest_timer},
     )
 
-    def __init__(self, params: HybridParams, accounts: tuple[str, ...], power: float) -> None:
-        super().__init__(params, accounts, power)
+    def __init__(
+        self, params: HybridParams, accounts: tuple[str, ...], power: float, strategy_for: StrategyFactory
+    ) -> None:
+        super().__init__(params, accounts, power, strategy_for)
         self.group = embedded_params(params.window, timeout=params.interval / 2, latency=params.latency)
         self.committee = Committee()
         self.ledger = Ledger()

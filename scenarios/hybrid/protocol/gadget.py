@@ -9,6 +9,7 @@ from scenarios.hybrid.protocol.casper import CheckpointLink, FinalityTally, Slas
 from scenarios.hybrid.protocol.node import Node
 from scenarios.hybrid.protocol.params import HybridParams
 from scenarios.pow.protocol.chain import BlockRecord, short_id
+from scenarios.pow.protocol.strategy import StrategyFactory
 
 
 class GadgetNode(Node[Vote]):
@@ -27,8 +28,10 @@ class GadgetNode(Node[Vote]):
         formats={"agent: time": "votes_requested_at"},
     )
 
-    def __init__(self, params: HybridParams, accounts: tuple[str, ...], power: float) -> None:
-        super().__init__(params, accounts, power)
+    def __init__(
+        self, params: HybridParams, accounts: tuple[str, ...], power: float, strategy_for: StrategyFactory
+    ) -> None:
+        super().__init__(params, accounts, power, strategy_for)
         self.weights = params.stakes
         self.tally = FinalityTally()
         self.slasher = Slasher(params.checkpoint_every)

@@ -10,6 +10,7 @@ from scenarios.hybrid.protocol.params import HybridParams
 from scenarios.hybrid.protocol.statements import GetStatements, S, Statements
 from scenarios.pow.protocol.chain import Block, BlockRecord, short_id
 from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.protocol.strategy import StrategyFactory
 
 
 class Node(Miner, Generic[S]):
@@ -21,8 +22,10 @@ class Node(Miner, Generic[S]):
     params: HybridParams
     weights: Mapping[int, int]  # current voting weight by agent id
 
-    def __init__(self, params: HybridParams, accounts: tuple[str, ...], power: float) -> None:
-        super().__init__(params, accounts, power)
+    def __init__(
+        self, params: HybridParams, accounts: tuple[str, ...], power: float, strategy_for: StrategyFactory
+    ) -> None:
+        super().__init__(params, accounts, power, strategy_for)
         self.statements: Statements[S] = Statements()
         self.justified = self.final = self.tree.tip
         self.offences: dict[int, str] = {}  # the offences that it can prove, by agent id

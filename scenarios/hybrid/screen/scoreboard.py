@@ -7,5 +7,5 @@ from engine.declarations.scoreboard import ScoreboardSpec
 SCOREBOARD = ScoreboardSpec(
     latency=("time to finality", "to finality", "delay"),
     level="blocks not final",
-    metrics=("height", "justified_height", "conflicting", "slashable"),
+    metrics=("height",),
 )

@@ -4,7 +4,7 @@ from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.base.viewdata.main_view import Curve, MatrixCell, Plot, Poll, Polls, StageView, Words, at_least
+from engine.base.viewdata.main_view import Curve, MatrixCell, MessageKind, Plot, Poll, Polls, StageView, Words, at_least
 from engine.simulation import Simulation
 from scenarios.common.fault_bound import bound_warning, byzantine_agents
 from scenarios.hybrid.protocol.casper import is_supermajority
@@ -18,6 +18,8 @@ MAIN_VIEW_HEIGHT = at_least(15)  # the block tree and four rounds of signatures
 SHOWN_ROUNDS = 16  # epochs or batches
 LEGEND = (MatrixCell("·", "unsigned", "dim"), MatrixCell("●", "signed", "good"), MatrixCell("≠", "slashable", "bad"))
 UNSIGNED, SIGNED, SLASHABLE = range(len(LEGEND))
+MESSAGE_KINDS = (MessageKind("vote", "●", "good"), MessageKind("entry", "●", "good"), *pow_views.MESSAGE_KINDS)
+KEY_EVENTS = {**pow_views.KEY_EVENTS, "finalised": "finalized", "spurned": "branch ignored", "caught": "slashable"}
 
 
 def main_view(sim: Simulation) -> StageView:

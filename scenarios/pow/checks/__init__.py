@@ -1,1 +1,1 @@
-"""Invariants, metrics, theory and Byzantine behaviours."""
+"""Invariants, metrics, theory, attacks, and the observer that prunes old blocks."""

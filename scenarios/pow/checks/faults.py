@@ -13,13 +13,13 @@ A double-spender gives up when its chance of success falls below one in a millio
 from __future__ import annotations
 
 import math
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from msgspec.structs import replace
 
 from engine.base.portable_math import ln
-from engine.declarations.describe import kind_of_type
-from engine.declarations.misbehaviour import report_action, world_of
+from engine.declarations.describe import help_of, kind_of_type
+from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
 from engine.protocols.ledger import Transfer, account_of
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import (
@@ -32,11 +32,11 @@ from scenarios.pow.protocol.chain import (
     short_id,
 )
 from scenarios.pow.protocol.messages import Order
+from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.params import PowParams
 from scenarios.pow.protocol.strategy import Strategy
-
-if TYPE_CHECKING:
-    from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.queries import cluster, counters
+from scenarios.pow.queries.run import PowRun
 
 PRICE = 10  # of the merchant's goods
 ATTACK_FEE = 6  # above every random fee, so that miners include the transaction first
@@ -200,7 +200,7 @@ class DoubleSpender(PrivateMining):
 
     def may_begin_attempt(self, miner: Miner) -> bool:
         """Return whether the miner can start an attempt on its current tip."""
-        is_run_ending = 0 < miner.params.blocks <= world_of(miner).meters.value("mined")
+        is_run_ending = 0 < miner.params.blocks <= counters.MINED.value(world_of(miner))
         has_money = miner.tree.ledger.balance(miner.address) >= PRICE + ATTACK_FEE
         return not self.payment and not miner.wallet.outbox and has_money and not is_run_ending
 
@@ -295,6 +295,13 @@ class DoubleSpender(PrivateMining):
         self.begin_without_premine(miner)
 
 
+def double_spenders(sim: PowRun) -> list[int]:
+    """Return the ids of the miners with a double spend in progress, including crashed ones."""
+    return [
+        node.id for node in cluster.miners(sim) if isinstance(node.strategy, DoubleSpender) and node.strategy.payment
+    ]
+
+
 def hash_power_share(miner: Miner) -> float:
     """Return the miner's share of the hash power. A real miner can estimate the total from the block rate."""
     total = math.fsum(other.power for other in cast("list[Miner]", world_of(miner).alive()))
@@ -370,6 +377,7 @@ def default_victim(miner: Miner) -> int:
 
 
 ATTACKS: tuple[type[Strategy], ...] = (Selfish, DoubleSpender, Withholder, InvalidBlocks, InvalidTransactions)
+MISBEHAVIOURS = tuple([Misbehaviour(kind_of_type(attack), help_of(attack)) for attack in ATTACKS])
 
 
 def strategy_for(mode: str, params: PowParams) -> Strategy:

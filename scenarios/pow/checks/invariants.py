@@ -12,19 +12,18 @@ from engine.declarations.decorators import durability, liveness, safety
 from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.trace.trace import Noted
-from scenarios.pow.checks.metrics import BLOCK_INTERVAL, REVERTED_BLOCKS
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import BLOCK_REWARD, INITIAL_BALANCE, MAX_BLOCK_TRANSFERS, short_id, validate_block
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.params import PowParams
 from scenarios.pow.protocol.tree import BlockTree
+from scenarios.pow.queries import counters
 from scenarios.pow.queries.cluster import blocks_behind, burned_reward, miner, miners, pruned_totals, total_hash_power
 from scenarios.pow.queries.forks import fork_length, latest_forks, public_chain
 from scenarios.pow.queries.propagation import open_deliveries
 from scenarios.pow.queries.run import PowRun
 
 MAX_WAIT_BLOCKS = 20  # a funded transaction must be mined within this many blocks, unless they are full
-MISSED_IN_ECLIPSE = "missed in eclipse"  # the counter of the blocks that nodes lacked when their eclipses ended
 DOUBLE_SPENDS = ("double spend", "succeeded")  # the noun and the verb of a harm
 MISSED_BLOCKS = ("block", "missed by an eclipsed node")
 
@@ -41,11 +40,11 @@ def measure_work(sim: PowRun) -> Work:
         waiting,
         gap,
         harms,
-        "propagation",
+        counters.PROPAGATION.name,
         forks,
         fork_length=length,
         hash_power=total_hash_power(sim),
-        interval=BLOCK_INTERVAL,
+        interval=counters.BLOCK_INTERVAL.name,
         open_arrivals=open_deliveries,
     )
 
@@ -55,13 +54,12 @@ def count_harms(sim: PowRun) -> tuple[Harm, ...]:
 
     Healthy runs fork too, so each reverted block has the start of its fork.
     """
-    count = sim.meters.value
-    forks = tuple([start for (start,) in sim.meters.tables.get(REVERTED_BLOCKS, {}).values()])
+    forks = tuple([start for (start,) in sim.meters.tables.get(counters.REVERTED_BLOCKS.name, {}).values()])
     missing = sum([blocks_behind(sim, node) for node in miners(sim) if node.eclipsed_by])
     return (
-        Harm(*DOUBLE_SPENDS, count("defrauded"), is_fraud=True),
-        Harm(*MISSED_BLOCKS, count(MISSED_IN_ECLIPSE) + missing),
-        Harm("block", "reverted", count(REVERTED_BLOCKS), origins=forks),
+        Harm(*DOUBLE_SPENDS, counters.FRAUDS.value(sim), is_fraud=True),
+        Harm(*MISSED_BLOCKS, counters.MISSED_IN_ECLIPSE.value(sim) + missing),
+        Harm("block", "reverted", counters.REVERTED_BLOCKS.value(sim), origins=forks),
     )
 
 

@@ -5,14 +5,13 @@ from __future__ import annotations
 import math
 from collections.abc import Mapping
 from itertools import takewhile
-from typing import ClassVar
 
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND, seconds
 from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import counter, hears, metric, percentile
+from engine.declarations.decorators import Row, counter, hears, metric, percentile
 from engine.declarations.recent import Ratio
 from engine.declarations.sampled_metrics import Unsampled, measure_sampled
 from engine.declarations.scenario import Scenario
@@ -23,15 +22,13 @@ from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import expected_hashes, short_id
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.params import PowParams
-from scenarios.pow.queries import cluster
+from scenarios.pow.queries import cluster, counters
 from scenarios.pow.queries.cluster import miner, miners
 from scenarios.pow.queries.forks import record_end_of_fork
 from scenarios.pow.queries.propagation import open_deliveries
 from scenarios.pow.queries.run import PowRun
 
 WINDOW_BLOCKS = 20  # the recent window, in block intervals
-BLOCK_INTERVAL = "block interval"  # a distribution, with a value for each block that extends the longest public chain
-REVERTED_BLOCKS = "reverted blocks"  # a counter, and a table of the latest ones with the start of their forks
 REMEMBERED_REVERTED_BLOCKS = 256
 
 
@@ -39,28 +36,6 @@ class PowMetrics(Scenario):
     """The metrics and observers of `ProofOfWork`."""
 
     params: PowParams
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "height": "height",
-        "tx_confirmed": "confirmed",
-        "stale_rate": "stale rate",
-        "mean_block_interval": "block time",
-        "attacker_revenue": "attacker",
-        "double_spends_won": "frauds",
-        "difficulty": "difficulty",
-        "reorgs": "miner reorgs",
-        "tx_pending": "unconfirmed",
-        "propagation_p50": "propagation p50",
-        "blocks_mined": "blocks mined",
-        "max_reorg_depth": "deepest reorg",
-        "propagation_p90": "propagation p90",
-        "heights_forked": "forked",
-        "revenue_share": Unsampled("of main chain"),
-        "double_spends_tried": "double spends",
-        "rival_share": Unsampled("rival blocks"),
-        "hashes": Unsampled("hashes"),
-        "refused_blocks": Unsampled("bad blocks"),
-        "refused_transfers": Unsampled("bad tx"),
-    }
 
     def __init__(self, params: PowParams | None = None) -> None:
         super().__init__(params)
@@ -77,10 +52,11 @@ class PowMetrics(Scenario):
         other = next((tree for tree in trees if tree.id_at(height) not in (None, block_id)), None)
         if other is None:
             if not mined.hidden:
-                sim.meters.observe(BLOCK_INTERVAL, seconds(sim.now - sim.meters.observed_at.get(BLOCK_INTERVAL, 0)))
+                previous = sim.meters.observed_at.get(counters.BLOCK_INTERVAL.name, 0)
+                counters.BLOCK_INTERVAL.add(sim, seconds(sim.now - previous))
             sim.note(noted.agent, notes.Found(mined.block, height, mined.parent, mined.hidden))
             return
-        times = sim.meters.count("forks") if short_id(other.block_at(height).parent) == mined.parent else 0
+        times = counters.FORKS.add(sim) if short_id(other.block_at(height).parent) == mined.parent else 0
         behind = max(tree.tip.height for tree in trees) - height
         is_partitioned = bool(sim.network.cuts)
         rival = short_id(other.block_at(height).id)
@@ -100,18 +76,18 @@ class PowMetrics(Scenario):
         if miner_id == node.id or not 0 <= miner_id < len(sim.agents) or sim.agents[miner_id].mode != "honest":
             return
         if block_id in miner(sim, miner_id).mined_blocks:
-            sim.meters.observe("propagation", seconds(arrived - miner(sim, miner_id).mined_blocks[block_id][0]))
+            counters.PROPAGATION.add(sim, seconds(arrived - miner(sim, miner_id).mined_blocks[block_id][0]))
 
     @hears(notes.LeftBranch)
     def count_reorgs(self, sim: PowRun, noted: Noted[notes.LeftBranch]) -> None:
         """Count the reorgs of honest nodes, and report each unless another node has just made the same one."""
         if sim.agents[noted.agent].mode == "honest":
             data: notes.LeftBranch = noted.data
-            sim.meters.count("reorgs")
-            sim.meters.gauge("max reorg depth", max(data.depth, sim.meters.gauges.get("max reorg depth", 0)))
+            counters.REORGS.add(sim)
+            counters.MAX_REORG_DEPTH.set(sim, max(data.depth, counters.MAX_REORG_DEPTH.value(sim, 0)))
             record_end_of_fork(sim, miner(sim, noted.agent), data.depth)
             if not _was_just_reported(sim, data):
-                times = sim.meters.count(f"reorgs of {data.depth}")
+                times = counters.REPORTED_REORGS.per(data.depth).add(sim)
                 node = miner(sim, noted.agent)
                 old_priority, old_work = node.fork_choice_key(node.tree.records[node.reorgs[-1].left])
                 new_priority, new_work = node.fork_choice_key(node.tree.tip)
@@ -139,9 +115,14 @@ class PowMetrics(Scenario):
 
     # Metrics
 
-    blocks_mined = counter(notes.Mined, "valid blocks mined, including stale and private ones", unit="blocks")
+    blocks_mined = counter(
+        counters.MINED,
+        "valid blocks mined, including stale and private ones",
+        unit="blocks",
+        row=Row("blocks mined", place=11),
+    )
 
-    @metric(unit="blocks")
+    @metric(unit="blocks", row=Row("height", place=1))
     def height(self, sim: PowRun) -> int:
         """height of the canonical chain"""
         return cluster.canonical_chain(sim).tip.height
@@ -151,6 +132,7 @@ class PowMetrics(Scenario):
         "x = mean delay / mean time between mined blocks",
         is_share=True,
         recent=cluster.recent_stale_rate,
+        row=Row("stale rate", place=3),
     )
     def stale_rate(self, sim: PowRun) -> float | None:
         """share of mined blocks that are not on the canonical chain"""
@@ -162,18 +144,24 @@ class PowMetrics(Scenario):
         "x = mean delay / mean time between mined blocks",
         is_share=True,
         cumulative=True,
+        row=Row("forked", place=14),
     )
     def heights_forked(self, sim: PowRun) -> float | None:
         """share of canonical heights at which more than one block was mined"""
         counts = cluster.block_counts(sim)
         return counts.forked / counts.height if counts.height else None
 
-    reorgs = counter("reorgs", "chain reorganizations, summed over honest nodes", unit="times")
+    reorgs = counter(
+        counters.REORGS,
+        "chain reorganizations, summed over honest nodes",
+        unit="times",
+        row=Row("miner reorgs", place=8),
+    )
 
-    @metric(unit="blocks", cumulative=True)
+    @metric(unit="blocks", cumulative=True, row=Row("deepest reorg", place=12, summary_place=1))
     def max_reorg_depth(self, sim: PowRun) -> int:
         """most blocks that an honest node reverted in one reorg"""
-        return round(sim.meters.gauges.get("max reorg depth", 0))
+        return round(counters.MAX_REORG_DEPTH.value(sim, 0))
 
     @metric(
         unit="s",
@@ -181,31 +169,40 @@ class PowMetrics(Scenario):
         "s = a miner's share of the hash power; with retargeting every N blocks, "
         "N/(N−1) times the target, or N/(N−2) with retarget_intervals=minus-one",
         recent=Ratio(cluster.tip_time_and_height),
+        row=Row("block time", place=4),
     )
     def mean_block_interval(self, sim: PowRun) -> float | None:
         """mean time between blocks of the canonical chain"""
         return cluster.block_counts(sim).mean_block_interval
 
-    @metric(unit="hashes")
+    @metric(unit="hashes", row=Row("difficulty", place=7, secondary_if=lambda params: not params.retarget))
     def difficulty(self, sim: PowRun) -> float:
         """expected hashes needed for the next block"""
         return float(expected_hashes(cluster.canonical_chain(sim).tip.next_target))
 
     propagation_p50 = percentile(
-        "propagation", 0.5, "median time for a block to reach a node", open_arrivals=open_deliveries
+        counters.PROPAGATION.name,
+        0.5,
+        "median time for a block to reach a node",
+        open_arrivals=open_deliveries,
+        row=Row("delay p50", place=10),
     )
     propagation_p90 = percentile(
-        "propagation", 0.9, "90th percentile of the time for a block to reach a node", open_arrivals=open_deliveries
+        counters.PROPAGATION.name,
+        0.9,
+        "90th percentile of the time for a block to reach a node",
+        open_arrivals=open_deliveries,
+        row=Row("delay p90", place=13),
     )
 
-    @metric(unit="tx", cumulative=True)
+    @metric(unit="tx", cumulative=True, row=Row("confirmed", place=2, summary_place=3))
     def tx_confirmed(self, sim: PowRun) -> int:
         """transactions on the canonical chain with the required confirmations"""
         chain = cluster.canonical_chain(sim)
         height = chain.tip.height - self.params.confirmations + 1
         return chain.miner.tree.block_at(height).transfers if height > 0 else 0
 
-    @metric(unit="tx")
+    @metric(unit="tx", row=Row("unconfirmed", place=9, summary_place=2))
     def tx_pending(self, sim: PowRun) -> int:
         """transactions sent but not yet confirmed, including those in the blocks of other branches"""
         chain = cluster.canonical_chain(sim)
@@ -213,29 +210,37 @@ class PowMetrics(Scenario):
         waiting = sum([max(0, node.wallet.signed_count - included(node.address)) for node in miners(sim)])
         return waiting + chain.tip.transfers - self.tx_confirmed(sim)
 
-    @metric(unit="hashes", cumulative=True)
+    @metric(unit="hashes", cumulative=True, row=Row(Unsampled("hashes"), place=18))
     def hashes(self, sim: PowRun) -> int:
         """hashes computed by all miners; the expected number if mining is sampled"""
         return round(math.fsum(node.hashes_done() for node in miners(sim)))
 
-    @metric(is_share=True, cumulative=True)
+    @metric(is_share=True, cumulative=True, row=Row(Unsampled("of main chain"), place=15))
     def revenue_share(self, sim: PowRun) -> dict[str, float]:
         """each miner's share of the canonical blocks"""
         return {node.name: cluster.revenue_share(sim, [node.id]) for node in miners(sim)}
 
-    @metric(theory="Eyal & Sirer 2014, equation 8, for a selfish miner", is_share=True, cumulative=True)
+    @metric(
+        theory="Eyal & Sirer 2014, equation 8, for a selfish miner",
+        is_share=True,
+        cumulative=True,
+        row=Row("attacker", place=5),
+    )
     def attacker_revenue(self, sim: PowRun) -> float | None:
         """the attackers' share of the canonical blocks"""
         attackers = cluster.attackers(sim)
         return cluster.revenue_share(sim, attackers) if attackers and cluster.block_counts(sim).height else None
 
-    double_spends_tried = counter(notes.DoubleSpend, "double-spend attempts", unit="times")
+    double_spends_tried = counter(
+        counters.DOUBLE_SPENDS_TRIED, "double-spend attempts", unit="times", row=Row("double spends", place=16)
+    )
     double_spends_won = counter(
-        notes.Defrauded,
+        counters.FRAUDS,
         "double spends that reverted a payment after the merchant shipped",
         unit="times",
         theory="I_{4q(1−q)}(z, ½) of the completed attempts with one premined block, q = the attacker's share of the "
         "hash power, z = confirmations, I = the regularized incomplete beta function: Grunspan & Pérez-Marco 2018",
+        row=Row("frauds", place=6),
     )
 
     @metric(
@@ -243,26 +248,36 @@ class PowMetrics(Scenario):
         "M = 1/Σ s², s = a miner's share of the hash power, x = delay / mean time between mined blocks",
         is_share=True,
         cumulative=True,
+        row=Row(Unsampled("rival blocks"), place=17),
     )
     def rival_share(self, sim: PowRun) -> float | None:
         """share of blocks after which another miner found a block within one network delay"""
         return cluster.rival_share(sim, round(self.params.latency * SECOND))
 
-    refused_blocks = counter(notes.RefusedBlock, "rejections of invalid blocks, summed over nodes", unit="times")
-    refused_transfers = counter(notes.RefusedTransfer, "rejections of transactions, summed over nodes", unit="times")
+    refused_blocks = counter(
+        notes.RefusedBlock,
+        "rejections of invalid blocks, summed over nodes",
+        unit="times",
+        row=Row(Unsampled("bad blocks")),
+    )
+    refused_transfers = counter(
+        counters.REFUSED_TRANSFERS,
+        "rejections of transactions, summed over nodes",
+        unit="times",
+        row=Row(Unsampled("bad tx")),
+    )
 
     def sample(self, sim: PowRun) -> Mapping[str, float]:
         """Return the sampled metrics. Counts stay integers, which the default would convert."""
         return {name: value for name, value in measure_sampled(self, sim).items() if isinstance(value, (int, float))}
 
     def metric_views(self, sim: PowRun) -> tuple[MetricView, ...]:
-        """Return the rows. Those of an attack are secondary without one, and so is a constant difficulty."""
+        """Return the rows. Those of an attack are secondary until there is one."""
         rows = {row.name: row for row in super().metric_views(sim)}
         params = self.params
         applies = {
             "attacker_revenue": params.attacker != "none" or rows["attacker_revenue"].value != NO_VALUE,
             "double_spends_won": params.attacker == "double-spend" or rows["double_spends_tried"].value != "0",
-            "difficulty": params.retarget > 0,
         }
         with_luck = [replace(row, luck="mining") for row in rows.values()]
         return with_secondary(with_luck, [name for name in applies if not applies[name]])
@@ -277,13 +292,13 @@ def _was_just_reported(sim: PowRun, reorg: notes.LeftBranch) -> bool:
 
 def _count_reverted_blocks(sim: PowRun, node: Miner, depth: int) -> None:
     """Count the blocks that the latest reorg of `node` has reverted, unless another node has reverted them before."""
-    seen, records = sim.meters.tables.setdefault(REVERTED_BLOCKS, {}), node.tree.records
+    seen, records = sim.meters.tables.setdefault(counters.REVERTED_BLOCKS.name, {}), node.tree.records
     branch = [records[node.reorgs[-1].left]]
     while len(branch) < depth and branch[-1].parent in records:
         branch.append(records[branch[-1].parent])
     for key in [int.from_bytes(record.id, "big") for record in branch]:
         if key not in seen:
             seen[key] = (branch[-1].times[-1],)
-            sim.meters.count(REVERTED_BLOCKS)
+            counters.REVERTED_BLOCKS.add(sim)
     while len(seen) > REMEMBERED_REVERTED_BLOCKS:
         del seen[next(iter(seen))]

@@ -22,7 +22,7 @@ from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import BlockRecord
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.params import PowParams
-from scenarios.pow.queries import cluster
+from scenarios.pow.queries import cluster, counters
 from scenarios.pow.queries.cluster import FoundBlock
 from scenarios.pow.queries.run import PowRun
 
@@ -39,7 +39,7 @@ class PowPruning(Scenario):
     def prune_old_blocks(self, sim: PowRun, noted: Noted[notes.Mined]) -> None:
         """Move the root of every node's block tree forward, and add the discarded blocks to the totals."""
         retain = self.params.retain
-        if not retain or sim.meters.value("mined") % max(1, retain // PRUNINGS_PER_WINDOW):
+        if not retain or counters.MINED.value(sim) % max(1, retain // PRUNINGS_PER_WINDOW):
             return
         nodes = _present_nodes(sim)
         blocks = cluster.collect_blocks(sim)

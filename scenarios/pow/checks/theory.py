@@ -7,13 +7,15 @@ curve. Payments do not affect how blocks are found, propagated or chosen.
 from __future__ import annotations
 
 import math
+from collections.abc import Mapping
+from typing import Any
 
 from engine.base.viewdata.formatting import format_decimal, format_metric
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
-from scenarios.pow.checks import formulas
+from scenarios.pow.checks import faults, formulas
 from scenarios.pow.protocol.chain import success_probability, target_for_bits
 from scenarios.pow.protocol.params import PowParams
-from scenarios.pow.queries import cluster
+from scenarios.pow.queries import cluster, counters
 from scenarios.pow.queries.run import PowRun
 
 LOAD_COMMANDS = ("pay",)
@@ -41,7 +43,7 @@ NEGLIGIBLE_DELAY = 0.02  # as a fraction of the block interval; the attack formu
 RELAY_HOPS = 3  # message delays per relayed block: inv, get-data, block
 
 
-def theories(sim: PowRun) -> dict[str, Theory]:
+def theories(sim: PowRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
     """Return the theoretical value of each metric that has one, by metric name."""
     constant = Theory(1.0 / success_probability(target_for_bits(sim.params.bits)))
     return {
@@ -83,12 +85,12 @@ def attacker_revenue(sim: PowRun) -> Theory:
 def double_spends_won(sim: PowRun) -> Theory:
     """Return the expected number of successes among the completed double-spend attempts."""
     params = sim.params
-    tried = sim.meters.value("double-spend")
+    tried = counters.DOUBLE_SPENDS_TRIED.value(sim)
     if params.attacker != "double-spend":
         return Theory(withheld="it assumes attacker=double-spend" if tried else "")
     if withheld := _violated_attack_assumption(sim):
         return Theory(withheld=withheld)
-    ended = tried - len(cluster.double_spenders(sim))
+    ended = tried - len(faults.double_spenders(sim))
     value = formulas.double_spend_probability(params.attacker_share, params.confirmations, params.premined) * ended
     nakamoto = formulas.nakamoto_estimate(params.attacker_share, params.confirmations) * ended
     estimate = f" (Nakamoto's estimate {format_decimal(nakamoto, 2)})" if params.premined else ""
@@ -113,8 +115,7 @@ def _fork_theories(sim: PowRun) -> list[Theory]:
         or first_false_premise(network)
     )
     changed = broken_premise(sim.disturbed, LOAD_COMMANDS)
-    propagation = sim.meters.distributions.get("propagation")
-    delay = None if propagation is None else propagation.mean
+    delay = counters.PROPAGATION.mean(sim)
     if withheld or delay is None or not (shares := [*cluster.hash_power_shares(sim).values()]):
         return [Theory(withheld=withheld or changed)] * 3
     find_interval = params.interval
@@ -142,7 +143,7 @@ def _violated_retarget_assumption(params: PowParams) -> str:
 def _violated_attack_assumption(sim: PowRun) -> str:
     """Return the violated assumption of the attack formulas, or "". Each block must arrive before the next is found."""
     params = sim.params
-    median_delay = sim.meters.percentile("propagation", 0.5)
+    median_delay = sim.meters.percentile(counters.PROPAGATION.name, 0.5)
     if max(params.latency, (median_delay or 0.0) / RELAY_HOPS) > NEGLIGIBLE_DELAY * params.interval:
         return "it assumes negligible propagation delay"
     if params.loss:

@@ -19,6 +19,7 @@ from scenarios.pow.commentary.why.hash_power import explain_revenue
 from scenarios.pow.commentary.why.rules import explain_note
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.queries import counters
 from scenarios.pow.queries.cluster import blocks_behind, canonical_chain, hash_power_shares, miner, running_miners
 from scenarios.pow.queries.run import PowRun
 
@@ -110,7 +111,7 @@ def _score_texts(sim: PowRun, node: Miner) -> tuple[str, ...]:
             brief = f"{node.name} has sent {plural(sent, 'invalid block')}"
             return f"{brief}; the chain has none of them", f"The chain has no invalid block of {node.name}"
         case faults.InvalidTransactions():
-            rejections = plural(count_during_attack(sim, node, "refused-transfer"), "rejection")
+            rejections = plural(count_during_attack(sim, node, counters.REFUSED_TRANSFERS.name), "rejection")
             brief = f"The chain has no invalid transaction of {node.name}"
             return f"{brief}; {rejections} by nodes so far", brief
     return ()

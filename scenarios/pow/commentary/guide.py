@@ -2,7 +2,6 @@
 
 import math
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, cast
 
 from engine.base.duration import SECOND, format_duration
 from engine.base.viewdata.chart_guides import BLOCK_TREE, LINE_CHART, STACKED_BAR
@@ -13,9 +12,6 @@ from scenarios.pow.commentary.stories.partition import Partition
 from scenarios.pow.commentary.stories.slow_network import SlowNetwork
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
-
-if TYPE_CHECKING:
-    from scenarios.pow.scenario import ProofOfWork
 
 MAX_BLOCKS = 80  # block intervals that an effect may take
 MAJORITY, SMALL_SHARE = 0.8, 0.15  # of the hash power
@@ -84,7 +80,7 @@ def faults_to_try(sim: PowRun) -> Iterator[FaultToTry]:
     if len(honest) > 1:
         share = honest[-1].power / total
         if share > 0.5:  # the fault is active
-            share = cast("ProofOfWork", sim.scenario).hash_power_of(honest[-1].id + 1)
+            share = params.hash_power_of(honest[-1].id + 1)
         yield _majority_attack(honest[-1].name, honest[0].name, share, timeout)
 
 

@@ -10,7 +10,6 @@ from engine.protocols.ledger import LazyLedger, Transfer, account_of
 from engine.protocols.ledger import transfer as signed_transfer
 from engine.protocols.mempool import Mempool
 from engine.protocols.signing import secret_key
-from scenarios.pow.checks.faults import strategy_for
 from scenarios.pow.protocol import chain, former_names, notes
 from scenarios.pow.protocol.chain import Block, BlockRecord, short_id
 from scenarios.pow.protocol.merchant import Merchant
@@ -18,7 +17,7 @@ from scenarios.pow.protocol.messages import GetData, Inv, Order
 from scenarios.pow.protocol.mining import BlockSearch
 from scenarios.pow.protocol.params import PowParams
 from scenarios.pow.protocol.relay import FullNode
-from scenarios.pow.protocol.strategy import Strategy
+from scenarios.pow.protocol.strategy import Strategy, StrategyFactory
 from scenarios.pow.protocol.transactions import TransferRelay
 from scenarios.pow.protocol.tree import BlockTree, TipChange
 from scenarios.pow.protocol.wallet import Wallet
@@ -27,7 +26,8 @@ from scenarios.pow.protocol.wallet import Wallet
 class Miner(FullNode):
     """A node that mines on its tip, relays transactions, pays from its `wallet` and sells through its `merchant`.
 
-    Its `strategy` decides what to mine, publish and pay, so no other part contains attack code.
+    Its `strategy` decides what to mine, publish and pay, so no other part contains attack code. The scenario
+    passes `strategy_for`, which creates the strategy of each Byzantine mode.
     """
 
     durable: ClassVar[tuple[str, ...]] = (
@@ -64,8 +64,11 @@ class Miner(FullNode):
         timer_aliases={"tick": "find"},
     )
 
-    def __init__(self, params: PowParams, accounts: tuple[str, ...], power: float) -> None:
+    def __init__(
+        self, params: PowParams, accounts: tuple[str, ...], power: float, strategy_for: StrategyFactory
+    ) -> None:
         super().__init__(params)
+        self._strategy_for = strategy_for
         self._accounts = accounts
         self.mempool = Mempool()
         self.transfer_relay = TransferRelay()
@@ -238,7 +241,7 @@ class Miner(FullNode):
         """Switch to the strategy for `mode` if the mode has changed."""
         if self.mode != self.active_mode:
             self.active_mode = self.mode
-            self.set_strategy(strategy_for(self.mode, self.params))
+            self.set_strategy(self._strategy_for(self.mode, self.params))
 
     def set_strategy(self, strategy: Strategy) -> None:
         """Replace the current strategy and resume mining."""

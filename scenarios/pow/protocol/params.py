@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+from functools import lru_cache
 from typing import Annotated, ClassVar, Literal
 
 from engine.declarations.ignored_params import Ignored
@@ -9,6 +11,7 @@ from engine.declarations.params import NetworkParams, param
 from scenarios.common.overridden import overridden_warning
 
 CLOSE_RACE_SHARE = 0.47  # from this share, a losing double spender mines for some 2,000 blocks before it gives up
+MAX_REAL_BITS = 26  # a real search takes about half a minute per block at this difficulty
 
 
 class PowParams(NetworkParams, frozen=True, kw_only=True):
@@ -74,6 +77,21 @@ class PowParams(NetworkParams, frozen=True, kw_only=True):
         Ignored("gamma", unless={"attacker": "selfish"}, commands=("byzantine",)),
     )
 
+    def hash_power_of(self, number: int) -> float:
+        """Return a miner's hash power as a fraction of the initial total. Miners that join later get the average."""
+        count = self.miners
+        share = 1.0
+        if number > count:
+            return 1.0 / count
+        if self.attacker != "none":
+            if number == count:
+                return self.attacker_share
+            count -= 1
+            share = 1.0 - self.attacker_share
+        if self.hashpower == "equal":
+            return share / count
+        return share / number / _harmonic_number(count)
+
     def input_warnings(self) -> tuple[str, ...]:
         used = max(self.retain, self.confirmations) if self.retain else 0
         warnings = overridden_warning(
@@ -91,3 +109,9 @@ class PowParams(NetworkParams, frozen=True, kw_only=True):
             f"attacker_share={self.attacker_share:g} gives the attacker at least half of the hash power, so it can "
             "revert any block, and transactions may never be confirmed",
         )
+
+
+@lru_cache(maxsize=16)
+def _harmonic_number(count: int) -> float:
+    """Return 1 + 1/2 + … + 1/`count`. Cached, because every miner's hash power needs it."""
+    return math.fsum(1.0 / rank for rank in range(1, count + 1))

@@ -1,13 +1,15 @@
-"""The decisions of an honest miner (Nakamoto 2008, section 5). The attacks in `faults.py` override them."""
+"""The decisions of an honest miner (Nakamoto 2008, section 5). Each attack overrides some of them."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
 
 from engine.protocols.ledger import Transfer
 from scenarios.pow.protocol.chain import MAX_BLOCK_TRANSFERS, Block, BlockRecord
+from scenarios.pow.protocol.params import PowParams
 from scenarios.pow.protocol.relay import FullNode
 
 if TYPE_CHECKING:
@@ -43,3 +45,7 @@ class Strategy(Struct):
     def make_payment(self, miner: Miner, payee: str, amount: int, fee: int) -> None:
         """Make a scheduled payment to the agent named `payee`."""
         miner.wallet.make_payment(miner, payee, amount, fee)
+
+
+StrategyFactory = Callable[[str, PowParams], Strategy]
+"""Creates the strategy for a mode, such as `honest`."""

@@ -14,9 +14,9 @@ from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import NORMAL_SLOWNESS
 from engine.views.memoize import memoize
 from engine.views.stopped import running
-from scenarios.pow.checks.faults import DoubleSpender
 from scenarios.pow.protocol.chain import BLOCK_REWARD, BlockRecord
 from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.queries import counters
 from scenarios.pow.queries.run import PowRun
 
 ATTACKER_MODES = ("selfish", "double-spender", "withholder", "invalid-blocks")
@@ -209,7 +209,7 @@ def _forked_heights(blocks: list[FoundBlock]) -> int:
 
 def mined_count(sim: PowRun, node: Miner) -> int:
     """Return the number of valid blocks that `node` has mined, including pruned ones."""
-    return len(node.mined_blocks) + sim.meters.value(f"pruned by {node.id}")
+    return len(node.mined_blocks) + counters.PRUNED_MINED.per(node.id).value(sim)
 
 
 def rival_share(sim: PowRun, window: int) -> float | None:
@@ -239,27 +239,26 @@ def _found_time(block: FoundBlock) -> int:
 
 def count_pruned(sim: PowRun, blocks: list[FoundBlock], count: int, window: int) -> None:
     """Add the first `count` of `blocks` to the totals, before they are pruned. `window` is as in `rival_share`."""
-    meters = sim.meters
     tree = miner(sim, sim.present()[0]).tree
     for block in blocks[:count]:
-        meters.count(f"pruned by {block.miner}")
+        counters.PRUNED_MINED.per(block.miner).add(sim)
         if tree.is_active_id(block.id, block.height):
-            meters.count(f"pruned canonical by {block.miner}")
-            meters.count("pruned burned", burned_reward(tree.records[block.id]))
-    meters.count("pruned forked", _forked_heights(blocks[:count]))
-    meters.count("pruned rivalled", _count_rivalled(blocks, count, window))
+            counters.PRUNED_CANONICAL.per(block.miner).add(sim)
+            counters.PRUNED_BURNED.add(sim, burned_reward(tree.records[block.id]))
+    counters.PRUNED_FORKED.add(sim, _forked_heights(blocks[:count]))
+    counters.PRUNED_RIVALLED.add(sim, _count_rivalled(blocks, count, window))
 
 
 def pruned_totals(sim: PowRun) -> PrunedTotals:
     """Return the totals that `count_pruned` has accumulated."""
-    value = sim.meters.value
-    agents = range(len(sim.agents)) if "pruned forked" in sim.meters.counters else ()  # set by the first pruning
+    has_pruned = counters.PRUNED_FORKED.name in sim.meters.counters
+    agents = range(len(sim.agents)) if has_pruned else ()
     return PrunedTotals(
-        mined=Counter({agent: value(f"pruned by {agent}") for agent in agents}),
-        canonical=Counter({agent: value(f"pruned canonical by {agent}") for agent in agents}),
-        forked=value("pruned forked"),
-        rivalled=value("pruned rivalled"),
-        burned=value("pruned burned"),
+        mined=Counter({agent: counters.PRUNED_MINED.per(agent).value(sim) for agent in agents}),
+        canonical=Counter({agent: counters.PRUNED_CANONICAL.per(agent).value(sim) for agent in agents}),
+        forked=counters.PRUNED_FORKED.value(sim),
+        rivalled=counters.PRUNED_RIVALLED.value(sim),
+        burned=counters.PRUNED_BURNED.value(sim),
     )
 
 
@@ -287,11 +286,6 @@ def revenue_share(sim: PowRun, agents: list[int]) -> float:
     """Return the fraction of canonical blocks that `agents` mined."""
     counts = block_counts(sim)
     return sum(counts.canonical[agent] for agent in agents) / max(1, counts.height)
-
-
-def double_spenders(sim: PowRun) -> list[int]:
-    """Return the ids of the miners with a double spend in progress, including crashed ones."""
-    return [node.id for node in miners(sim) if isinstance(node.strategy, DoubleSpender) and node.strategy.payment]
 
 
 @memoize()

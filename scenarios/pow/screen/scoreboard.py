@@ -31,5 +31,4 @@ SCOREBOARD = ScoreboardSpec(
     latency=("propagation time", "propagation", "delay"),
     margin=_margin,
     gauges=(PresentCount(("stale blocks", "stale"), lambda sim: cluster.block_counts(sim).stale, is_total=True),),
-    metrics=("max_reorg_depth", "tx_pending", "tx_confirmed"),
 )

@@ -75,6 +75,16 @@ MESSAGE_KINDS = (
     MessageKind("block", "■"),
     MessageKind("transfer", "◇", "violet"),
 )
+KEY_EVENTS = {
+    "defrauded": "payment reverted",
+    "revealed": "blocks published",
+    "double-spend-ends": "attack abandoned",
+    "eclipsed": "eclipse",
+    "released": "eclipse ended",
+    "hashpower": "hash power changed",
+    "found": "block mined",
+    "overruled": "reorg to checkpoint",
+}
 
 
 def miner_mark(sim: PowRun, agent: int) -> str:
@@ -398,7 +408,7 @@ def stale_or_revenue_chart(sim: PowRun) -> Plot:
     end = max(times[-1] if times else 0.0, params.interval)
     if expected:
         curves.append(Curve("theory", times, expected, theory=True))
-    if attackers and theory.theories(sim)[name].value is not None:
+    if attackers and theory.attacker_revenue(sim).value is not None:
         curves.append(Curve("hash power", (0.0, end), (params.attacker_share,) * 2, theory=True))
     highest = max([*values, *filter(math.isfinite, expected), 0.05])
     return Plot(title, "s", title, tuple(curves), (0.0, end), (0.0, min(1.0, 1.2 * highest)), percent=True)

@@ -21,8 +21,9 @@ from engine.base.errors import CommandError
 from engine.base.viewdata.main_view import Chain, Ledgers, StageView
 from engine.simulation import Simulation
 from scenarios.common.side_by_side import SideBySide
+from scenarios.finality.queries import NEVER_SENT, PENDING, REINCLUDED, RESETTLED, REVERTED, SETTLED
 from scenarios.finality.scenario import Finality
-from scenarios.finality.screen import LEGEND, NEVER_SENT, PENDING, REINCLUDED, RESETTLED, REVERTED, SETTLED
+from scenarios.finality.screen import LEGEND
 from scenarios.hybrid.checks.faults import Silent as SilentValidator
 from scenarios.launch import launch_sides
 from tests.support.app import Clock, open_live_screen, press, screen_text

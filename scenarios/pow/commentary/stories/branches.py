@@ -12,7 +12,7 @@ from engine.protocols.ledger import Transfer
 from engine.views.memoize import memoize
 from scenarios.pow.protocol.chain import BlockRecord
 from scenarios.pow.protocol.miner import Miner
-from scenarios.pow.queries import cluster
+from scenarios.pow.queries import cluster, counters
 from scenarios.pow.queries.run import PowRun
 
 MAX_LIST_CELLS = 12  # of the numbers of a side's miners
@@ -59,7 +59,7 @@ class Branch(NamedTuple):
 Branches = tuple[Branch, Branch]
 
 
-@memoize(lambda sim: (sim.restores, sim.meters.value("mined")))
+@memoize(lambda sim: (sim.restores, counters.MINED.value(sim)))
 def mined_records(sim: PowRun) -> dict[bytes, BlockRecord]:
     """Return every block that has not been pruned by id, with each parent before its children."""
     nodes = cluster.miners(sim)

@@ -10,10 +10,10 @@ from engine.base.errors import CommandError
 from engine.declarations.misbehaviour import world_of
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.pow.checks.faults import DoubleSpender, give_up_deficit
+from scenarios.pow.checks.faults import DoubleSpender, double_spenders, give_up_deficit
 from scenarios.pow.protocol.chain import BLOCK_REWARD, INITIAL_BALANCE
 from scenarios.pow.protocol.miner import Miner
-from scenarios.pow.queries.cluster import attackers, block_counts, canonical_chain, double_spenders, miners
+from scenarios.pow.queries.cluster import attackers, block_counts, canonical_chain, miners
 from swarmscope import simulate
 from tests.scenarios.pow.support import child_of, idle_miner, mine_blocks, quiet_run, receive_blocks
 from tests.support.handlers import expire

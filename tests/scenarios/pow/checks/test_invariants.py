@@ -69,7 +69,7 @@ class Gullible(Miner):
 class WithGullible(ProofOfWork):
     def create(self, name: str, role: str) -> Miner:
         kind = Gullible if name == "miner-2" else Miner
-        return kind(self.params, self.genesis_accounts(), self.hash_power_of(int(name.rpartition("-")[2])))
+        return self.create_miner(kind, name)
 
 
 def test_valid_chain_names_a_node_that_follows_an_invalid_block() -> None:
@@ -203,7 +203,7 @@ class WithOdd(ProofOfWork):
 
     def create(self, name: str, role: str) -> Miner:
         kind = self.odd if name == "miner-2" else Miner
-        return kind(self.params, self.genesis_accounts(), self.hash_power_of(int(name.rpartition("-")[2])))
+        return self.create_miner(kind, name)
 
 
 class WithStubborn(WithOdd):

@@ -117,7 +117,7 @@ class Forgetful(Miner):
 class WithForgetful(ProofOfWork):
     def create(self, name: str, role: str) -> Miner:
         kind = Forgetful if name == "miner-1" else Miner
-        return kind(self.params, self.genesis_accounts(), self.hash_power_of(int(name.rpartition("-")[2])))
+        return self.create_miner(kind, name)
 
 
 @pytest.mark.integration
