@@ -7,7 +7,7 @@ import re
 import pytest
 
 from engine.declarations.compliance.derivation import protocol_of
-from engine.declarations.display import AgentDisplay
+from engine.declarations.display import AgentDisplay, receiver_rule
 from engine.declarations.labels import display_of, is_declared
 from engine.declarations.messages import Wrapped
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
@@ -95,7 +95,7 @@ def test_every_kind_of_the_protocol_has_a_label_a_rule_and_a_meaning_for_each_fi
         for kind in kinds:
             display = display_of(kind)
             assert is_declared(kind), f"give {kind} a MessageDisplay"
-            assert display.rule.endswith("."), f"give the display of {kind} a `rule` that is a sentence"
+            assert receiver_rule(display, sim.params).endswith("."), f"make the `rule` of {kind} a sentence"
             assert bool(display.label) != issubclass(kind, Wrapped), kind
             explained = {field.path.partition(".")[0] for field in display.fields}
             assert set(kind.__struct_fields__) - explained <= ({"content"} if not display.label else set()), kind

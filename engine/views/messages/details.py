@@ -10,6 +10,7 @@ from engine.base.duration import SECOND, spaced_duration
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import Item, MessageDetails
 from engine.declarations.describe import kind_of
+from engine.declarations.display import receiver_rule
 from engine.declarations.envelope import ENVELOPE_DISPLAYS, Envelope
 from engine.declarations.labels import display_of, is_declared
 from engine.runtime.events import IN_FLIGHT, KIND, NOBODY, SOURCE, TARGET, Event, Kind
@@ -65,7 +66,7 @@ def message_details(sim: Simulation, event: Event, index: int) -> MessageDetails
         is_delivered=index > 0 and kind in (Kind.DELIVER, Kind.ENVELOPE),
         purpose=_purpose(type(content)),
         fields=(*([Item("content", words)] if words else []), *map(_field_item, summary.field_values())),
-        rule=" ".join(filter(None, map(_rule, summary.layers()))),
+        rule=" ".join(filter(None, [_rule(layer, sim.params) for layer in summary.layers()])),
     )
 
 
@@ -77,8 +78,9 @@ def _purpose(kind: type) -> str:
     return text.replace("`", "")
 
 
-def _rule(layer: object) -> str:
-    return ENVELOPE_DISPLAYS[layer.purpose].rule if isinstance(layer, Envelope) else display_of(type(layer)).rule
+def _rule(layer: object, params: object) -> str:
+    display = ENVELOPE_DISPLAYS[layer.purpose] if isinstance(layer, Envelope) else display_of(type(layer))
+    return receiver_rule(display, params)
 
 
 def _field_item(one: FieldValue) -> Item:
