@@ -190,7 +190,7 @@ class Colluder(Equivocator):
             colluders = self.live_colluders(agent)
             if message.replica in colluders:
                 self.vote_in_all_phases(agent, message)
-            elif len(colluders) > agent.params.f and not agent.view_pending:
+            elif len(colluders) >= agent.params.quorums.join and not agent.view_pending:
                 next_views = range(agent.view + 1, agent.view + 1 + agent.n)
                 agent.start_view_change(next(view for view in next_views if agent.primary_of(view) in colluders))
         return message

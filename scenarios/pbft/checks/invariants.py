@@ -222,7 +222,7 @@ class PbftInvariants(Scenario):
         """a correct replica discards its log only up to a checkpoint that 2f+1 replicas have reached (§4.3)"""
         seq, byzantine = noted.data.seq, sim.lifecycle.misbehaved
         reached = sum([one.last_executed >= seq or one.id in byzantine for one in cluster.replicas(sim)])
-        if reached >= self.params.quorum:
+        if reached >= _specified_quorum(self.params):
             return ""
         return f"{sim.names[noted.agent]} discarded its log up to seq {seq}, which only {reached} replicas have reached"
 
@@ -260,6 +260,11 @@ class PbftInvariants(Scenario):
         return f"replies to {abbreviate_list(overdue)} are overdue" if overdue else ""
 
 
+def _specified_quorum(params: PbftParams) -> int:
+    """Return the paper's quorum. It is independent of `rules.py`, so that the invariants notice a smaller one there."""
+    return 2 * params.f + 1
+
+
 def _service_state(replica: Replica) -> tuple[object, ...]:
     bank = replica.bank
     return bank.ledger.balances, bank.ledger.nonces, bank.replies
@@ -277,7 +282,7 @@ def _record_commit(sim: PbftRun, replica: Replica, executed: notes.Executed, com
             prepared_by.append(other.id)
     commits[seq] = FirstCommit(executed.view, executed.digest, tuple(prepared_by))
     commits.pop(seq - CHECKED_SEQUENCE_NUMBERS, None)
-    if len(prepared_by) >= sim.params.quorum:
+    if len(prepared_by) >= _specified_quorum(sim.params):
         return ""
     return f"{replica.name} executed seq {seq}, which only {len(prepared_by)} replicas have prepared"
 

@@ -10,7 +10,7 @@ from engine.runtime.events import SOURCE
 from engine.runtime.trace.trace import Noted
 from engine.views.main_metrics import with_secondary
 from engine.views.parts.replicated import summarize_requests
-from scenarios.pbft.protocol import notes
+from scenarios.pbft.protocol import notes, rules
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.messages import Commit, NewView, Prepare, PrePrepare, ViewChange
 from scenarios.pbft.protocol.params import PbftParams
@@ -65,12 +65,13 @@ class PbftMetrics(Scenario):
     def count_execution(self, sim: PbftRun, noted: Noted[notes.Executed]) -> None:
         """Count the replicas that have executed a block, and report the block when they are a quorum."""
         executed: notes.Executed = noted.data
+        quorums = sim.params.quorums
         count = sim.meters.records[ExecutionCounts].add(executed.seq, executed.block)
         counters.REPLIES.add(sim, len(executed.requests))
-        # f+1 replicas always execute a block themselves. The rest may skip it by state transfer.
-        if count == sim.params.f + 1:
+        # This many replicas always execute a block themselves. The rest may skip it by state transfer.
+        if count == quorums.report:
             counters.ORDERED.add(sim, len(executed.requests))
-        if count == sim.params.quorum:
+        if count == quorums.request:
             new_keys = {request[:2] for request in executed.requests}
             batch = cluster.replicas(sim)[noted.agent].chain[-1].block.batch
             new_requests = [request for request in batch if (request.client, request.timestamp) in new_keys]
@@ -84,14 +85,14 @@ class PbftMetrics(Scenario):
         view = noted.data.view
         if counters.VIEW_CHANGES_FOR.per(view).add(sim) > 1:
             return
-        old_primary = noted.data.before % sim.params.replicas
+        old_primary = cluster.primary_of(sim, noted.data.before)
         if noted.data.joins:
-            cause = "received f+1 view-changes"
+            cause = f"received {rules.JOIN} view-changes"
         elif old_primary == noted.agent:
             cause = "timed out as primary"
         else:
             cause = f"timed out waiting for {sim.names[old_primary]}"
-        sim.note(noted.agent, notes.ViewChange(view, view % sim.params.replicas, 1, cause))
+        sim.note(noted.agent, notes.ViewChange(view, cluster.primary_of(sim, view), 1, cause))
 
     @hears(notes.HoldsQuorum)
     def report_view_change_quorum(self, sim: PbftRun, noted: Noted[notes.HoldsQuorum]) -> None:
@@ -101,21 +102,21 @@ class PbftMetrics(Scenario):
 
     @hears(notes.NewView)
     def count_replaced_primary(self, sim: PbftRun, noted: Noted[notes.NewView]) -> None:
-        old_primary = (noted.data.view - 1) % sim.params.replicas
+        old_primary = cluster.primary_of(sim, noted.data.view - 1)
         counters.LIVE_PRIMARIES_REPLACED.add(sim, sim.lifecycle.is_alive(old_primary))
 
     @hears(notes.CutsLog)
     def report_stable_checkpoint(self, sim: PbftRun, noted: Noted[notes.CutsLog]) -> None:
         if noted.data.seq > counters.LAST_STABLE.value(sim, 0):
             counters.LAST_STABLE.set(sim, noted.data.seq)
-            sim.note(noted.agent, notes.Stable(noted.data.seq, sim.params.quorum))
+            sim.note(noted.agent, notes.Stable(noted.data.seq, sim.params.quorums.checkpoint))
 
     # Metrics
 
     requests = counter(notes.Asked, "requests sent by clients", row=Row("requests", place=10))
     committed = counter(
         counters.ANSWERED,
-        "requests for which the client received f+1 matching replies",
+        f"requests for which the client received {rules.REPLY} matching replies",
         counts_operations=True,
         row=Row("answered", place=1),
     )
@@ -141,7 +142,7 @@ class PbftMetrics(Scenario):
     commit_latency_p50 = percentile(
         counters.LATENCY.name,
         0.5,
-        "median time from a request's arrival at its client to f+1 matching replies",
+        f"median time from a request's arrival at its client to {rules.REPLY} matching replies",
         theory="five message delays: request, pre-prepare, prepare, commit, reply",
         open_arrivals=cluster.open_arrivals,
         row=Row("latency p50", place=3),

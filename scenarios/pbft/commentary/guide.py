@@ -17,6 +17,7 @@ from scenarios.pbft.commentary.stories.lie import Lie
 from scenarios.pbft.commentary.stories.lost_replica import LostBackup, LostPrimary
 from scenarios.pbft.commentary.stories.no_quorum import Split, TooFewReplicas
 from scenarios.pbft.commentary.stories.subject import MAX_WAIT_TIMEOUTS
+from scenarios.pbft.protocol import rules
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
 
@@ -24,10 +25,10 @@ MAX_LEAD_IN_TIMEOUTS = 3
 
 GUIDE = Guide(
     summary=(
-        "Practical Byzantine Fault Tolerance makes 3f+1 replicas execute client requests in the same order, even "
-        "if f of them behave arbitrarily. The primary assigns each request a sequence number (pre-prepare). The "
-        "replicas then exchange two rounds of votes (prepare and commit), with quorums of 2f+1. If the primary "
-        "fails, a view change replaces it."
+        f"Practical Byzantine Fault Tolerance makes {rules.GROUP} replicas execute client requests in the same order, "
+        "even if f of them behave arbitrarily. The primary assigns each request a sequence number (pre-prepare). The "
+        f"replicas then exchange two rounds of votes (prepare and commit), with quorums of {rules.ROUNDS}. If the "
+        "primary fails, a view change replaces it."
     ),
     main_view=(
         "The phase diagram follows one request from its client through the three phases to the replies, above the "
@@ -93,15 +94,15 @@ def faults_to_try(sim: PbftRun) -> Iterator[FaultToTry]:
         story=Lie,
         lead_in=idle,
     )
-    f = sim.params.f
+    spare = sim.params.replicas - sim.params.quorum
     yield StoryStep(
         title="Crash a backup",
         command=f"{request}crash 1 of state:backup",
         effect="The others are still a quorum, so requests commit.",
         causes="crash and executed 8 times",
         then=StoryStep(
-            title="Crash a second replica" if f == 1 else f"Crash {f} more replicas",
-            command=f"{request}crash {f} of state:backup",
+            title="Crash a second replica" if spare == 1 else f"Crash {spare} more replicas",
+            command=f"{request}crash {spare} of state:backup",
             effect="The others are no quorum, so nothing commits.",
             stops="executed",
             story=TooFewReplicas,

@@ -18,7 +18,7 @@ from scenarios.pbft.commentary.why import status
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import waiting
-from scenarios.pbft.queries.cluster import byzantine_warning, current_view, replicas, votes_at_primary
+from scenarios.pbft.queries.cluster import byzantine_warning, current_view, primary_of, replicas, votes_at_primary
 from scenarios.pbft.queries.counters import REJECTED_FROM
 from scenarios.pbft.queries.run import PbftRun
 
@@ -84,16 +84,17 @@ def _excess_faults_headline(sim: PbftRun) -> Iterator[ExplainedHeadline]:
 
 
 def _view_change_headline(sim: PbftRun, changing: list[Replica]) -> ExplainedHeadline:
-    quorum = sim.params.quorum
+    quorum = sim.params.quorums.view_change
     view = waiting.most_wanted_view(changing)
     votes = votes_at_primary(sim, view)
     brief = f"View change to {view}: {votes} of {quorum} votes"
-    primary = sim.names[view % sim.params.replicas]
+    heir = primary_of(sim, view)
+    primary = sim.names[heir]
     full = f"{brief} have reached the next primary {primary}"
-    if stopped := stopped_label(sim, view % sim.params.replicas):
+    if stopped := stopped_label(sim, heir):
         full = f"View change to {view}: the next primary {primary} is {stopped.text}"
         brief = f"Next primary {primary} is {stopped.text}"
-    elif view % sim.params.replicas in waiting.silent_replicas(sim):
+    elif heir in waiting.silent_replicas(sim):
         full = brief = f"Next primary {primary} is silent"
     headline = Headline(status_texts(full, waiting.next_timeout(sim), brief), "warn", VIEW_CHANGE_RANK)
     return ExplainedHeadline(headline, partial(status.view_change, view=view, changing=changing))
@@ -107,7 +108,7 @@ def _outvoted_headline(sim: PbftRun, outvoted: list[Replica]) -> ExplainedHeadli
 
 
 def _late_request_headline(sim: PbftRun, late: list[Client]) -> ExplainedHeadline:
-    primary = current_view(sim) % sim.params.replicas
+    primary = primary_of(sim, current_view(sim))
     replies = "Too few replies" if any(client.results for client in late) else "No reply"
     cause = f"{replies} to {abbreviate_list([client.name for client in late])}"
     if stopped := stopped_label(sim, primary):

@@ -1,7 +1,12 @@
-"""Tutorials for the PBFT scenario."""
+"""Tutorials for the PBFT scenario. They take their numbers from the rules, for the default group."""
 
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
+from scenarios.pbft.protocol import rules
+from scenarios.pbft.protocol.params import PbftParams
+
+NEEDS = PbftParams().quorums
+QUORUM = f"{NEEDS.request} of the {NEEDS.replicas} replicas"
 
 BOTH_SIDES_CHANGE_VIEW = "(r0 view > 0 or r1 view > 0) and (r2 view > 0 or r3 view > 0)"
 
@@ -12,9 +17,9 @@ CRASH = Experiment(
     title="Crash the primary",
     watch=(
         "Progress stops when the primary r0 crashes at 3 s. After one second the clients retransmit to all replicas, "
-        "and after another the backups request view 1. With 2f+1 view-change messages, r1 starts that view and carries "
-        "over every prepared request, so no sequence number is reused. At 12 s, r0 restarts, learns the new view and "
-        "catches up as a backup."
+        f"and after another the backups request view 1. With {rules.VIEW_CHANGE} view-change messages, r1 starts that "
+        "view and carries over every prepared request, so no sequence number is reused. At 12 s, r0 restarts, learns "
+        "the new view and catches up as a backup."
     ),
     params=LONG_RUN,
     script="at 3s crash r0\nat 12s restart r0",
@@ -29,8 +34,8 @@ CRASH = Experiment(
             ),
             when="answered 4 times",
             seen=(
-                "The median latency is {commit_latency_p50}. Each vote needs a quorum of 3 of the 4 replicas, so one "
-                "replica may fail."
+                "The median latency is {commit_latency_p50}. Each vote needs a quorum of "
+                f"{NEEDS.describe_rounds()} of the {NEEDS.replicas} replicas, so one replica may fail."
             ),
         ),
         Step(
@@ -45,8 +50,8 @@ CRASH = Experiment(
             text="After 1 s, clients retransmit to all replicas. The backups then wait 1 s for r0. Watch the timers.",
             when="new-view",
             seen=(
-                "{who} took over after {took}, when 3 of 4 replicas voted to end view 0, r0's turn. The primary of "
-                "view v is replica v mod n."
+                f"{{who}} took over after {{took}}, when {NEEDS.view_change} of {NEEDS.replicas} replicas voted to end "
+                f"view 0, r0's turn. The primary of view v is replica {rules.describe_primary()}."
             ),
             ask=Question(
                 text="Which replica becomes primary?",
@@ -81,8 +86,8 @@ EQUIVOCATION = Experiment(
     title="An equivocating primary",
     watch=(
         "From 2 s, r0 equivocates: it assigns each sequence number to request A for r1 and r2, and to request B for "
-        "r3. It withholds its own commit, so no backup gets 2f+1 commits, and the backups time out and change the "
-        "view. A, which r1 and r2 prepared, keeps its sequence number. B is discarded or ordered later."
+        f"r3. It withholds its own commit, so no backup gets {rules.COMMIT} commits, and the backups time out and "
+        "change the view. A, which r1 and r2 prepared, keeps its sequence number. B is discarded or ordered later."
     ),
     params=LONG_RUN,
     script="at 2s byzantine r0 equivocator",
@@ -91,10 +96,7 @@ EQUIVOCATION = Experiment(
     steps=(
         Step(
             goal="execute a request",
-            text=(
-                "The primary r0 ♛ gives each request a sequence number (seq). It executes once 3 of the 4 replicas "
-                "vote for it."
-            ),
+            text=f"The primary r0 ♛ gives each request a sequence number (seq). It executes once {QUORUM} vote for it.",
             when="final",
             seen="{count} of {of} replicas executed the same request at seq {seq}.",
         ),
@@ -110,8 +112,8 @@ EQUIVOCATION = Experiment(
             text="Each backup votes for the request that r0 sent it. r0 withholds its own votes. Watch the letters.",
             when="new-view",
             seen=(
-                "No backup got 3 commits, so {who} took over. But r1 and r2 had prepared A, so A keeps its seq "
-                "in the new view."
+                f"No backup got {NEEDS.commit} commits, so {{who}} took over. But r1 and r2 had prepared A, so A keeps "
+                "its seq in the new view."
             ),
             ask=Question(
                 text="Which request will execute at that seq?",
@@ -137,8 +139,8 @@ ONE_LIAR = Experiment(
     title="One Byzantine replica",
     watch=(
         "Replica r2 votes for wrong digests in every phase, takes wrong checkpoints and sends false replies. The other "
-        "three replicas are a quorum of 2f+1, and a client needs f+1 matching replies. Every request gets the correct "
-        "reply in view 0, as fast as before."
+        f"three replicas are a quorum of {rules.ROUNDS}, and a client needs {rules.REPLY} matching replies. Every "
+        "request gets the correct reply in view 0, as fast as before."
     ),
     params=LONG_RUN,
     script="at 1s byzantine r2 liar",
@@ -147,7 +149,7 @@ ONE_LIAR = Experiment(
     steps=(
         Step(
             goal="measure the latency",
-            text="Four replicas vote on each request. It executes with 3 matching votes.",
+            text=f"Four replicas vote on each request. It executes with {NEEDS.request} matching votes.",
             when="answered 3 times",
             seen="The median latency is {commit_latency_p50}. Remember this number.",
         ),
@@ -166,8 +168,8 @@ ONE_LIAR = Experiment(
             text="The clients keep sending requests, and r2 replies too.",
             when="answered 5 times",
             seen=(
-                "The median latency is {commit_latency_p50}. The 3 honest votes are a quorum, and a client waits for 2 "
-                "matching replies."
+                "The median latency is {commit_latency_p50}. The 3 honest votes are a quorum, and a client waits for "
+                f"{NEEDS.reply} matching replies."
             ),
             ask=Question(
                 text="What harm does the Byzantine replica do?",
@@ -183,8 +185,8 @@ ONE_LIAR = Experiment(
             text="Can the group tolerate a second fault? Crash r3.",
             when="asks-all",
             seen=(
-                "{who} gets no reply. Only r0 and r1 vote correctly, and a quorum is 3. The group stalls, but gives no "
-                "wrong result."
+                f"{{who}} gets no reply. Only r0 and r1 vote correctly, and a quorum is {NEEDS.request}. The group "
+                "stalls, but gives no wrong result."
             ),
             command="crash r3",
         ),
@@ -193,8 +195,8 @@ ONE_LIAR = Experiment(
             text="Restart r3.",
             when="answered",
             seen=(
-                "{who} has its reply. Tolerating f faults takes 3f+1 replicas: four tolerate one faulty replica, and "
-                "seven tolerate two."
+                f"{{who}} has its reply. Tolerating f faults takes {rules.GROUP} replicas: four tolerate one faulty "
+                "replica, and seven tolerate two."
             ),
             command="restart r3",
         ),
@@ -217,10 +219,7 @@ ONE_TOO_MANY = Experiment(
     steps=(
         Step(
             goal="execute requests",
-            text=(
-                "The primary r0 ♛ gives each request a sequence number (seq). It executes once 3 of the 4 replicas "
-                "vote for it."
-            ),
+            text=f"The primary r0 ♛ gives each request a sequence number (seq). It executes once {QUORUM} vote for it.",
             when="final 2 times",
             seen="Seq {seq} is executed. It holds the same request on every replica.",
         ),
@@ -233,7 +232,7 @@ ONE_TOO_MANY = Experiment(
         ),
         Step(
             goal="count the votes",
-            text="Each of the two requests needs 3 votes. Watch which one gets them.",
+            text=f"Each of the two requests needs {NEEDS.request} votes. Watch which one gets them.",
             when="final 2 times",
             seen=("r0, r1 and r2 are a quorum, so A executes. B has only 2 votes, so r3 cannot execute it."),
         ),
@@ -249,8 +248,8 @@ ONE_TOO_MANY = Experiment(
             text="r0 sends one request to r2 and another to r3. Watch the votes.",
             when="agreement broken",
             seen=(
-                "Agreement is violated: r2 and r3 executed different requests at one seq. Each saw 3 votes, two of "
-                "them Byzantine."
+                "Agreement is violated: r2 and r3 executed different requests at one seq. Each saw "
+                f"{NEEDS.request} votes, two of them Byzantine."
             ),
             ask=Question(
                 text="Which request will execute?",
@@ -269,9 +268,9 @@ HALVES = Experiment(
     name="halves",
     title="A partition into halves",
     watch=(
-        "From 4 s to 12 s, the replicas are partitioned two against two. Neither side has 2f+1 replicas, so the chain "
-        "stops growing but does not fork. Both sides request a view change, which also needs a quorum. After the heal, "
-        "the new view starts and the waiting requests execute."
+        "From 4 s to 12 s, the replicas are partitioned two against two. Neither side has "
+        f"{rules.ROUNDS} replicas, so the chain stops growing but does not fork. Both sides request a view change, "
+        "which also needs a quorum. After the heal, the new view starts and the waiting requests execute."
     ),
     params=LONG_RUN,
     script="at 4s partition r0,r1,c-1 | r2,r3,c-2\nat 12s heal",
@@ -280,7 +279,7 @@ HALVES = Experiment(
     steps=(
         Step(
             goal="execute requests",
-            text="A request executes once a quorum, 3 of the 4 replicas, votes for it.",
+            text=f"A request executes once a quorum, {QUORUM}, votes for it.",
             when="final 2 times",
             seen="{count} of {of} replicas executed seq {seq}.",
         ),
@@ -296,7 +295,10 @@ HALVES = Experiment(
             goal="count the votes",
             text="Each side has one client and two votes.",
             when=BOTH_SIDES_CHANGE_VIEW,
-            seen="Neither side has 3 votes, so both stall. They request a view change, but that also needs 3 votes.",
+            seen=(
+                f"Neither side has {NEEDS.request} votes, so both stall. They request a view change, but that also "
+                f"needs {NEEDS.view_change} votes."
+            ),
             ask=Question(
                 text="Which side makes progress?",
                 answers={
@@ -438,8 +440,9 @@ STATE_TRANSFER = Experiment(
     title="A replica falls behind",
     watch=(
         "Replica r3 is down from 2 s to 14 s, while the other three continue. When it restarts, they have truncated "
-        "their logs at the last stable checkpoint. r3 fetches the state of that checkpoint, whose digest 2f+1 replicas "
-        "confirm. It takes the later requests from f+1 replicas that agree on them."
+        "their logs at the last stable checkpoint. r3 fetches the state of that checkpoint, whose digest "
+        f"{rules.CHECKPOINT} replicas confirm. It takes the later requests from {rules.REPORT} replicas that agree on "
+        "them."
     ),
     params={**LONG_RUN, "checkpoint_interval": 5},
     script="at 2s crash r3\nat 14s restart r3",
@@ -456,8 +459,8 @@ STATE_TRANSFER = Experiment(
         Step(
             goal="checkpoints",
             text=(
-                "Every 5 sequence numbers, the replicas compare a digest of their state. This is a checkpoint. With 3 "
-                "matching digests it is stable."
+                "Every 5 sequence numbers, the replicas compare a digest of their state. This is a checkpoint. With "
+                f"{NEEDS.checkpoint} matching digests it is stable."
             ),
             when="stable 2 times",
             seen="The checkpoint at seq {seq} is stable. The replicas keep that state and discard the log up to it.",
@@ -468,8 +471,8 @@ STATE_TRANSFER = Experiment(
             text="Restart r3. The messages that it missed have been discarded.",
             when="catches-up",
             seen=(
-                "r3 was at seq {before}. It fetched the state at seq {seq}, which 3 replicas confirm. This is a state "
-                "transfer."
+                f"r3 was at seq {{before}}. It fetched the state at seq {{seq}}, which {NEEDS.checkpoint} replicas "
+                "confirm. This is a state transfer."
             ),
             command="restart r3",
             ask=Question(

@@ -16,7 +16,7 @@ from engine.protocols.quorums import highest_reached_by_quorum, value_with_quoru
 from engine.protocols.replicated import Request, request_digest, short_digest
 from engine.protocols.signing import secret_key
 from engine.protocols.workload import part_of
-from scenarios.pbft.protocol import former_names, notes
+from scenarios.pbft.protocol import former_names, notes, rules
 from scenarios.pbft.protocol.messages import Reply
 from scenarios.pbft.protocol.params import PbftParams
 from scenarios.pbft.protocol.participant import Participant
@@ -45,10 +45,10 @@ class Client(Participant):
         "view",
     )
     display = AgentDisplay(
-        Field("pending", "the request that awaits f+1 replies"),
+        Field("pending", f"the request that awaits {rules.REPLY} replies"),
         Field("timestamp", "the number of its latest request (t)"),
         Field("replies", "each replica's result for its request", "results"),
-        Field("view", "the view that f+1 replicas have reported"),
+        Field("view", f"the view that {rules.REPORT} replicas have reported"),
         Field("completed", "requests whose result it has accepted"),
         Field("backlog", "requests queued behind the pending one", count=True),
         timers={"ask": "next request", "retransmit": "request timeout"},
@@ -131,7 +131,7 @@ class Client(Participant):
         self.sent_at = self.ctx.true_time
         self.results = {}
         self.ctx.note(notes.Asked(request.timestamp, short_digest(request_digest(request))))
-        self.ctx.send(self.view % self.n, request)
+        self.ctx.send(self.primary_of(self.view), request)
         self.start_retransmit_timer()
 
     def make_request(self, payee: str, amount: int) -> Request:
@@ -153,12 +153,12 @@ class Client(Participant):
             return
         self.replica_views[message.replica] = max(message.view, self.replica_views.get(message.replica, 0))
         # A faulty replica can report any view, so only one that f+1 replicas have reached counts.
-        self.view = max(self.view, highest_reached_by_quorum(self.replica_views.values(), self.params.f + 1))
+        self.view = max(self.view, highest_reached_by_quorum(self.replica_views.values(), self._quorums.report))
         pending = self.pending
         if pending is None or (message.timestamp, message.client) != (pending.timestamp, self.id):
             return
         self.results[message.replica] = message.result
-        result = value_with_quorum(self.results.values(), self.params.f + 1)
+        result = value_with_quorum(self.results.values(), self._quorums.reply)
         if result is not None:
             self.accept_result(result)
 

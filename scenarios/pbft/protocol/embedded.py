@@ -7,6 +7,7 @@ from typing import Any
 from engine.protocols.authentication import Authenticated
 from scenarios.pbft.protocol.params import PbftParams
 from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.protocol.rules import tolerated_faults
 
 MAX_BATCH_SIZE = 64
 
@@ -20,18 +21,13 @@ class EmbeddedParams(PbftParams, frozen=True, kw_only=True):
     def replicas(self) -> int:
         return self.size
 
-    @property
-    def quorum(self) -> int:
-        """The smallest size at which any two quorums share f+1 replicas."""
-        return (self.size + self.f) // 2 + 1
-
 
 def embedded_params(size: int, *, timeout: float, latency: float) -> EmbeddedParams:
     """Return the parameters for a group of `size` replicas. `timeout` and `latency` are in seconds.
 
     The group takes no checkpoints, so there is no state transfer and every replica executes every batch.
     """
-    f = (size - 1) // 3
+    f = tolerated_faults(size)
     return EmbeddedParams(size=size, f=f, checkpoint_interval=0, batch=MAX_BATCH_SIZE, timeout=timeout, latency=latency)
 
 

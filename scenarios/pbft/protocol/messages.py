@@ -16,6 +16,7 @@ from engine.declarations.message_words import called
 from engine.protocols.authentication import AUTHENTICATOR, Authenticated
 from engine.protocols.replicated import REQUEST_NAME, Batch, Result, Snapshot
 from engine.protocols.wellformed import Digest, Number
+from scenarios.pbft.protocol import rules
 
 NewViewNumber = Annotated[int, Meta(ge=1, lt=1 << 60)]
 """A view that a view change can lead to: any but view 0."""
@@ -76,7 +77,7 @@ class Prepare(Authenticated):
         AUTHENTICATOR,
         about=BATCH_NAME,
         rule="Log it if it is from a backup, the view is not old and seq is between the watermarks. With the "
-        "pre-prepare and 2f matching prepares, the batch is prepared: multicast COMMIT (§4.2).",
+        f"pre-prepare and {rules.PREPARE_MESSAGES} matching prepares, the batch is prepared: multicast COMMIT (§4.2).",
     )
 
 
@@ -97,9 +98,9 @@ class Commit(Authenticated):
         REPLICA,
         AUTHENTICATOR,
         about=BATCH_NAME,
-        rule="Log it if the view is not old and seq is between the watermarks. A prepared batch with 2f+1 "
-        "matching commits is committed-local: execute it after all lower sequence numbers, and reply to the "
-        "clients (§4.2).",
+        rule="Log it if the view is not old and seq is between the watermarks. A prepared batch with "
+        f"{rules.COMMIT} matching commits is committed-local: execute it after all lower sequence numbers, and reply "
+        "to the clients (§4.2).",
     )
 
 
@@ -122,7 +123,8 @@ class Reply(Authenticated):
         REPLICA,
         AUTHENTICATOR,
         about=REQUEST_NAME,
-        rule="Accept the result once f+1 different replicas have sent the same one for the pending request (§4.1).",
+        rule=f"Accept the result once {rules.REPLY} different replicas have sent the same one for the pending "
+        "request (§4.1).",
     )
 
 
@@ -140,9 +142,9 @@ class Checkpoint(Authenticated):
         Field("stateDigest", "the SHA-256 digest of the state (d)", "digest"),
         REPLICA,
         AUTHENTICATOR,
-        rule="With 2f+1 matching checkpoints and that state, the checkpoint is stable: discard the log up to seq "
-        "and advance the watermarks (§4.3). With f+1 for a state that the replica has not reached, make it "
-        "the target of a state transfer.",
+        rule=f"With {rules.CHECKPOINT} matching checkpoints and that state, the checkpoint is stable: discard the log "
+        f"up to seq and advance the watermarks (§4.3). With {rules.REPORT} for a state that the replica has not "
+        "reached, make it the target of a state transfer.",
     )
 
 
@@ -193,9 +195,9 @@ class ViewChange(Authenticated):
         Field("checkpoints", "the checkpoints that it stores (C)", count=True),
         REPLICA,
         AUTHENTICATOR,
-        rule="Store it if it is valid and for a future view. Join a view change that f+1 replicas have started. "
-        "With 2f+1, the new primary multicasts NEW-VIEW as soon as they determine its pre-prepares, and a "
-        "backup starts its timer (§4.4, §4.5.2).",
+        rule=f"Store it if it is valid and for a future view. Join a view change that {rules.JOIN} replicas have "
+        f"started. With {rules.VIEW_CHANGE}, the new primary multicasts NEW-VIEW as soon as they determine its "
+        "pre-prepares, and a backup starts its timer (§4.4, §4.5.2).",
     )
 
     def display_text(self, formatter: Formatter) -> str:
@@ -222,8 +224,8 @@ class NewView(Authenticated):
         Field("prePrepares", "the batches that carry over into the new view (O)", "pre_prepares", count=True),
         Field("primary", "the new primary", "replica", "agent"),
         AUTHENTICATOR,
-        rule="Check that it is from the new primary, has 2f+1 valid view-changes, and that they lead to the same "
-        "pre-prepares. Then enter the view, and multicast PREPARE for each pre-prepare (§4.4).",
+        rule=f"Check that it is from the new primary, has {rules.VIEW_CHANGE} valid view-changes, and that they lead "
+        "to the same pre-prepares. Then enter the view, and multicast PREPARE for each pre-prepare (§4.4).",
     )
 
 
@@ -270,7 +272,7 @@ class Committed(Authenticated):
         AUTHENTICATOR,
         short_label="COMMITTED",
         about=BATCHED_REQUESTS,
-        rule="Execute the batch, in sequence order, once f+1 replicas have reported the same one.",
+        rule=f"Execute the batch, in sequence order, once {rules.REPORT} replicas have reported the same one.",
     )
 
 
@@ -304,5 +306,5 @@ class State(Authenticated):
         REPLICA,
         AUTHENTICATOR,
         short_label="STATE",
-        rule="Install the state if it is ahead of this replica and f+1 replicas have reported its digest.",
+        rule=f"Install the state if it is ahead of this replica and {rules.REPORT} replicas have reported its digest.",
     )

@@ -15,6 +15,7 @@ from typing import Any
 from msgspec import Struct
 
 from engine.protocols.replicated import Batch, digest_of
+from scenarios.pbft.protocol import rules
 from scenarios.pbft.protocol.messages import PrePrepare, StoredCheckpoint, ViewChange
 from scenarios.pbft.protocol.params import PbftParams
 
@@ -69,10 +70,10 @@ def _select_checkpoint(view_changes: Sequence[ViewChange], params: PbftParams) -
     A correct replica can then supply its state, and a quorum still has the log after it.
     """
     counts = Counter(checkpoint for change in view_changes for checkpoint in change.checkpoints)
-    certified = [checkpoint for checkpoint, count in counts.items() if count > params.f]
+    certified = [checkpoint for checkpoint, count in counts.items() if count >= params.quorums.report]
     certified.sort(key=lambda checkpoint: (-checkpoint.seq, checkpoint.digest))
     for checkpoint in [*certified, StoredCheckpoint(0, b"")]:
-        if sum([change.stable <= checkpoint.seq for change in view_changes]) >= params.quorum:
+        if sum([change.stable <= checkpoint.seq for change in view_changes]) >= params.quorums.view_change:
             return checkpoint
     return None
 
@@ -87,7 +88,7 @@ def _select_batch(seq: int, changes: Sequence[_IndexedViewChange], params: PbftP
     for candidate in sorted(candidates, key=lambda entry: (-entry.view, entry.digest)):
         a1 = sum([change.stable < seq and _is_compatible(change.prepared.get(seq), candidate) for change in changes])
         a2 = sum([change.pre_prepared.get((seq, candidate.digest), -1) >= candidate.view for change in changes])
-        if a1 >= params.quorum and a2 > params.f:
+        if a1 >= params.quorums.view_change and a2 >= params.quorums.report:
             return candidate
     return None
 
@@ -101,7 +102,7 @@ def _is_compatible(prepared: PrePrepare | None, candidate: PrePrepare) -> bool:
 
 def _can_select_null(seq: int, changes: Sequence[_IndexedViewChange], params: PbftParams) -> bool:
     """Return whether 2f+1 replicas report nothing prepared at `seq`, so nothing committed there (condition B)."""
-    return sum([change.stable < seq and seq not in change.prepared for change in changes]) >= params.quorum
+    return sum([change.stable < seq and seq not in change.prepared for change in changes]) >= params.quorums.view_change
 
 
 def is_consistent(change: ViewChange, params: PbftParams) -> bool:
@@ -130,7 +131,7 @@ def is_consistent(change: ViewChange, params: PbftParams) -> bool:
 def _is_valid_prepared_entry(entry: PrePrepare, params: PbftParams) -> bool:
     """Return whether a pre-prepare in P names its view's primary and has the digest of its batch."""
     return (
-        entry.replica == entry.view % params.replicas
+        entry.replica == rules.primary_of(entry.view, params.replicas)
         and not entry.auth
         and len(entry.batch) <= params.batch
         and entry.digest == digest_of(entry.batch)

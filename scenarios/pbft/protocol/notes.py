@@ -12,6 +12,7 @@ from engine.declarations.item_roles import CreatesItem
 from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import is_milestone
 from scenarios.common.note_fields import REASON
+from scenarios.pbft.protocol import rules
 from scenarios.pbft.protocol.messages import BATCH_NAME
 
 OWN_REQUEST = "request {timestamp} of {who}"
@@ -46,7 +47,7 @@ class AsksAll(Note):
 
 
 class Answered(Note):
-    """A client received f+1 matching replies."""
+    """A client received enough matching replies."""
 
     timestamp: int
     result: str
@@ -55,9 +56,9 @@ class Answered(Note):
 
     display = NoteDisplay(
         Field("timestamp", "numbers the client's requests (t)"),
-        Field("latency", "from the request to f+1 matching replies", "waited", "duration"),
+        Field("latency", f"from the request to {rules.REPLY} matching replies", "waited", "duration"),
         about=OWN_REQUEST,
-        history="{who} has f+1 matching replies: {result}.",
+        history=f"{{who}} has {rules.REPLY} matching replies: {{result}}.",
     )
 
     def get_event_text(self) -> str:
@@ -99,7 +100,7 @@ class Executed(Note):
 
 
 class WantsView(Note):
-    """A replica left the view `before` and sent a view-change. `joins` is True if f+1 others did so first."""
+    """A replica left the view `before` and sent a view-change. `joins` is True if enough others did so first."""
 
     view: int
     before: int
@@ -108,7 +109,7 @@ class WantsView(Note):
     display = NoteDisplay(
         Field("newView", "the view that it asks for", "view"),
         Field("oldView", "the view that it leaves", "before"),
-        Field("followsOthers", "f+1 other replicas asked first", "joins"),
+        Field("followsOthers", f"{rules.JOIN} other replicas asked first", "joins"),
         label="view-change-sent",
     )
 
@@ -238,7 +239,7 @@ class RequestKey(NamedTuple):
 
 
 class Final(Note):
-    """2f+1 replicas executed the same batch at `seq`. `what` summarizes its requests."""
+    """A quorum executed the same batch at `seq`. `what` summarizes its requests."""
 
     seq: int
     what: str

@@ -12,6 +12,7 @@ from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import NetworkParams, param
 from engine.protocols.workload import MIN_RATE_PER_S
 from scenarios.common.overridden import overridden_warning
+from scenarios.pbft.protocol import rules
 
 MIN_TIMEOUT_DELAYS = 8  # a reply takes five message delays, and some messages are slower than the median
 MIN_CLIENTS_FOR_BATCHES = 3  # two requests must arrive while a third is in progress
@@ -22,7 +23,9 @@ LOG_SIZE_WITHOUT_CHECKPOINTS = 1024  # counted from the last executed sequence n
 class PbftParams(NetworkParams, frozen=True, kw_only=True):
     """The size of the replica group, the client load, and the protocol's options."""
 
-    f: Annotated[int, param("faulty replicas to tolerate; the group has n = 3f+1 replicas", low=1, high=133)] = 1
+    f: Annotated[
+        int, param(f"faulty replicas to tolerate; the group has n = {rules.GROUP} replicas", low=1, high=133)
+    ] = 1
     clients: Annotated[int, param("number of clients", low=1, high=1_000)] = 2
     requests: Annotated[
         int, param("total number of requests, after which the run ends; 0 for no limit", low=0, high=10_000_000)
@@ -89,13 +92,18 @@ class PbftParams(NetworkParams, frozen=True, kw_only=True):
 
     @property
     def replicas(self) -> int:
-        """The group size n = 3f+1."""
-        return 3 * self.f + 1
+        """The group size n."""
+        return rules.GROUP.size(self.f)
+
+    @property
+    def quorums(self) -> rules.Quorums:
+        """The number of replicas that each step needs."""
+        return rules.quorums_of(self.f, self.replicas)
 
     @property
     def quorum(self) -> int:
-        """The quorum size 2f+1. Any two quorums share a correct replica."""
-        return 2 * self.f + 1
+        """The number of replicas that must take part for a request to execute."""
+        return self.quorums.request
 
     @property
     def log_size(self) -> int:

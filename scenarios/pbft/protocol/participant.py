@@ -11,7 +11,7 @@ from engine.declarations.display import AgentDisplay
 from engine.protocols.authentication import Authenticated, is_proven, make_authenticator
 from engine.protocols.replicated import Request
 from engine.protocols.wellformed import is_well_formed
-from scenarios.pbft.protocol import former_names, notes
+from scenarios.pbft.protocol import former_names, notes, rules
 from scenarios.pbft.protocol.params import PbftParams
 
 M = TypeVar("M", bound=Authenticated)
@@ -34,10 +34,15 @@ class Participant(Agent):
     def __init__(self, params: PbftParams) -> None:
         self.params = params
         self.n = params.replicas
+        self._quorums = params.quorums
         self._replica_names: tuple[str, ...] = ()
 
     def on_start(self) -> None:
         self._replica_names = tuple([self.ctx.name_of(replica) for replica in range(self.n)])
+
+    def primary_of(self, view: int) -> int:
+        """Return the id of the primary of `view`."""
+        return rules.primary_of(view, self.n)
 
     def with_authentication(self, message: M, readers: Sequence[str] = ()) -> M:
         """Return `message` with MACs or a signature for `readers` (default: all replicas), unless it has them."""

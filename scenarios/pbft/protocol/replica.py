@@ -31,7 +31,7 @@ from engine.protocols.replicated import (
     request_digest,
     short_digest,
 )
-from scenarios.pbft.protocol import former_names, notes
+from scenarios.pbft.protocol import former_names, notes, rules
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.chain import ExecutedChain
 from scenarios.pbft.protocol.log import Slot
@@ -92,7 +92,12 @@ class Replica(Participant):
     )
     display = AgentDisplay(
         Field("view", "its current view number (v)"),
-        Field("primary", "the primary of that view, v mod n", lambda agent: agent.primary_of(agent.view), "agent"),
+        Field(
+            "primary",
+            f"the primary of that view, {rules.describe_primary()}",
+            lambda agent: agent.primary_of(agent.view),
+            "agent",
+        ),
         Field("viewChanging", "whether it awaits the NEW-VIEW", "view_pending"),
         Field("seqno", "the last sequence number that it assigned"),
         Field("lastExecuted", "the last sequence number that it executed", "last_executed"),
@@ -148,10 +153,6 @@ class Replica(Participant):
     def is_member(self) -> bool:
         """Whether this is one of the n replicas of the group."""
         return self.id < self.n
-
-    def primary_of(self, view: int) -> int:
-        """Return the primary of `view`: p = v mod n."""
-        return view % self.n
 
     @property
     def is_primary(self) -> bool:
@@ -327,7 +328,7 @@ class Replica(Participant):
         """Add a prepare to the log. f+1 matching prepares show that their sequence number is in use."""
         prepares = self.slot(message.seq).prepares
         prepares.add(message.view, message.digest, message.replica)
-        if message.seq > self.highest_seen and prepares.count(message.view, message.digest) > self.params.f:
+        if message.seq > self.highest_seen and prepares.count(message.view, message.digest) >= self._quorums.report:
             self.highest_seen = message.seq
 
     def on_commit(self, sender: int, message: m.Commit) -> None:
@@ -352,13 +353,13 @@ class Replica(Participant):
         if self.view_pending or slot.view != self.view or slot.pre_prepare is None:
             return
         if not slot.prepared:
-            if slot.prepares.count(*slot.vote_key()) < self.params.quorum - 1:
+            if 1 + slot.prepares.count(*slot.vote_key()) < self._quorums.prepare:
                 return
             slot.prepared = True
             slot.last_prepared = slot.pre_prepare.but(auth=b"")
             slot.commits.add(slot.view, slot.digest, self.id)
             self.multicast(m.Commit(slot.view, seq, slot.digest, self.id))
-        if not slot.committed and slot.commits.count(*slot.vote_key()) >= self.params.quorum:
+        if not slot.committed and slot.commits.count(*slot.vote_key()) >= self._quorums.commit:
             slot.committed = True
             self.execute_committed()
 
@@ -441,10 +442,10 @@ class Replica(Participant):
         self.checkpoints.add(seq, replica, digest)
         matching = len(self.checkpoints.who(seq, digest))
         if seq > self.last_executed:
-            if matching > self.params.f:
+            if matching >= self._quorums.report:
                 self.set_fetch_target(seq, digest)
             self.checkpoints.keep(MAX_CHECKPOINTS_PER_REPLICA, replica)
-        elif matching >= self.params.quorum and seq in self.snapshots and self.snapshots[seq].digest() == digest:
+        elif matching >= self._quorums.checkpoint and seq in self.snapshots and self.snapshots[seq].digest() == digest:
             self.mark_stable(seq)
 
     def mark_stable(self, seq: int) -> None:
@@ -502,7 +503,7 @@ class Replica(Participant):
         if message.view > self.view:
             # §4.5.2: f+1 view-changes for later views include a correct replica's, so join the smallest of those views.
             views = sorted([change.view for change in self.view_changes.values() if change.view > self.view])
-            if len(views) > self.params.f:
+            if len(views) >= self._quorums.join:
                 self.start_view_change(views[0], joins=True)
         self.check_view_change_quorum()
 
@@ -516,7 +517,7 @@ class Replica(Participant):
         if not self.view_pending:
             return
         changes = tuple([change for _, change in sorted(self.view_changes.items()) if change.view == self.view])
-        if len(changes) >= self.params.quorum and self.primary_of(self.view) == self.id:
+        if len(changes) >= self._quorums.view_change and self.primary_of(self.view) == self.id:
             self.ctx.note(notes.HoldsQuorum(self.view, len(changes)))
             decision = decide_new_view(changes, self.params)
             if decision is not None:
@@ -526,7 +527,7 @@ class Replica(Participant):
                 return
         # A replica that has moved on to a later view counts too: its view-change for this view may have been lost.
         supporters = sum([change.view >= self.view for change in self.view_changes.values()])
-        if supporters >= self.params.quorum and "new view" not in self.ctx.timers:
+        if supporters >= self._quorums.view_change and "new view" not in self.ctx.timers:
             self.ctx.set_timer("new view", self.view_change_timeout())
 
     def new_view_pre_prepares(self, view: int, decision: NewViewDecision) -> tuple[m.PrePrepare, ...]:
@@ -543,7 +544,7 @@ class Replica(Participant):
         decision = None
         if (
             message.replica == self.primary_of(message.view)
-            and self.params.quorum <= len(authors) == len(message.changes)
+            and self._quorums.view_change <= len(authors) == len(message.changes)
             and all(self.is_authentic(change) and self.is_valid_view_change(change) for change in message.changes)
         ):
             decision = decide_new_view(message.changes, self.params)
@@ -666,7 +667,7 @@ class Replica(Participant):
         """Execute batches in order while the next one is committed-local or has f+1 matching claims."""
         self.execute_committed()
         while claims := self.commit_claims.get(self.last_executed + 1):
-            batch = value_with_quorum([claim.batch for claim in claims.values()], self.params.f + 1)
+            batch = value_with_quorum([claim.batch for claim in claims.values()], self._quorums.report)
             if batch is None:
                 return
             view = next(claim.view for claim in claims.values() if claim.batch == batch)
@@ -708,7 +709,7 @@ class Replica(Participant):
         if snapshot.seq <= self.last_executed:
             return
         checkpoint = (snapshot.seq, snapshot.digest())
-        if checkpoint != self.fetch_target and len(self.checkpoints.who(*checkpoint)) <= self.params.f:
+        if checkpoint != self.fetch_target and len(self.checkpoints.who(*checkpoint)) < self._quorums.report:
             self.record_rejection(message)
             return
         self.ctx.note(notes.CatchesUp(snapshot.seq, self.last_executed, message.replica))

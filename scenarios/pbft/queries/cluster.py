@@ -61,7 +61,7 @@ def is_primary(sim: PbftRun, agent: Agent) -> bool:
 def replica_group(sim: PbftRun) -> ReplicaGroup:
     """Return the replicas in the form that the chain view needs."""
     correct_ids = [replica.id for replica in correct_replicas(sim)]
-    return ReplicaGroup(replicas(sim), lambda view: view % sim.params.replicas, correct_ids, sim.params.quorum)
+    return ReplicaGroup(replicas(sim), replicas(sim)[0].primary_of, correct_ids, sim.params.quorum)
 
 
 def held_view_changes(replica: Replica, view: int) -> int:
@@ -71,7 +71,7 @@ def held_view_changes(replica: Replica, view: int) -> int:
 
 def votes_at_primary(sim: PbftRun, view: int) -> int:
     """Return how many of the view-changes that `view` needs have reached its primary. One that is down has none."""
-    primary, quorum = replicas(sim)[view % sim.params.replicas], int(sim.params.quorum)
+    primary, quorum = replicas(sim)[primary_of(sim, view)], sim.params.quorums.view_change
     if not sim.lifecycle.is_alive(primary.id):
         return 0
     has_started_view = primary.new_view is not None and primary.new_view.view == view

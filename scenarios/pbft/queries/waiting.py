@@ -24,7 +24,12 @@ LATE_TIMEOUT_SHARE = 0.75  # a request is late by then in any case, so that its 
 
 def is_stalled(sim: PbftRun) -> bool:
     """Return whether a request is late or cannot reach the primary, or the primary is being replaced."""
-    return bool(late_clients(sim)) or len(changing_replicas(sim)) > sim.params.f
+    return bool(late_clients(sim)) or is_changing_view(sim)
+
+
+def is_changing_view(sim: PbftRun) -> bool:
+    """Return whether so many replicas wait for a new-view that the others will join them."""
+    return len(changing_replicas(sim)) >= sim.params.quorums.join
 
 
 def changing_replicas(sim: PbftRun) -> list[Replica]:
@@ -71,7 +76,7 @@ def late_clients(sim: PbftRun) -> list[Client]:
     late = []
     for client in cluster.clients(sim):
         if client.pending is not None and sim.lifecycle.is_up(client.id):
-            primary = client.view % params.replicas
+            primary = client.primary_of(client.view)
             if not can_exchange(sim, client.id, primary) or sim.now - client.sent_at > limit:
                 late.append(client)
     return late
@@ -111,7 +116,7 @@ def next_timeout(sim: PbftRun, late: list[Client] | None = None) -> Wait | None:
     """
     up = _up_replicas(sim)
     changing = changing_replicas(sim)
-    if len(changing) > sim.params.f:  # the others join them without a timeout (§4.5.2)
+    if len(changing) >= sim.params.quorums.join:  # the others join them without a timeout (§4.5.2)
         return soonest(_view_change_waits(changing)) or soonest(_resend_waits(changing))
     # The primary's own timer cannot start a view change without those of the backups.
     backups = [replica for replica in up if not replica.is_primary]

@@ -40,7 +40,7 @@ def _client(sim: PbftRun, client: Client, *, is_late: bool) -> Activity:
         activity = ordinary("sending", "sends requests")
     else:
         activity = ordinary("idle", "has no request to send")
-    return cut_off(activity) if _count_in_reach(sim, client.id) <= sim.params.f else activity
+    return cut_off(activity) if _count_in_reach(sim, client.id) < sim.params.quorums.reply else activity
 
 
 def _has_requests(sim: PbftRun, client: Client) -> bool:
@@ -102,7 +102,7 @@ def _changing_view(sim: PbftRun, replica: Replica, lag: int) -> Activity:
     if replica in waiting.outvoted_replicas(sim):
         behind = [f"outvoted, {wish}, {plural(lag, 'request')} behind"] if lag > len(cluster.clients(sim)) else []
         return differs("outvoted", *behind, f"outvoted, {wish}", wish)
-    missing = sim.params.quorum - cluster.held_view_changes(replica, replica.view)
+    missing = sim.params.quorums.view_change - cluster.held_view_changes(replica, replica.view)
     if missing > 0:
         votes = f"{missing} more VIEW-CHANGE"
         return waits(f"{wish}, waits for {votes}", f"{wish}, needs {missing} more", f"needs {votes}", wish)
@@ -117,7 +117,7 @@ def _wait_in_view(sim: PbftRun, replica: Replica, late: list[Client]) -> Activit
     known = [*replica.pending_requests.values(), *(slot.batch if slot else ())]
     knows_late_request = any(client.pending in known for client in late)
     if slot and knows_late_request:
-        missing = sim.params.quorum - len(waiting.counted_voters(replica, slot))
+        missing = sim.params.quorums.in_phase(is_prepared=slot.prepared) - len(waiting.counted_voters(replica, slot))
         vote = "COMMIT" if slot.prepared else "PREPARE"
         if missing > 0:
             return waits(f"waits for {missing} more {vote}", f"needs {missing} more {vote}", f"needs {missing} {vote}")

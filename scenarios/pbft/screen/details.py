@@ -41,7 +41,7 @@ def _request_state(sim: PbftRun, client: Client, timestamp: int) -> tuple[str, T
     if client.pending is None or client.pending.timestamp != timestamp:
         return f"completed; {executions}", "good"
     if executed:
-        replies = f"{client.name} has {len(client.results)} of the {sim.params.f + 1} replies that it needs"
+        replies = f"{client.name} has {len(client.results)} of the {sim.params.quorums.reply} replies that it needs"
         return f"unfinished: {executions}; {replies}", "warn"
     slots = [(seq, slot) for one in replicas for seq, slot in one.log.items() if client.pending in slot.batch]
     if slots:

@@ -188,7 +188,7 @@ def _untagged_diagram(sim: PbftRun) -> SpaceTime:
     clients = cluster.clients(sim)
     replicas = cluster.replicas(sim)
     view = cluster.current_view(sim)
-    primary = view % len(replicas)
+    primary = cluster.primary_of(sim, view)
     lane_labels: dict[int, tuple[str, Tone, bool]] = {}
     for client in clients:
         if stopped := stopped_label(sim, client.id):

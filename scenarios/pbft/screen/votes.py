@@ -24,7 +24,7 @@ def vote_matrix(sim: PbftRun, versions: Versions) -> PhaseGrid:
     """Return each replica's votes in each phase, around the oldest sequence number that has yet to execute."""
     replicas = cluster.replicas(sim)
     view = cluster.current_view(sim)
-    primary = view % len(replicas)
+    primary = cluster.primary_of(sim, view)
     is_stalled = waiting.is_stalled(sim)
     shows_timers = is_stalled and not stall_of(sim)  # during a stall, a countdown would promise an end
     shown, focus = _shown_sequence_numbers(sim)
@@ -76,7 +76,7 @@ def _status(sim: PbftRun, replica: Replica, view: int) -> str:
         return f"→ view {replica.view}, silent"
     if replica.view_pending:
         votes = cluster.held_view_changes(replica, replica.view)
-        return f"→ view {replica.view}, {votes} of {sim.params.quorum} votes"
+        return f"→ view {replica.view}, {votes} of {sim.params.quorums.view_change} votes"
     if sim.network.cuts and _is_cut_off(sim, replica):
         return "cut off"
     return "" if replica.view == view else f"view {replica.view}"
@@ -85,8 +85,7 @@ def _status(sim: PbftRun, replica: Replica, view: int) -> str:
 def _is_cut_off(sim: PbftRun, replica: Replica) -> bool:
     """Return whether a partition keeps `replica` from receiving a quorum of votes."""
     senders = [one for one in cluster.replicas(sim) if one is replica or not sim.network.blocks(one.id, replica.id)]
-    quorum: int = sim.params.quorum
-    return len(senders) < quorum
+    return len(senders) < sim.params.quorum
 
 
 def _tone(sim: PbftRun, replica: Replica) -> Tone:
@@ -105,11 +104,11 @@ def _view_change_banner(sim: PbftRun, view: int) -> str:
         return ""
     target = max(sorted(set(views)), key=views.count)
     votes = cluster.votes_at_primary(sim, target)
-    quorum = sim.params.quorum
-    primary = sim.names[target % sim.params.replicas]
-    if stopped := stopped_label(sim, target % sim.params.replicas):
+    quorum, heir = sim.params.quorums.view_change, cluster.primary_of(sim, target)
+    primary = sim.names[heir]
+    if stopped := stopped_label(sim, heir):
         return f"view {view} → {target}: its primary {primary} is {stopped.text}"
-    if target % sim.params.replicas in waiting.silent_replicas(sim):
+    if heir in waiting.silent_replicas(sim):
         return f"view {view} → {target}: its primary {primary} is silent"
     if votes >= quorum and stall_of(sim):
         return f"view {view} → {target}: no valid new-view from {primary}"
@@ -125,7 +124,7 @@ def phase_cells(replica: Replica, seq: int, letters: Mapping[bytes, str]) -> tup
     certificates, even after log truncation or a view change. A prepared certificate stays through a view change, until
     the batch prepares again (§4.4).
     """
-    quorum = replica.params.quorum
+    quorums = replica.params.quorums
     slot = replica.log.get(seq)
     is_executed = replica.last_executed >= seq
     execution = execution_at(replica, seq) if is_executed else None
@@ -133,21 +132,22 @@ def phase_cells(replica: Replica, seq: int, letters: Mapping[bytes, str]) -> tup
     if execution is not None and execution.by_votes:
         digest = execution.block.digest
         votes = [_votes_in_view(one, execution.view) for one in (slot.prepares, slot.commits)] if slot else [{}, {}]
-        certificates = [_vote_cell({**counts, digest: quorum}, digest, quorum, letters) for counts in votes]
+        phases = zip(votes, (quorums.prepare, quorums.commit), strict=True)
+        certificates = [_vote_cell({**counts, digest: needed}, digest, needed, letters) for counts, needed in phases]
         return executed, *certificates, executed
-    if slot is None:  # it may have caught up by state transfer or by f+1 commit claims
+    if slot is None:  # it may have caught up by state transfer or by commit claims
         return None, None, None, executed if is_executed else None
     view = _latest_view(slot)
     prepares, commits = _votes_in_view(slot.prepares, view), _votes_in_view(slot.commits, view)
     accepted = slot.pre_prepare.digest if slot.pre_prepare else None
     if accepted is not None:
         prepares[accepted] = prepares.get(accepted, 0) + 1
-    prepare_cell = _vote_cell(prepares, accepted, quorum, letters)
+    prepare_cell = _vote_cell(prepares, accepted, quorums.prepare, letters)
     kept = slot.last_prepared
     if kept is not None and not slot.prepared and accepted in (None, kept.digest):
-        prepare_cell = PhaseCell(quorum, quorum, version=letters[kept.digest], is_kept=True)
+        prepare_cell = PhaseCell(quorums.prepare, quorums.prepare, version=letters[kept.digest], is_kept=True)
     pre_prepare_cell = PhaseCell(0, 1) if accepted is None else PhaseCell(1, 1, version=letters[accepted])
-    return pre_prepare_cell, prepare_cell, _vote_cell(commits, accepted, quorum, letters), executed
+    return pre_prepare_cell, prepare_cell, _vote_cell(commits, accepted, quorums.commit, letters), executed
 
 
 def _latest_view(slot: Slot) -> int:

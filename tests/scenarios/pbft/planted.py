@@ -4,27 +4,21 @@ from __future__ import annotations
 
 from typing import Any
 
-from msgspec.structs import asdict
+from msgspec.structs import replace
 
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.new_view import NewViewDecision
-from scenarios.pbft.protocol.params import PbftParams
 from scenarios.pbft.protocol.replica import Replica
 from tests.support.planted import without
-
-
-class SmallQuorumParams(PbftParams, frozen=True, kw_only=True):
-    @property
-    def quorum(self) -> int:
-        return self.f + 1
 
 
 class SmallQuorum(Replica):
     """f+1 commits are enough"""
 
     def is_planted(self) -> None:
-        self.params = SmallQuorumParams(**asdict(self.params))
+        small = self.params.f + 1
+        self._quorums = replace(self._quorums, prepare=small, commit=small, checkpoint=small, view_change=small)
 
 
 class VolatileLog(Replica):

@@ -94,15 +94,16 @@ class Lie(RequestStory):
         assert self.lie is not None
         if not group.has_settled(sim, self.lie.time, self._is_in_flight(sim, m.PrePrepare, m.Prepare, m.Commit)):
             return None
-        quorum, backups = sim.params.quorum, [one for one in cluster.replicas(sim) if one.id != self.primary]
+        quorums, backups = sim.params.quorums, [one for one in cluster.replicas(sim) if one.id != self.primary]
         slots = {one.id: slot for one in backups if (slot := waiting.accepted_slot(one, self.seq, self.lie.data.view))}
         prepared = [replica for replica, slot in slots.items() if slot.prepared]
-        outcome = f"No honest replica has {quorum} commits, so none executes seq {self.seq}."
+        outcome = f"No honest replica has {quorums.commit} commits, so none executes seq {self.seq}."
+        votes = f"{quorums.prepare} prepare votes"
         if not prepared:
-            return StoryStop(f"The votes are split, and neither A nor B has {quorum} prepare votes. {outcome}", outcome)
+            return StoryStop(f"The votes are split, and neither A nor B has {votes}. {outcome}", outcome)
         letter = self.letters[slots[prepared[0]].digest]
         return StoryStop(
-            f"Only {group.list_replicas(sim, prepared)} got {quorum} prepare votes for {letter} and sent a commit, and "
+            f"Only {group.list_replicas(sim, prepared)} got {votes} for {letter} and sent a commit, and "
             f"{self.primary_name} withholds its own. {outcome}",
             outcome,
         )

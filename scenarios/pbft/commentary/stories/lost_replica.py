@@ -21,7 +21,7 @@ def describe_loss(sim: PbftRun, side: tuple[int, ...], lost: list[int]) -> Story
     cause = f"{names} {group.describe_absence(sim, lost[0])}" if len(lost) == 1 else f"{names} take no part"
     count = f"{len(side)} of {params.replicas} replicas are still a quorum"
     return StoryStop(
-        f"{cause}. {count}, because each phase needs only {params.quorum} votes.",
+        f"{cause}. {count}, because each phase needs only {params.quorums.describe_rounds()} votes.",
         f"{cause}. {count}." if len(lost) == 1 else f"{count}.",
     )
 
@@ -81,7 +81,7 @@ class LostPrimary(RequestStory):
             return None
         sender = one_of(Client, sim, request.client)
         client = sender.name
-        rule = f"The client resends it if it lacks {sim.params.f + 1} matching replies after {_timeout(sim)}."
+        rule = f"The client resends it if it lacks {sim.params.quorums.reply} matching replies after {_timeout(sim)}."
         was_resent = sim.now - sender.sent_at >= request_timeout(sim.params)
         if was_resent or any(self._knows(sim, replica, request) for replica in self.side):
             stuck = f"Request {request.timestamp} of {client} is held up without the primary."

@@ -38,21 +38,22 @@ class NoQuorum(RequestStory):
         if self.request is None or group.is_moving(sim, self.request):
             return None
         stuck = f"{self.request.describe(sim).capitalize()} {self._describe_progress(sim, self.request)}."
-        rule = f"A replica executes a request only after {sim.params.quorum} prepare votes and as many commits."
+        rule = f"A replica executes a request only after {sim.params.quorums.describe_votes()}."
         return StoryStop(f"{stuck} {self.describe_shortage(sim)}. {rule}", stuck)
 
     def _describe_progress(self, sim: PbftRun, request: RequestId) -> str:
         running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
         if any(one.bank.last_timestamp(request.client) >= request.timestamp for one in running):
             replies = len(one_of(Client, sim, request.client).results)
-            return f"was executed, but has {replies} of {sim.params.f + 1} replies"
+            return f"was executed, but has {replies} of {sim.params.quorums.reply} replies"
         slots = [(one, slot) for one in running if (slot := group.slot_of(one, request))]
         if not slots:
             return "has no pre-prepare at any running replica"
         is_prepared, votes = max([(slot.prepared, len(waiting.counted_voters(one, slot))) for one, slot in slots])
-        if votes >= sim.params.quorum:
+        needed = sim.params.quorums.in_phase(is_prepared=is_prepared)
+        if votes >= needed:
             return "waits for an earlier sequence number"
-        return f"has only {votes} of the {sim.params.quorum} {'commits' if is_prepared else 'prepare votes'} it needs"
+        return f"has only {votes} of the {needed} {'commits' if is_prepared else 'prepare votes'} it needs"
 
     @stage("Wait for the timers", "No replica asked for a new view")
     def fail_view_change(self, sim: PbftRun) -> StoryStop | None:
@@ -71,7 +72,7 @@ class NoQuorum(RequestStory):
 
     def _describe_stall(self, sim: PbftRun) -> StoryStop:
         assert self.request is not None
-        client, quorum = one_of(Client, sim, self.request.client), sim.params.quorum
+        client, quorum = one_of(Client, sim, self.request.client), sim.params.quorums.view_change
         shortage = self.describe_shortage(sim)
         waited = f"{client.name} has waited {format_span(sim.now - client.sent_at)}"
         text = f"{shortage}, and electing a primary needs {quorum} votes too. {waited}."
@@ -82,7 +83,7 @@ class NoQuorum(RequestStory):
 
 
 class TooFewReplicas(NoQuorum):
-    """More than f replicas have stopped or are silent."""
+    """So many replicas have stopped or are silent that the others are no quorum."""
 
     title = "Too few replicas"
 

@@ -25,7 +25,7 @@ class Recovery(RequestStory):
     def __init__(self, sim: PbftRun, side: tuple[int, ...], request: RequestId | None, opening: StoryStop) -> None:
         super().__init__(sim, side, request)
         self.opening = opening
-        self.needs_view = self.primary not in side or len(waiting.changing_replicas(sim)) > sim.params.f
+        self.needs_view = self.primary not in side or waiting.is_changing_view(sim)
 
     def figure(self, stop: int) -> Figure:
         is_changing_view = self.new_view or (self.needs_view and not self.execution)
@@ -36,7 +36,7 @@ class Recovery(RequestStory):
 
     def follow(self, sim: PbftRun) -> None:
         super().follow(sim)
-        self.needs_view = self.needs_view or len(waiting.changing_replicas(sim)) > sim.params.f
+        self.needs_view = self.needs_view or waiting.is_changing_view(sim)
 
     def restate(self, sim: PbftRun) -> StoryStop | None:
         return self.describe_new_view(sim) if self.new_view and self.stops == RESUME_STOP and not self.is_over else None
@@ -99,7 +99,7 @@ class CatchUp(RequestStory):
 
     @stage("Let {name} catch up", "{name} did not catch up")
     def copy(self, sim: PbftRun) -> StoryStop | None:
-        replica, enough = cluster.replicas(sim)[self.replica], sim.params.f + 1
+        replica, enough = cluster.replicas(sim)[self.replica], sim.params.quorums.report
         if replica.last_executed < self.goal:
             return None
         self.duration = sim.now + 1 - self.start
@@ -109,7 +109,7 @@ class CatchUp(RequestStory):
         missed = self.describe_missed()
         if all(entry.by_votes for entry in replica.chain if self.had < entry.block.seq <= self.goal):
             executed = f"{self.name} executed {missed} when the delayed votes arrived."
-            return StoryStop(f"{executed} Each batch had its {sim.params.quorum} commits, as usual.", executed)
+            return StoryStop(f"{executed} Each batch had its {sim.params.quorums.commit} commits, as usual.", executed)
         copied = f"{self.name} copied {missed} from {group.list_replicas(sim, self.sources)}"
         return StoryStop(
             f"{copied}. It executes a batch once {enough} replicas have sent the same one, because at least one "
@@ -120,7 +120,7 @@ class CatchUp(RequestStory):
     def _describe_transfer(self, sim: PbftRun, note: Noted[notes.CatchesUp]) -> StoryStop:
         copied = f"{self.name} copied the state at checkpoint {note.data.seq} from {sim.names[note.data.source]}"
         rest = ", and then the later batches" if note.data.seq < self.goal else ""
-        enough = sim.params.f + 1
+        enough = sim.params.quorums.report
         return StoryStop(
             f"{copied}{rest}. It trusts that state because {enough} replicas reported the same digest.",
             f"{copied} ({enough} digests match).",

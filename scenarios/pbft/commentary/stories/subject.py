@@ -13,6 +13,7 @@ from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
+from scenarios.pbft.protocol.rules import describe_primary
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
 
@@ -96,12 +97,12 @@ class RequestStory(Story):
         """Say how the latest view started."""
         assert self.new_view is not None
         view, heir, params = self.new_view.data.view, sim.names[self.new_view.agent], sim.params
+        votes, formula = params.quorums.view_change, describe_primary(view, params.replicas)
         failed = f"View {view - 1} failed too" if view > self.view + 1 else f"View {self.view} timed out"
         return StoryStop(
             f"{failed}, and {group.list_replicas(sim, self.voters)} voted for view {view}. A quorum of "
-            f"{params.quorum} votes made {heir} the primary, because {view} mod {params.replicas} = "
-            f"{self.new_view.agent}.",
-            f"{failed}. {params.quorum} votes made {heir} the primary (view {view} mod {params.replicas}).",
+            f"{votes} votes made {heir} the primary, because {formula} = {self.new_view.agent}.",
+            f"{failed}. {votes} votes made {heir} the primary (view {formula}).",
             self.new_view,
         )
 

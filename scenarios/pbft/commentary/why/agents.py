@@ -14,6 +14,7 @@ from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.protocol.rules import PRIMARY_RULE
 from scenarios.pbft.queries import cluster, waiting
 
 if TYPE_CHECKING:
@@ -90,7 +91,7 @@ def _changing_replica(evidence: PbftEvidence, replica: Replica) -> Points:
         return
     first, *details = view_changes.new_view_wait(evidence, replica.view, replica)
     yield first
-    if waiting.count_reachable(evidence.sim) < replica.params.quorum:
+    if waiting.count_reachable(evidence.sim) < replica.params.quorums.view_change:
         yield requests.no_quorum(evidence)
     yield from own_notes(evidence, notes.WantsView, replica.id)[-1:]
     yield from details
@@ -125,9 +126,7 @@ def _idle_replica(evidence: PbftEvidence, replica: Replica) -> Points:
     primary = replica.primary_of(replica.view)
     progress = f"{replica.name} has executed up to seq {replica.last_executed}, and knows of no other request."
     if sim.lifecycle.is_up(primary):
-        yield by_rule(
-            "The replicas take turns as primary.", f"View {replica.view} is the turn of {sim.names[primary]}.", progress
-        )
+        yield by_rule(PRIMARY_RULE, f"View {replica.view} is the turn of {sim.names[primary]}.", progress)
     else:
         yield by_rule(requests.SUSPICION_RULE, progress, describe_absence(evidence, [primary]))
     for client in waiting.late_clients(sim)[:1]:

@@ -111,31 +111,26 @@ def replacement_rule(evidence: PbftEvidence) -> str:
 
 def false_results(evidence: PbftEvidence) -> list[Statement]:
     """Say how a client could get enough false replies, if it could."""
-    params = evidence.sim.params
+    params, needed = evidence.sim.params, evidence.sim.params.quorums.reply
     spans = evidence.sim.fault_log.spans.between(0, evidence.sim.now, FaultKind.BYZANTINE)
     spans = [span for span in spans if span.target < params.replicas]
     liars, forgers = ({span.target for span in spans if span.value == mode} for mode in ("liar", "forger"))
     if forgers and params.authentication == "none":
         rule = "With authentication=none, a receiver believes the author that a message names."
-        return [
-            by_rule(
-                rule,
-                f"So {evidence.names(forgers)} could forge the {params.f + 1} matching replies that a client needs.",
-            )
-        ]
-    if len(liars) > params.f:
-        rule = f"A client trusts {params.f + 1} matching replies, because at most {params.f} may be false."
+        facts = f"So {evidence.names(forgers)} could forge the {needed} matching replies that a client needs."
+        return [by_rule(rule, facts)]
+    if len(liars) >= needed:
+        rule = f"A client trusts {needed} matching replies, because at most {params.f} may be false."
         return [by_rule(rule, f"{evidence.names(liars)} could all return the same false result.")]
     return []
 
 
 def quorum_overlap(evidence: PbftEvidence, byzantine: list[int]) -> Statement:
     """Say why the `byzantine` replicas can make two quorums disagree."""
-    params = evidence.sim.params
-    shared = 2 * params.quorum - params.replicas
+    quorums = evidence.sim.params.quorums
     return by_rule(
-        f"Two quorums of {params.quorum} may share only {shared} replicas, and agreement needs one of those to be "
-        "correct.",
+        f"Two quorums of {quorums.request} may share only {quorums.overlap} replicas, and agreement needs one of "
+        "those to be correct.",
         f"With {evidence.names(byzantine)} voting for both batches, each can get a quorum.",
     )
 
@@ -148,7 +143,7 @@ def _defence(evidence: PbftEvidence, agent: Agent) -> Statement:
         return forgeries[0]
     if agent.mode in DEFENCES:
         return by_rule(DEFENCES[agent.mode])
-    if len(allies) > params.f and agent.mode == "colluder":
+    if len(allies) >= params.quorums.overlap and agent.mode == "colluder":
         return quorum_overlap(evidence, allies)
     if cluster.is_primary(sim, agent):
         replacement = replacement_rule(evidence) if agent.mode in ("silent", "unfair", "liar", "equivocator") else ""
@@ -158,7 +153,7 @@ def _defence(evidence: PbftEvidence, agent: Agent) -> Statement:
     else:
         rule = f"A quorum needs only {params.quorum} of the {params.replicas} replicas, and counts only matching votes."
     if agent.mode == "liar":
-        rule += f" A client needs {params.f + 1} matching replies."
+        rule += f" A client needs {params.quorums.reply} matching replies."
     attacks = faults_of(evidence, agent.id, sim.now, FaultKind.BYZANTINE)
     return by_rule(rule, describe_replacement(evidence, agent, attacks[-1].start.time) if attacks else "")
 

@@ -70,16 +70,17 @@ def _lost_quorum(evidence: PbftEvidence, start: int, end: int) -> list[Statement
 def deciding_timeouts(evidence: PbftEvidence, start: int, end: int) -> list[Noted[notes.WantsView]]:
     """Return the timeout that began each view change between `start` and `end` (µs).
 
-    The others join once f+1 replicas have asked, so a replica that left its view alone and much earlier does not count.
+    The others join only once several have asked, so a replica that left its view alone and much earlier is ignored.
     """
     params = evidence.sim.params
+    enough = params.quorums.join
     by_view: dict[int, list[Noted[notes.WantsView]]] = {}
     for note in evidence.notes(notes.WantsView, until=end):
         by_view.setdefault(note.data.view, []).append(note)
     timeouts = [
-        next(note for note in own if own[params.f].time - note.time <= params.timeout_us // 2)
+        next(note for note in own if own[enough - 1].time - note.time <= params.timeout_us // 2)
         for own in by_view.values()
-        if len(own) > params.f
+        if len(own) >= enough
     ]
     return [note for note in timeouts if note.time > start]
 
@@ -112,7 +113,7 @@ def _completion(evidence: PbftEvidence, slow: SlowRequest) -> str:
     answer = slow.answer
     return (
         f"{evidence.sim.names[answer.agent]} sent request {answer.data.timestamp} at {format_moment(slow.sent)}, and "
-        f"had {evidence.sim.params.f + 1} matching replies at {format_moment(answer.time)}."
+        f"had {evidence.sim.params.quorums.reply} matching replies at {format_moment(answer.time)}."
     )
 
 

@@ -73,8 +73,8 @@ def _tolerance(evidence: PbftEvidence, span: FaultSpan) -> str:
     """Return the rule that meets a fault of the messages or of a clock, if one does."""
     params = evidence.sim.params
     delay = (
-        f"{requests.DELAY_RULE} Each round of votes waits for the first {params.quorum} of {params.replicas}, and a "
-        f"client resends after {brief_duration(request_timeout(params))}."
+        f"{requests.DELAY_RULE} Each round of votes waits for the first {params.quorums.describe_rounds()} of "
+        f"{params.replicas}, and a client resends after {brief_duration(request_timeout(params))}."
     )
     return {
         FaultKind.LATENCY: delay,
@@ -94,9 +94,10 @@ def _violation(evidence: PbftEvidence, period: HarmPeriod) -> Points:
     colluders = sorted({span.target for span in spans if span.value in attacks.EQUIVOCATING_MODES})
     byzantine = {span.target for span in spans}
     forgeries = attacks.false_results(evidence)
-    if forgeries and (period.harm.invariant in ("true-answers", "linearizable") or len(colluders) <= sim.params.f):
+    can_fork = len(colluders) >= sim.params.quorums.overlap
+    if forgeries and (period.harm.invariant in ("true-answers", "linearizable") or not can_fork):
         yield from forgeries
-    elif len(colluders) > sim.params.f:
+    elif can_fork:
         yield attacks.quorum_overlap(evidence, colluders)
         yield attacks.past_attack(evidence, colluders, 0, period.end, attacks.EQUIVOCATING_MODES)
     elif len(byzantine) > sim.params.f:

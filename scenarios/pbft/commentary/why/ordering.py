@@ -52,9 +52,9 @@ def execution_wait(evidence: PbftEvidence, replica: Replica, view: int, request:
         yield from _pre_prepare_wait(evidence, replica, view, seq, request)
         return
     if slot.prepared:
-        rule = f"Seq {seq} executes after {replica.params.quorum} matching COMMIT messages."
+        rule = f"Seq {seq} executes after {replica.params.quorums.commit} matching COMMIT messages."
     else:
-        rule = f"Seq {seq} needs {replica.params.quorum} matching prepare votes, counting the PRE-PREPARE."
+        rule = f"Seq {seq} needs {replica.params.quorums.prepare} matching prepare votes, counting the PRE-PREPARE."
     primary = cluster.replicas(evidence.sim)[replica.primary_of(view)]
     if primary.mode in attacks.EQUIVOCATING_MODES:
         yield attacks.describe_mode(evidence, primary)
@@ -68,10 +68,11 @@ def lag(evidence: PbftEvidence, replica: Replica) -> Points:
     """Say how `replica` catches up, if enough other replicas have executed more to vouch for it."""
     sim, params = evidence.sim, replica.params
     ahead = [one for one in cluster.replicas(sim) if one.last_executed > replica.last_executed]
-    if len(ahead) <= params.f:
+    enough = params.quorums.report
+    if len(ahead) < enough:
         return
-    if sum([one.last_stable <= replica.last_executed for one in ahead]) > params.f:
-        rule = f"A replica that lags asks the others, and executes each batch that {params.f + 1} of them report."
+    if sum([one.last_stable <= replica.last_executed for one in ahead]) >= enough:
+        rule = f"A replica that lags asks the others, and executes each batch that {enough} of them report."
     else:
         rule = "A replica that lags behind a stable checkpoint must fetch that state, because the log is gone."
     highest = max([one.last_executed for one in ahead])
@@ -152,7 +153,7 @@ def _pre_prepare_wait(evidence: PbftEvidence, replica: Replica, view: int, seq: 
     elif primary.seqno >= primary.high_watermark and seq > primary.seqno:
         yield by_rule(
             f"A primary assigns no sequence number above its high watermark of {primary.high_watermark} until "
-            f"{primary.params.quorum} replicas confirm a later checkpoint."
+            f"{primary.params.quorums.checkpoint} replicas confirm a later checkpoint."
         )
         yield evidence.fates(m.Checkpoint, since=0, to=primary.id, where=lambda one: one.seq > primary.last_stable)
     else:

@@ -51,7 +51,7 @@ def client_wait(evidence: PbftEvidence, client: Client) -> Statement:
         replies = f"a reply only from {evidence.names(client.results)}" if client.results else "no reply"
     return by_rule(
         f"A client resends its request to all replicas after {brief_duration(request_timeout(params))} without "
-        f"{params.f + 1} matching replies.",
+        f"{params.quorums.reply} matching replies.",
         f"{client.name} sent request {request.timestamp}{to} at {format_moment(client.sent_at)}, and {has(evidence)} "
         f"{replies}{f' at {format_moment(evidence.sim.now)}' if evidence.is_past else ''}.",
         describe_timer_fault(evidence, client.id, client.sent_at),
@@ -71,7 +71,7 @@ def obstacle(evidence: PbftEvidence, client: Client) -> Points:
     yield from _slow_network(evidence, client.sent_at)
     if primary.mode == "slow" and primary in up:
         yield attacks.describe_mode(evidence, primary)
-    if len(executed) > sim.params.f:
+    if len(executed) >= sim.params.quorums.reply:
         yield from _missing_replies(evidence, client, executed)
     elif not informed:
         yield ordering.request_fates(evidence, request)
@@ -84,7 +84,7 @@ def obstacle(evidence: PbftEvidence, client: Client) -> Points:
             yield by_rule(SUSPICION_RULE)
     elif waiting.count_reachable(sim) < sim.params.quorum:
         yield no_quorum(evidence)
-    elif len(changing) > sim.params.f or len(changing) == len(up):
+    elif waiting.is_changing_view(sim) or len(changing) == len(up):
         wanted = waiting.most_wanted_view(changing)
         yield from view_changes.new_view_wait(evidence, wanted, next(one for one in changing if one.view == wanted))
     elif active := [replica for replica in informed if not replica.view_pending]:
@@ -106,8 +106,9 @@ def _slow_network(evidence: PbftEvidence, since: int) -> Points:
     slowdowns = [span for span in sim.fault_log.spans.active(FaultKind.SLOWDOWN) if span.agent in up]
     steps = evidence.fates(STEPS, since=since)
     if len(up) - len(slowdowns) < sim.params.quorum <= len(up):
+        votes = sim.params.quorums.describe_rounds(with_view_change=True)
         yield by_rule(
-            f"Each round of votes and each view change needs {sim.params.quorum} of the {len(members)} replicas, so it "
+            f"Each round of votes and each view change needs {votes} of the {len(members)} replicas, so it "
             "waits for a slow one.",
             describe_absence(evidence, members),
             describe_spans(evidence, slowdowns),

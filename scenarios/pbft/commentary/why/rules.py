@@ -39,7 +39,7 @@ def _request_answered(evidence: PbftEvidence, note: Noted[notes.Answered]) -> Po
         return
     sim = evidence.sim
     yield by_rule(
-        f"A client accepts any result that {sim.params.f + 1} replicas return.",
+        f"A client accepts any result that {sim.params.quorums.reply} replicas return.",
         f"{sim.names[note.agent]} had that many for “{note.data.result}” at {format_moment(note.time)}.",
     )
     yield from attacks.false_results(evidence)
@@ -67,11 +67,11 @@ def _view_start(evidence: PbftEvidence, note: Noted[notes.NewView] | Noted[notes
 
 
 def _executed_by_quorum(evidence: PbftEvidence, note: Noted[notes.Final]) -> Points:
-    sim, seq = evidence.sim, note.data.seq
+    sim, seq, quorums = evidence.sim, note.data.seq, evidence.sim.params.quorums
     executed = [replica.id for replica in cluster.replicas(sim) if replica.last_executed >= seq]
     yield by_rule(
-        f"A replica executes a batch after {sim.params.quorum} matching votes in each of two rounds, or when "
-        f"{sim.params.f + 1} others report it.",
+        f"A replica executes a batch after {quorums.describe_rounds()} matching votes in each of two rounds, or when "
+        f"{quorums.report} others report it.",
         f"{evidence.names(executed)} had reached seq {seq} at {format_moment(note.time)}.",
     )
 
@@ -88,7 +88,8 @@ def _checkpoint_stable(evidence: PbftEvidence, note: Noted[notes.Stable]) -> Poi
 def _state_transferred(evidence: PbftEvidence, note: Noted[notes.CatchesUp]) -> Points:
     sim, before, seq = evidence.sim, note.data.before, note.data.seq
     yield by_rule(
-        f"A replica that lags fetches the state of a checkpoint once {sim.params.f + 1} others report the same digest.",
+        f"A replica that lags fetches the state of a checkpoint once {sim.params.quorums.report} others report the "
+        "same digest.",
         f"{sim.names[note.agent]} had executed only up to seq {before} when it got checkpoint {seq} from "
         f"{sim.names[note.data.source]} at {format_moment(note.time)}.",
     )
@@ -105,10 +106,12 @@ def _message_rejected(evidence: PbftEvidence, note: Noted[notes.Rejected]) -> Po
         return
     receiver, sender, message = sim.agents[note.agent], sim.agents[event[SOURCE]], event[MESSAGE]
     assert isinstance(receiver, (Replica, Client))
+    quorums = sim.params.quorums
     rules: dict[type, str] = {
         m.PrePrepare: "A PRE-PREPARE must come from the primary, and its digest must match a batch of signed requests.",
-        m.State: f"A replica installs a state only if {sim.params.f + 1} replicas have reported its digest.",
-        m.NewView: f"A NEW-VIEW must follow from the {sim.params.quorum} valid VIEW-CHANGE messages that it contains.",
+        m.State: f"A replica installs a state only if {quorums.report} replicas have reported its digest.",
+        m.NewView: f"A NEW-VIEW must follow from the {quorums.view_change} valid VIEW-CHANGE messages that it "
+        "contains.",
         m.ViewChange: "A VIEW-CHANGE must be consistent, and contain only signed requests.",
     }
     authenticity = "A message must be well formed, and carry a valid MAC or signature of the author that it names."

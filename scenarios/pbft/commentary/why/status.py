@@ -22,7 +22,9 @@ if TYPE_CHECKING:
 def no_quorum(evidence: PbftEvidence) -> Points:
     """Say which votes are missing, and why a view change does not help."""
     yield requests.no_quorum(evidence)
-    yield by_rule(f"A view change cannot help, because it also needs {evidence.sim.params.quorum} replicas.")
+    needed = evidence.sim.params.quorums.view_change
+    if waiting.count_reachable(evidence.sim) < needed:
+        yield by_rule(f"A view change cannot help, because it also needs {needed} replicas.")
 
 
 def excess_faults(evidence: PbftEvidence, faulty: list[Replica]) -> Points:
@@ -47,7 +49,7 @@ def outvoted(evidence: PbftEvidence, replica: Replica) -> Points:
     """Say why `replica` left its view, and why the others do not follow."""
     yield from own_notes(evidence, notes.WantsView, replica.id)[-1:]
     yield by_rule(
-        f"The others join a view change only once {replica.params.f + 1} replicas ask for one.",
+        f"The others join a view change only once {replica.params.quorums.join} replicas ask for one.",
         f"{replica.name} cannot return to the old view, and does not vote until a new one starts.",
     )
 

@@ -37,7 +37,7 @@ def departure(evidence: PbftEvidence, note: Noted[notes.WantsView]) -> Points:
     event, before, now = evidence.event(note.index), note.data.before, format_moment(note.time)
     if note.data.joins:
         yield by_rule(
-            f"A replica joins a view change once {replica.params.f + 1} others have asked for a later view.",
+            f"A replica joins a view change once {replica.params.quorums.join} others have asked for a later view.",
             f"So {replica.name} left view {before} at {now}.",
         )
         yield from first_request(evidence, note.data.view)
@@ -70,7 +70,7 @@ def view_start(evidence: PbftEvidence, note: Noted[notes.NewView] | Noted[notes.
     """Give the rule by which the primary of `note` started its view. This needs no replay of that moment."""
     sim = evidence.sim
     return by_rule(
-        f"A view starts when its primary has {sim.params.quorum} VIEW-CHANGE messages.",
+        f"A view starts when its primary has {sim.params.quorums.view_change} VIEW-CHANGE messages.",
         f"{sim.names[note.agent]} reached that quorum for view {note.data.view} at {format_moment(note.time)}.",
     )
 
@@ -99,7 +99,8 @@ def _timeout(
     if is_request:
         rule = f"A replica asks for a new view if a request that it knows of has not executed within {timeout}."
     else:
-        rule = f"Once {replica.params.quorum} replicas have asked for a view, it must start within {timeout}."
+        needed = replica.params.quorums.view_change
+        rule = f"Once {needed} replicas have asked for a view, it must start within {timeout}."
     base = replica.params.timeout_us
     growth = f"Failed view changes had raised that timeout from {brief_duration(base)}." if end - start > base else ""
     return by_rule(rule, facts, fault or growth)
@@ -109,7 +110,8 @@ def new_view_wait(evidence: PbftEvidence, view: int, waiting: Replica) -> Points
     """Say why `view` has not started at the replica `waiting`. The first point has the rule."""
     sim = evidence.sim
     primary = cluster.replicas(sim)[waiting.primary_of(view)]
-    rule = f"View {view} starts when its primary {primary.name} has {sim.params.quorum} VIEW-CHANGE messages."
+    needed = sim.params.quorums.view_change
+    rule = f"View {view} starts when its primary {primary.name} has {needed} VIEW-CHANGE messages."
     if cluster.last_active_view(primary) == view and primary.mode != "silent":
         yield by_rule(
             f"A replica enters view {view} when it gets the NEW-VIEW, which the others resend if it asks.",
@@ -126,7 +128,7 @@ def new_view_wait(evidence: PbftEvidence, view: int, waiting: Replica) -> Points
     else:
         voters = [one for one, change in primary.view_changes.items() if change.view == view]
         count = f"{len(voters)}, from {evidence.names(voters)}" if voters else "none"
-        if len(voters) >= sim.params.quorum:
+        if len(voters) >= needed:
             count = "enough, but they leave open which batches to keep"
         yield by_rule(rule, f"It {has(evidence)} {count}.")
         yield from _missing_view_changes(evidence, view, primary, voters)
@@ -142,7 +144,7 @@ def view_messages(
 
 
 def _missing_view_changes(evidence: PbftEvidence, view: int, primary: Replica, voters: list[int]) -> Points:
-    sim = evidence.sim
+    sim, quorums = evidence.sim, evidence.sim.params.quorums
     missing = [one for one in cluster.replicas(sim) if one.id not in voters]
     content = [one.id for one in missing if one.view < view and sim.lifecycle.is_up(one.id)]
     if senders := [one.id for one in missing if one.id not in content and one is not primary]:
@@ -152,6 +154,6 @@ def _missing_view_changes(evidence: PbftEvidence, view: int, primary: Replica, v
             yield by_rule(ordering.status_rule(evidence))
     if content:
         yield by_rule(
-            f"A replica asks only after its own timeout, or once it has the VIEW-CHANGE of {sim.params.f + 1} others.",
+            f"A replica asks only after its own timeout, or once it has the VIEW-CHANGE of {quorums.join} others.",
             f"{evidence.names(content)} {has(evidence, len(content))} not asked for view {view}.",
         )

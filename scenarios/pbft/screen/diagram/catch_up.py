@@ -20,7 +20,7 @@ def phases(sim: PbftRun, traffic: Traffic, story: CatchUp) -> tuple[PhaseColumn,
     asked = [one for one in own(traffic.of(m.Status)) if one.source == story.replica]
     copies = [*traffic.of(m.Committed, lambda message: message.seq <= story.goal), *traffic.of(m.State)]
     copies = [one for one in own(copies) if one.event[TARGET] == story.replica]
-    enough = sim.params.f + 1
+    enough = sim.params.quorums.report
     return (
         PhaseColumn(("STATUS",), arrows=arrows(asked)),
         PhaseColumn(

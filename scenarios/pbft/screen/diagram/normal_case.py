@@ -15,8 +15,8 @@ from scenarios.pbft.checks.faults import FORGED_RESULT
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.client import Client
-from scenarios.pbft.protocol.params import PbftParams
 from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.protocol.rules import Quorums
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
 from scenarios.pbft.screen.diagram.following import Followed
@@ -64,8 +64,8 @@ class NormalCase:
 
     def phases(self) -> tuple[PhaseColumn, ...]:
         """Return the columns of the diagram."""
-        params, traffic = self._sim.params, self._traffic
-        everyone, primary = tuple(range(params.replicas)), cluster.primary_of(self._sim, self.view)
+        quorums, traffic = self._sim.params.quorums, self._traffic
+        everyone, primary = tuple(range(quorums.replicas)), cluster.primary_of(self._sim, self.view)
         requests = [one for one in traffic.of(Request, self._is_about_request) if one.source == one.message.client]
         proposals = [one for one in self._all_proposals if self._is_in_slot(one.message)]
         prepares, commits = [own(traffic.of(kind, self._is_in_slot)) for kind in (m.Prepare, m.Commit)]
@@ -95,33 +95,33 @@ class NormalCase:
             PhaseColumn(
                 ("PREPARE",),
                 "blue",
-                _prepare_rules(params),
+                _prepare_rules(quorums),
                 tuple([one for one in everyone if one != primary]),
                 arrows(prepares, self._tag),
                 prepared,
-                params.quorum,
+                quorums.prepare,
                 len("prepared"),
                 durations[2],
             ),
             PhaseColumn(
                 ("COMMIT",),
                 "good",
-                quorum_rules(params),
+                quorum_rules(quorums.commit, quorums.replicas),
                 everyone,
                 arrows(commits, self._tag),
                 committed,
-                params.quorum,
+                quorums.commit,
                 len("committed"),
                 durations[3],
             ),
             PhaseColumn(
                 ("REPLY",),
                 "plain",
-                (f"needs {params.f + 1} matching", f"needs {params.f + 1}"),
+                (f"needs {quorums.reply} matching", f"needs {quorums.reply}"),
                 everyone,
                 arrows(replies, lambda reply: FALSE_MESSAGE if reply.result == FORGED_RESULT else ""),
                 (*executed, *self._client_state()),
-                params.f + 1,
+                quorums.reply,
                 len("answered"),
                 durations[4],
             ),
@@ -142,24 +142,25 @@ class NormalCase:
                 yield [*self._votes(replica), self._execution(replica, self._id)]
 
     def _votes(self, replica: Replica) -> tuple[LaneState | None, ...]:
-        quorum, slot, execution = self._sim.params.quorum, replica.log.get(self.seq), execution_at(replica, self.seq)
+        quorums, slot, execution = self._sim.params.quorums, replica.log.get(self.seq), execution_at(replica, self.seq)
         if slot is not None and slot.view == self.view:
             digest, is_prepared, is_committed = slot.digest, slot.prepared, slot.committed
             prepares, commits = 1 + slot.prepares.count(*slot.vote_key()), slot.commits.count(*slot.vote_key())
         elif execution is not None and execution.by_votes and execution.view == self.view:  # the log has moved on
-            digest, is_prepared, is_committed, prepares, commits = execution.block.digest, True, True, quorum, quorum
+            digest, is_prepared, is_committed = execution.block.digest, True, True
+            prepares, commits = quorums.prepare, quorums.commit
         else:
             return None, None, None
         letter = self.letters.get(digest, "")
 
-        def tally(votes: int, word: str, is_complete: bool) -> LaneState:
+        def tally(votes: int, needed: int, word: str, is_complete: bool) -> LaneState:
             words = (word, "✓") if is_complete else ("", "")
-            return LaneState(replica.id, *words, have=min(votes, quorum), version=letter)
+            return LaneState(replica.id, *words, have=min(votes, needed), version=letter)
 
         return (
             LaneState(replica.id, letter, letter, version=letter) if letter else None,
-            tally(prepares, "prepared", is_prepared),
-            tally(commits, "committed", is_committed) if commits else None,
+            tally(prepares, quorums.prepare, "prepared", is_prepared),
+            tally(commits, quorums.commit, "committed", is_committed) if commits else None,
         )
 
     def _execution(self, replica: Replica, request: RequestId) -> LaneState | None:
@@ -172,25 +173,25 @@ class NormalCase:
     def _client_state(self) -> Iterator[LaneState]:
         if self._request is None:
             return
-        client, need = self._sim.agents[self._request.id.client], self._sim.params.f + 1
+        client, need = self._sim.agents[self._request.id.client], self._sim.params.quorums.reply
         if self._request.answered < NEVER:
             yield LaneState(client.id, "answered", "✓", have=need)
         elif isinstance(client, Client) and (results := list(client.results.values())):
             yield LaneState(client.id, have=max(map(results.count, results)))
 
 
-def quorum_rules(params: PbftParams) -> tuple[str, ...]:
+def quorum_rules(needed: int, replicas: int) -> tuple[str, ...]:
     """Return the wordings of the rule of a phase that needs a quorum of votes."""
-    return f"needs {params.quorum} of {params.replicas}", f"needs {params.quorum}"
+    return f"needs {needed} of {replicas}", f"needs {needed}"
 
 
-def _prepare_rules(params: PbftParams) -> tuple[str, ...]:
+def _prepare_rules(quorums: Quorums) -> tuple[str, ...]:
     """Return the wordings of the rule of the prepare phase, in which the pre-prepare is the primary's vote."""
     return (
-        f"needs {params.quorum}; the pre-prepare is the primary's vote",
-        f"needs {params.quorum}; the pre-prepare is one",
-        f"needs {params.quorum - 1} + pre-prepare",
-        *quorum_rules(params),
+        f"needs {quorums.prepare}; the pre-prepare is the primary's vote",
+        f"needs {quorums.prepare}; the pre-prepare is one",
+        f"needs {quorums.prepare - 1} + pre-prepare",
+        *quorum_rules(quorums.prepare, quorums.replicas),
     )
 
 

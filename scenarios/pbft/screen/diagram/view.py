@@ -64,7 +64,7 @@ def _without_subject(sim: PbftRun, versions: Versions) -> PhaseDiagram:
     if request and request.answered == NEVER:
         changing = [one for one in waiting.changing_replicas(sim) if one.view > cluster.current_view(sim)]
         is_ignored = case.proposal is None and sim.now - request.sent >= request_timeout(sim.params)
-        if is_ignored or len(changing) > sim.params.f:
+        if is_ignored or len(changing) >= sim.params.quorums.join:
             return _view_change(sim, traffic, request, None)
     return _normal_case(sim, traffic, request, case)
 

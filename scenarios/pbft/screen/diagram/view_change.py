@@ -11,6 +11,7 @@ from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import request_timeout
 from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.protocol.rules import describe_primary
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 from scenarios.pbft.screen.diagram.following import Followed
@@ -24,7 +25,7 @@ def target_view(sim: PbftRun, started: int | None) -> int:
     """Return the view that replicas are changing to. `started` is the latest one that the story has seen start."""
     current = cluster.current_view(sim)
     changing = [replica for replica in waiting.changing_replicas(sim) if replica.view > current]
-    if started is not None and len(changing) <= sim.params.f:
+    if started is not None and len(changing) < sim.params.quorums.join:
         return started
     return waiting.most_wanted_view(changing) if changing else current + 1
 
@@ -57,18 +58,18 @@ def phases(sim: PbftRun, traffic: Traffic, request: Followed, view: int) -> tupl
         PhaseColumn(
             ("VIEW-CHANGE",),
             "warn",
-            quorum_rules(params),
+            quorum_rules(params.quorums.view_change, params.replicas),
             everyone,
             arrows(votes),
             tuple(_votes(honest, view, heir)),
-            params.quorum,
+            params.quorums.view_change,
             len("quorum"),
             end - votes[0].time if votes and votes[0].time <= end < NEVER else None,
         ),
         PhaseColumn(
             ("NEW-VIEW", "NEW"),
             "accent",
-            (f"from {sim.names[heir]} ({view} mod {params.replicas})", f"from {sim.names[heir]}"),
+            (f"from {sim.names[heir]} ({describe_primary(view, params.replicas)})", f"from {sim.names[heir]}"),
             arrows=arrows(new_views),
             states=tuple(_new_view_states(honest, view, heir)),
             word_width=TIMER_CELLS,
@@ -86,7 +87,7 @@ def _timers(sim: PbftRun, replicas: list[Replica], view: int, first_vote: int) -
             reasons[note.agent] = note.data.joins
     for replica in replicas:
         if reasons.get(replica.id):
-            yield LaneState(replica.id, f"saw {sim.params.f + 1} votes", "→", "warn")
+            yield LaneState(replica.id, f"saw {sim.params.quorums.join} votes", "→", "warn")
         elif replica.id in reasons:
             yield LaneState(replica.id, "timed out", "!", "warn")
         elif replica.view < view and (timer := waiting.view_change_timer(replica)):
@@ -96,7 +97,7 @@ def _timers(sim: PbftRun, replicas: list[Replica], view: int, first_vote: int) -
 def _votes(replicas: list[Replica], view: int, heir: int) -> Iterator[LaneState]:
     """Yield the view-changes that each replica holds. A replica discards them when it enters the view."""
     for replica in replicas:
-        quorum = replica.params.quorum
+        quorum = replica.params.quorums.view_change
         has_started = replica.id == heir and cluster.last_active_view(replica) == view
         held = quorum if has_started else min(quorum, cluster.held_view_changes(replica, view))
         if held:
