@@ -8,8 +8,8 @@ from typing import Any
 from engine.declarations.agent import Agent
 from engine.declarations.misbehaviour import Misbehaviour
 from engine.protocols.log import Log
+from scenarios.raft.protocol.client import NOBODY, Answer, Ask
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Answer, Ask
 
 LOG_INVARIANTS = ("leader-completeness", "state-machine-safety", "linearizable")
 

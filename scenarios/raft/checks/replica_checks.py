@@ -15,8 +15,8 @@ from engine.runtime.events import SENT, SOURCE
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import NOBODY, Answered, Asked
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Answered, Asked
 from scenarios.raft.queries.cluster import current_leader, last_entry, servers
 from scenarios.raft.queries.run import RaftRun
 

@@ -10,9 +10,9 @@ from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.stopped import running
 from scenarios.common.silence import can_exchange
 from scenarios.raft.commentary.why import clients, replication, status
+from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.membership import Membership, majority
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Client
 from scenarios.raft.queries.cluster import (
     can_commit,
     current_leader,

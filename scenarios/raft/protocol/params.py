@@ -7,7 +7,7 @@ from typing import Annotated, Literal
 from engine.base.duration import SECOND, brief_duration, parse_range
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import param
-from scenarios.raft.protocol.stores import StoreParams
+from scenarios.raft.protocol.client import StoreParams
 
 TIMEOUT_ROUND_TRIPS = 5  # the minimum election timeout to recommend
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 
 from engine.protocols.store import Command
-from scenarios.raft.protocol.stores import Answer
+from scenarios.raft.protocol.client import Answer
 
 if TYPE_CHECKING:
     from scenarios.raft.protocol.server import Server

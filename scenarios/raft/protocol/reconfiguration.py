@@ -15,8 +15,8 @@ from typing import TYPE_CHECKING
 from msgspec import Struct
 
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.messages import AddServer, Removed
-from scenarios.raft.protocol.stores import NOBODY
 
 if TYPE_CHECKING:
     from scenarios.raft.protocol.server import Server

@@ -10,6 +10,7 @@ from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.log import Entry, Log
 from engine.protocols.store import Command
 from scenarios.raft.protocol import former_names, notes, reads, reconfiguration, snapshots, transfer
+from scenarios.raft.protocol.client import NOBODY, Answer, Ask, Redirect
 from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.protocol.messages import (
     Appended,
@@ -22,7 +23,6 @@ from scenarios.raft.protocol.messages import (
     commands_in,
 )
 from scenarios.raft.protocol.params import RaftParams
-from scenarios.raft.protocol.stores import NOBODY, Answer, Ask, Redirect
 
 RaftState = Literal["follower", "pre-candidate", "candidate", "leader"]
 

@@ -9,9 +9,9 @@ from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Send
 from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.declarations.profile_spec import ProfileSpec
 from scenarios.raft.protocol import messages as m
+from scenarios.raft.protocol.client import Answer, Answered, Ask, Redirect
 from scenarios.raft.protocol.params import RaftParams
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import Answer, Answered, Ask, Redirect
 
 PROTOCOL = ProtocolSpec(
     "Raft",

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.messages import TimeoutNow
-from scenarios.raft.protocol.stores import NOBODY
 
 if TYPE_CHECKING:
     from scenarios.raft.protocol.server import Server

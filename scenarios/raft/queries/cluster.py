@@ -5,9 +5,9 @@ from __future__ import annotations
 from engine.base.commands.values import Constant, Uniform
 from engine.runtime.topology.latency import FileLatency
 from engine.views.memoize import memoize
+from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.params import timeout_advice
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY
 from scenarios.raft.queries.run import RaftRun
 
 TOTAL_LOSS = 1_000_000  # A link's loss is in millionths.

@@ -9,8 +9,8 @@ from engine.base.plural import noun_for
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
 from engine.protocols.store import Command
+from scenarios.raft.protocol.client import Client, requests_given
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import Client, requests_given
 from scenarios.raft.queries.cluster import servers
 from scenarios.raft.queries.run import RaftRun
 

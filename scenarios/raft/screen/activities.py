@@ -6,8 +6,8 @@ from engine.base.plural import plural
 from engine.base.viewdata.activities import BEHIND, CUT_OFF, Activity, cut_off, differs, ordinary, waits
 from scenarios.common.activities import has_queued, has_repair_since, is_separated, isolated, unanswered, waits_for
 from scenarios.common.silence import is_silent
+from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Client
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.run import RaftRun
 from scenarios.raft.screen.views import election_timer, vote_counts

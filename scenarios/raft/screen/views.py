@@ -17,9 +17,9 @@ from engine.views.stopped import stopped_label
 from scenarios.common.fault_bound import bound_warning, byzantine_agents
 from scenarios.raft.checks.metrics import leaders_by_term
 from scenarios.raft.commentary.stories.subject import RaftStory
+from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.membership import Membership, majority
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Client
 from scenarios.raft.queries.cluster import current_leader, servers
 from scenarios.raft.queries.requests import describe_request
 from scenarios.raft.queries.run import RaftRun

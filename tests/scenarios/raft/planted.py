@@ -9,10 +9,10 @@ from msgspec.structs import replace
 from engine.protocols.log import Entry
 from engine.protocols.store import Command, Outcome
 from scenarios.raft.protocol import reads
+from scenarios.raft.protocol.client import NOBODY, Answer, Ask
 from scenarios.raft.protocol.membership import Membership, majority
 from scenarios.raft.protocol.messages import Appended, AppendEntries, RequestVote, Vote
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Answer, Ask
 from tests.support.planted import Planted, Reproduction
 
 

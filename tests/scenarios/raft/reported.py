@@ -9,10 +9,10 @@ from msgspec.structs import replace
 from engine.protocols.log import Entry
 from engine.protocols.store import Store
 from scenarios.raft.protocol import reads, reconfiguration
+from scenarios.raft.protocol.client import NOBODY, Ask
 from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.protocol.messages import InstallSnapshot, RequestVote, Vote
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Ask
 from tests.support.planted import Planted, Report, without
 
 

@@ -10,11 +10,11 @@ from engine.base.streams import Stream
 from engine.protocols.log import Entry, Log
 from engine.protocols.store import Command
 from scenarios.raft.protocol import messages as m
+from scenarios.raft.protocol.client import NOBODY, Ask
 from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.protocol.messages import Snapshot
 from scenarios.raft.protocol.params import RaftParams
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Ask
 from tests.support.handlers import (
     expire,
     receive,

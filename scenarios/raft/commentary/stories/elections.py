@@ -21,8 +21,8 @@ from scenarios.raft.commentary.stories.subject import (
     server_of,
 )
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Client
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.run import RaftRun
 

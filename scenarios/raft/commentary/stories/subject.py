@@ -10,9 +10,9 @@ from engine.runtime.trace.trace import Noted
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.raft.checks.metrics import leaders_by_term
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.membership import majority
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.run import RaftRun
 

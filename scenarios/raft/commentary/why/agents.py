@@ -11,8 +11,8 @@ from scenarios.common.quorum_reasons import idle_client, own_notes, troubled, wi
 from scenarios.raft.commentary.why import clients, elections, replication, status
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Client
 from scenarios.raft.queries import cluster
 
 if TYPE_CHECKING:

@@ -19,8 +19,8 @@ from scenarios.common.quorum_reasons import (
     sent_before,
 )
 from scenarios.raft.commentary.why import replication
+from scenarios.raft.protocol.client import NOBODY, Answer, Ask, Client, Redirect
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY, Answer, Ask, Client, Redirect
 from scenarios.raft.queries import cluster
 
 if TYPE_CHECKING:

@@ -32,8 +32,8 @@ from scenarios.raft.checks.metrics import leaders_by_term
 from scenarios.raft.commentary.why import replication
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.protocol.stores import NOBODY
 from scenarios.raft.queries import cluster
 from scenarios.raft.screen.views import election_timer
 

@@ -27,8 +27,8 @@ from scenarios.common.quorum_reasons import (
 from scenarios.raft.commentary.why import attacks, clients, elections, replication, status
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import NOBODY, Answer, Answered, Ask, Client, Redirect
 from scenarios.raft.protocol.params import RaftParams
-from scenarios.raft.protocol.stores import NOBODY, Answer, Answered, Ask, Client, Redirect
 from scenarios.raft.queries import cluster
 
 if TYPE_CHECKING:

@@ -7,7 +7,7 @@ from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.runtime.observers.work_trail import RECENT_READINGS, Latency
 from scenarios.quorum.protocol.notes import Wrote
-from scenarios.raft.protocol.stores import Answered
+from scenarios.raft.protocol.client import Answered
 from tests.app.runs.control_run.support import history_of
 from tests.support.scoreboard import row_values, summarize, summary_of
 from tests.support.traffic import texts

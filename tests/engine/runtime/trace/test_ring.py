@@ -12,8 +12,8 @@ from engine.base.errors import CommandError
 from engine.runtime.trace.ring import CAPACITY, PAGE, RingBuffer
 from engine.views.framing import Framer
 from scenarios.launch import launch
+from scenarios.raft.protocol.client import Answered
 from scenarios.raft.protocol.notes import Received
-from scenarios.raft.protocol.stores import Answered
 
 AMOUNTS = st.sampled_from([0, 1, 2, PAGE - 1, PAGE, PAGE + 1, CAPACITY - PAGE, CAPACITY - 1, CAPACITY, CAPACITY + 1])
 

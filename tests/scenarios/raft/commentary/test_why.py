@@ -10,7 +10,7 @@ from engine.runtime.events import TIME
 from scenarios.raft.checks.faults import MISBEHAVIOURS
 from scenarios.raft.commentary.headlines import headlines
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.stores import Answered, Asked
+from scenarios.raft.protocol.client import Answered, Asked
 from scenarios.raft.queries import cluster
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, notes_of, run_until

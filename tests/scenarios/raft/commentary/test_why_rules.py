@@ -10,7 +10,7 @@ from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.harms import Measure
 from scenarios.raft.commentary.why import clients, elections
 from scenarios.raft.protocol import messages, notes
-from scenarios.raft.protocol.stores import Answered, Redirect
+from scenarios.raft.protocol.client import Answered, Redirect
 from tests.scenarios.raft.why_rules_support import (
     CLIENT,
     HEARTBEAT,

@@ -6,7 +6,7 @@ from engine.runtime.events import MESSAGE
 from engine.tools.explanation.reasons.harms import Measure
 from scenarios.raft.commentary.why import attacks
 from scenarios.raft.protocol import messages, notes
-from scenarios.raft.protocol.stores import Answered
+from scenarios.raft.protocol.client import Answered
 from tests.scenarios.raft.why_rules_support import (
     CLIENT,
     OWN,

@@ -17,7 +17,7 @@ from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, Reported
 from engine.tools.explanation.reasons.statements import Statement
 from scenarios.raft.commentary.why.hooks import REASONS
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.stores import Answered, Asked
+from scenarios.raft.protocol.client import Answered, Asked
 from scenarios.raft.queries import cluster
 from scenarios.raft.screen.views import election_timer
 from tests.scenarios.raft.why_rules_support import about_agent

@@ -8,8 +8,8 @@ import pytest
 
 from engine.declarations.misbehaviour import world_of
 from scenarios.raft.protocol import messages as m
+from scenarios.raft.protocol.client import NOBODY, Redirect
 from scenarios.raft.protocol.membership import Membership
-from scenarios.raft.protocol.stores import NOBODY, Redirect
 from tests.scenarios.raft.support import (
     TIMEOUT,
     VOTERS,

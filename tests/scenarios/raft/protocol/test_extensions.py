@@ -9,9 +9,9 @@ from engine.declarations.ignored_params import ignored_warnings
 from scenarios.launch import launch
 from scenarios.raft.commentary.headlines import headlines
 from scenarios.raft.protocol import transfer
+from scenarios.raft.protocol.client import Answered
 from scenarios.raft.protocol.messages import RequestVote, TimeoutNow
 from scenarios.raft.protocol.params import RaftParams
-from scenarios.raft.protocol.stores import Answered
 from scenarios.raft.queries.cluster import current_leader, servers
 from scenarios.raft.screen.views import logs_view
 from tests.scenarios.raft.support import TIMEOUT, Cluster

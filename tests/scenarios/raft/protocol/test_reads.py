@@ -7,8 +7,8 @@ import pytest
 from engine.base.duration import SECOND
 from engine.protocols.store import Command, Outcome
 from scenarios.raft.protocol import messages as m
+from scenarios.raft.protocol.client import Answer
 from scenarios.raft.protocol.reconfiguration import start_change
-from scenarios.raft.protocol.stores import Answer
 from scenarios.raft.protocol.transfer import start_transfer
 from tests.scenarios.raft.support import (
     CLIENT,

@@ -10,9 +10,9 @@ from engine.base.duration import SECOND
 from engine.protocols.log import Entry
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import NOBODY, Answer, Redirect
 from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.protocol.reconfiguration import MAX_CATCH_UP_ROUNDS, REJOIN_TIMEOUTS, start_change
-from scenarios.raft.protocol.stores import NOBODY, Answer, Redirect
 from tests.scenarios.raft.support import (
     TIMEOUT,
     VOTERS,

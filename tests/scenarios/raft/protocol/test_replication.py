@@ -11,7 +11,7 @@ from engine.protocols.log import Entry
 from engine.protocols.store import Command, Outcome
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.stores import Answer
+from scenarios.raft.protocol.client import Answer
 from tests.scenarios.raft.support import (
     CLIENT,
     TIMEOUT,

@@ -8,8 +8,8 @@ import pytest
 
 from engine.protocols.store import Command, Outcome, Store
 from scenarios.raft.protocol import messages as m
+from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.membership import Membership
-from scenarios.raft.protocol.stores import NOBODY
 from tests.scenarios.raft.support import (
     CLIENT,
     VOTERS,

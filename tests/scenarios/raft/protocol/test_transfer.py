@@ -9,7 +9,7 @@ import pytest
 from engine.base.duration import SECOND
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.stores import NOBODY, Answer, Redirect
+from scenarios.raft.protocol.client import NOBODY, Answer, Redirect
 from scenarios.raft.protocol.transfer import start_transfer
 from tests.scenarios.raft.support import (
     TIMEOUT,

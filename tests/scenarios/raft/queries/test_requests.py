@@ -7,8 +7,8 @@ from engine.runtime.events import MESSAGE, TARGET
 from engine.tools.explanation.histories.created_items import item_created_by
 from engine.tools.explanation.histories.item_entries import mention_in_message
 from engine.tools.explanation.histories.item_history import history_of_item
+from scenarios.raft.protocol.client import Answer, Redirect
 from scenarios.raft.protocol.messages import Appended, Heard, Heartbeat
-from scenarios.raft.protocol.stores import Answer, Redirect
 from tests.support.guilty_faults import demo_with, lines_of
 from tests.support.histories import assert_in_order, history_of_line, texts
 
