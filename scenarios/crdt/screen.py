@@ -16,7 +16,6 @@ from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
 from scenarios.crdt.commentary.stories import Divergence, Merging, has_element
 from scenarios.crdt.protocol.clocks import Clock
-from scenarios.crdt.protocol.conflicts import Update, explain, is_conflict
 from scenarios.crdt.protocol.datatypes.base import Payload, format_set
 from scenarios.crdt.protocol.datatypes.counter import PnCounter
 from scenarios.crdt.protocol.datatypes.lww_register import LwwRegister
@@ -26,6 +25,7 @@ from scenarios.crdt.protocol.datatypes.two_phase_set import TwoPhaseSet
 from scenarios.crdt.protocol.notes import describe
 from scenarios.crdt.protocol.replica import OperationReplica, Replica
 from scenarios.crdt.queries.cluster import divergent_replicas, reference_replica, replica_of, replicas_of
+from scenarios.crdt.queries.conflicts import Update, explain, is_conflict
 from scenarios.crdt.queries.history import Merge, history_of
 from scenarios.crdt.queries.run import CrdtRun
 

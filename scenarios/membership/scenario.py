@@ -12,7 +12,6 @@ from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, hears, one_of
 from engine.runtime.trace.trace import Noted
-from scenarios.membership import screen
 from scenarios.membership.checks.faults import MISBEHAVIOURS
 from scenarios.membership.checks.invariants import MembershipInvariants
 from scenarios.membership.checks.metrics import MembershipMetrics
@@ -30,6 +29,7 @@ from scenarios.membership.protocol.spec import PROTOCOL
 from scenarios.membership.protocol.swim import SwimMember
 from scenarios.membership.queries.history import MembershipHistory
 from scenarios.membership.queries.run import MembershipRun
+from scenarios.membership.screen import views
 
 MEMBER_CLASSES: dict[str, type[Member]] = {
     "swim": SwimMember,
@@ -177,11 +177,11 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
 
     # Views
 
-    stage = staticmethod(screen.main_view)
-    detail = staticmethod(screen.detail)
-    item_event = staticmethod(screen.item_event)
-    agent_row = staticmethod(screen.agent_row)
-    headlines = staticmethod(screen.headlines)
+    stage = staticmethod(views.main_view)
+    detail = staticmethod(views.detail)
+    item_event = staticmethod(views.item_event)
+    agent_row = staticmethod(views.agent_row)
+    headlines = staticmethod(views.headlines)
 
 
 def _running_member(sim: MembershipRun, agent: int) -> Member:

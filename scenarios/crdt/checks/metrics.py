@@ -13,9 +13,10 @@ from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
 from scenarios.crdt.protocol import messages as m
 from scenarios.crdt.protocol import notes
-from scenarios.crdt.protocol.conflicts import Update, can_be_lost, explain, is_cancelled, is_conflict, subject_of
 from scenarios.crdt.protocol.params import CrdtParams
+from scenarios.crdt.queries import observed
 from scenarios.crdt.queries.cluster import divergent_replicas, reference_replica, replica_of, replicas_of
+from scenarios.crdt.queries.conflicts import Update, can_be_lost, explain, is_cancelled, is_conflict, subject_of
 from scenarios.crdt.queries.history import history_of
 from scenarios.crdt.queries.run import CrdtRun
 
@@ -36,7 +37,7 @@ class CrdtMetrics(Scenario):
         history.record(update)
         sim.meters.count("updates")
         if can_be_lost(update) and is_cancelled(update, replica.payload):  # an add after the element's removal
-            sim.note(replica.id, notes.Lost(notes.describe(update.request), update.origin))
+            sim.note(replica.id, observed.Lost(notes.describe(update.request), update.origin))
         elif history.register_conflicts(update):
             sim.meters.count("conflicts")
 
@@ -46,9 +47,9 @@ class CrdtMetrics(Scenario):
         for first, second in history.combined_pairs(noted.data.old_clock, replica.clock):
             if history.add_merge(first, second, noted, len(replicas_of(sim))) and is_conflict(first, second):
                 updates = notes.describe(first.request), notes.describe(second.request)
-                sim.note(replica.id, notes.Resolved(*updates, explain(first, second)))
+                sim.note(replica.id, observed.Resolved(*updates, explain(first, second)))
         for update in history.take_lost(replica.clock, replica.payload):
-            sim.note(replica.id, notes.Lost(notes.describe(update.request), update.origin))
+            sim.note(replica.id, observed.Lost(notes.describe(update.request), update.origin))
 
     @sees(m.State, m.Delta)
     def observe_payload(self, sim: CrdtRun, sender: int, message: m.State | m.Delta) -> None:
@@ -61,7 +62,7 @@ class CrdtMetrics(Scenario):
     updates = counter("updates", "updates made at any replica, generated or by command", counts_operations=True)
     conflicts = counter("conflicts", "updates that are concurrent with an earlier one, and do not commute with it")
     lost_updates = counter(
-        notes.Lost,
+        observed.Lost,
         "updates cancelled by one that had not observed them: writes to an lww-register, and adds to a 2p-set",
         theory="k − 1 of k concurrent writes to an lww-register",
     )

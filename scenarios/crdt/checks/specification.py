@@ -8,10 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Hashable
 
-from scenarios.crdt.protocol.conflicts import Update
 from scenarios.crdt.protocol.datatypes.lww_register import Assign
 from scenarios.crdt.protocol.datatypes.rga import AddRight, RemoveVertices, Rga
 from scenarios.crdt.protocol.params import TypeName
+from scenarios.crdt.queries.conflicts import Update
 
 
 class Specification:

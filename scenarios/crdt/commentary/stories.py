@@ -7,8 +7,8 @@ from engine.base.errors import abbreviate
 from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import fitting_text, violation_stop
-from scenarios.crdt.protocol.conflicts import Update
 from scenarios.crdt.queries.cluster import replica_of, replicas_of
+from scenarios.crdt.queries.conflicts import Update
 from scenarios.crdt.queries.history import history_of
 from scenarios.crdt.queries.run import CrdtRun
 

@@ -1,4 +1,4 @@
-"""The notes of the CRDT scenario, and their text in the Events pane."""
+"""The notes of replicas, and their text in the Events pane."""
 
 from __future__ import annotations
 
@@ -60,24 +60,3 @@ class HeldBack(Note):
     tone = "warn"
 
     display = NoteDisplay(Field("update", "the update's number at its origin", "number"))
-
-
-# The observer in metrics.py records the following notes, because a merged state does not show its single updates.
-
-
-class Resolved(Note):
-    """A replica is the first to have both updates of a conflict."""
-
-    first: str
-    second: str
-    outcome: str
-    event_text = "{who} resolves a conflict ({first}, {second}): {outcome}."
-    key_event = "Ψ {who} resolves a conflict"
-    tone = "accent"
-
-
-class Lost(Note):
-    update: str
-    origin: AgentId
-    event_text = "An update by {origin} is lost: {update}."
-    tone = "bad"

@@ -10,8 +10,8 @@ from engine.base.bounded import Recent
 from engine.protocols.clocks import VectorClock
 from engine.runtime.trace.trace import Noted
 from scenarios.crdt.protocol.clocks import Clock
-from scenarios.crdt.protocol.conflicts import Update, UpdateId, can_be_lost, is_cancelled, is_conflict
 from scenarios.crdt.protocol.datatypes.base import Payload
+from scenarios.crdt.queries.conflicts import Update, UpdateId, can_be_lost, is_cancelled, is_conflict
 from scenarios.crdt.queries.run import CrdtRun
 
 MAX_UPDATES = 256

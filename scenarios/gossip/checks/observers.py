@@ -14,11 +14,11 @@ from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.membership import BAD_REPUTATION
 from scenarios.gossip.protocol.messages import Answer, AnswerV2, DeathCertificate, Push
 from scenarios.gossip.protocol.params import GossipParams
-from scenarios.gossip.queries import cluster, propagation, spread
+from scenarios.gossip.queries import cluster, observed, propagation, spread
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import Tracked, Update, Version, tally_of
 
-MILESTONES = ((0.25, "A quarter", notes.Known), (0.5, "Half", notes.HalfKnow), (0.9, "90%", notes.Known))
+MILESTONES = ((0.25, "A quarter", observed.Known), (0.5, "Half", observed.HalfKnow), (0.9, "90%", observed.Known))
 
 
 class GossipObservers(Scenario):
@@ -61,7 +61,7 @@ class GossipObservers(Scenario):
         if key in agent.learned:
             return
         if isinstance(noted.data, notes.Heard) and noted.data.version <= update.deleted_by.get(agent.id, 0):
-            sim.note(agent.id, notes.Resurrected(key, noted.data.version))
+            sim.note(agent.id, observed.Resurrected(key, noted.data.version))
         update.last_cycle = cluster.receipt_cycle(sim, agent.id, key, sim.now)
         update.holders += 1
         _note_milestone(sim, agent.id, key, noted.data.version)
@@ -81,7 +81,9 @@ class GossipObservers(Scenario):
         new = one_of(Gossiper, sim, noted.agent).facts[noted.data.key]
         if all(agent.facts.get(new.key) == new for agent in cluster.live_agents(sim)):
             is_deleted = isinstance(new, DeathCertificate)
-            agreed = notes.DeletedEverywhere(new.key) if is_deleted else notes.Agreed(new.key, new.version, new.text)
+            agreed = (
+                observed.DeletedEverywhere(new.key) if is_deleted else observed.Agreed(new.key, new.version, new.text)
+            )
             sim.note(noted.agent, agreed)
 
     @hears(notes.Deleted, notes.HeardCertificate)
@@ -99,7 +101,7 @@ class GossipObservers(Scenario):
         update.holders -= 1
         propagation.forget_if_lost(sim, one_of(Gossiper, sim, noted.agent))
         if not update.holders and self.params.death_certificates:
-            sim.note(noted.agent, notes.CertificateExpired(noted.data.key))
+            sim.note(noted.agent, observed.CertificateExpired(noted.data.key))
 
     @hears(notes.LostInterest, notes.Stale)
     def count_interest(self, sim: GossipRun, noted: Noted[notes.LostInterest | notes.Stale]) -> None:
@@ -112,9 +114,9 @@ class GossipObservers(Scenario):
         other, discovered_by = noted.data.other, tally_of(sim).discovered_by
         discovered_by[other] += 1
         if discovered_by[other] == 1:
-            sim.note(noted.agent, notes.Newcomer(other, noted.data.capability))
+            sim.note(noted.agent, observed.Newcomer(other, noted.data.capability))
         elif discovered_by[other] == math.ceil(cluster.live_count(sim) / 2):
-            sim.note(noted.agent, notes.WellKnown(other))
+            sim.note(noted.agent, observed.WellKnown(other))
 
     @hears(notes.Distrusts, notes.Trusts)
     def count_distrust(self, sim: GossipRun, noted: Noted[notes.Distrusts | notes.Trusts]) -> None:
@@ -124,10 +126,10 @@ class GossipObservers(Scenario):
             return
         tally.distrusted_by[other] += 1
         if sim.meters.count("distrusts") == 1:
-            sim.note(noted.agent, notes.FirstDistrust(other, noted.data.silent))
+            sim.note(noted.agent, observed.FirstDistrust(other, noted.data.silent))
         elif other not in tally.shunned and _is_avoided_by_half(sim, other):
             tally.shunned.add(other)
-            sim.note(noted.agent, notes.Shunned(other))
+            sim.note(noted.agent, observed.Shunned(other))
 
     @hears("crash", "failed", "leave", "restart")
     def count_live_agents(self, sim: GossipRun, noted: Noted) -> None:
@@ -169,7 +171,7 @@ def _record_time_to_all(sim: GossipRun, agent: int, tracked: Tracked) -> None:
         tracked.has_reached_all = True
         if tracked.is_superseded:
             sim.note(
-                agent, notes.AllHaveVersion(tracked.version.key, tracked.version.version, brief_duration(duration))
+                agent, observed.AllHaveVersion(tracked.version.key, tracked.version.version, brief_duration(duration))
             )
 
 
@@ -184,9 +186,9 @@ def _note_milestone(sim: GossipRun, agent: int, key: str, version: int) -> None:
         update.times_reached_all += 1
         if update.times_reached_all == 1:
             after = brief_duration(sim.now - update.published_at)
-            sim.note(agent, notes.AllKnow(key, after, versions_differ(), version))
+            sim.note(agent, observed.AllKnow(key, after, versions_differ(), version))
         else:
-            sim.note(agent, notes.AllKnowAgain(key, versions_differ(), version))
+            sim.note(agent, observed.AllKnowAgain(key, versions_differ(), version))
     elif not update.times_reached_all:
         for share, label, note_type in MILESTONES:
             if update.holders == math.ceil(share * live):
@@ -200,4 +202,4 @@ def _note_if_died_out(sim: GossipRun, agent: int, key: str) -> None:
         live, holders = cluster.live_count(sim), cluster.count_holders_by_version(sim, key)
         latest = propagation.latest_update(sim)  # all its holders may have crashed
         newest = max([*holders, latest.version if latest and latest.key == key else 1])
-        sim.note(agent, notes.Cold(key, live - holders[newest], live, newest))
+        sim.note(agent, observed.Cold(key, live - holders[newest], live, newest))

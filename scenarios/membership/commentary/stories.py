@@ -12,8 +12,7 @@ from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.peer import suspicion_timeout
 from scenarios.membership.protocol.swim import SwimMember
-from scenarios.membership.queries.cluster import census
-from scenarios.membership.queries.opinions import ALIVE, DEAD, SUSPECT, opinion
+from scenarios.membership.queries.cluster import ALIVE, DEAD, SUSPECT, census, opinion
 from scenarios.membership.queries.run import MembershipRun
 
 EXTRA_PERIODS = 10  # besides the timeout, for a probe or for gossip

@@ -9,6 +9,8 @@ from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.view import View
 from scenarios.membership.queries.run import MembershipRun
 
+ALIVE, DRAINING, SUSPECT, DEAD, NO_RECORD = range(5)
+
 
 class Census(NamedTuple):
     """The members of a run, and the distinct views of those that are running."""
@@ -49,3 +51,13 @@ def census_without_frozen(sim: MembershipRun) -> Census:
     running = [member for member in group.running if is_up(member.id)]
     holders = [[member for member in members if is_up(member.id)] for members in group.holders]
     return Census(group.members, running, group.down, sorted(filter(None, holders), key=len, reverse=True))
+
+
+def opinion(view: View, member: int) -> int:
+    """Return what `view` says about `member`: ALIVE, DRAINING, SUSPECT, DEAD or NO_RECORD."""
+    record = view.changes.get(member)
+    if record is None:
+        return ALIVE if member < view.initial else NO_RECORD
+    if record.status == "alive":
+        return DRAINING if record.is_draining else ALIVE
+    return SUSPECT if record.status == "suspect" else DEAD

@@ -19,6 +19,7 @@ from scenarios.quorum.protocol import notes
 from scenarios.quorum.protocol.client import Client
 from scenarios.quorum.protocol.node import Node
 from scenarios.quorum.protocol.versions import Version, Versions, format_versions, live_values, reconcile
+from scenarios.quorum.queries import observed
 from scenarios.quorum.queries.cluster import current_ring, divergent_keys, latest_versions, node_of, open_arrivals
 from scenarios.quorum.queries.run import QuorumRun
 
@@ -109,8 +110,8 @@ class QuorumInvariants(QuorumMetrics):
             return NOT_CHECKED
         return _missed_predecessor(sim, noted.agent, noted.data, memory.get(session, ()), "read")
 
-    @safety(notes.Resurrected)
-    def no_resurrection(self, sim: QuorumRun, noted: Noted[notes.Resurrected], memory: dict[Any, Any]) -> str:
+    @safety(observed.Resurrected)
+    def no_resurrection(self, sim: QuorumRun, noted: Noted[observed.Resurrected], memory: dict[Any, Any]) -> str:
         """a deleted value does not come back after its tombstone has been purged"""
         return f"{sim.names[noted.agent]} has the deleted value {noted.data.value} of {noted.data.key} again"
 

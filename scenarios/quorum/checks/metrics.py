@@ -20,6 +20,7 @@ from scenarios.quorum.protocol.node import Node
 from scenarios.quorum.protocol.params import QuorumParams
 from scenarios.quorum.protocol.ring import position_of
 from scenarios.quorum.protocol.versions import Version, Versions, format_versions
+from scenarios.quorum.queries import observed
 from scenarios.quorum.queries.cluster import current_ring, divergent_keys, open_arrivals
 from scenarios.quorum.queries.run import QuorumRun
 
@@ -96,7 +97,7 @@ class QuorumMetrics(Scenario):
             missed = len(expected) - bisect_right(expected, seen)
             meters.count(f"behind {missed}")
             if missed:
-                sim.note(noted.agent, notes.StaleRead(got.key))
+                sim.note(noted.agent, observed.StaleRead(got.key))
         self._inspect_versions(sim, noted.agent, got.key, got.versions)
 
     def _last_expired_delete(self, sim: QuorumRun, key: str) -> int:
@@ -167,7 +168,7 @@ class QuorumMetrics(Scenario):
         if new:
             counted.update({version.writer: (version.written_at,) for version in new})
             sim.meters.count("siblings", len(new))
-            sim.note(None, notes.Conflict(key, format_versions(versions)))
+            sim.note(None, observed.Conflict(key, format_versions(versions)))
 
     def _find_resurrection(self, sim: QuorumRun, agent: int, key: str, versions: Versions) -> None:
         """Note a value that a purged delete had superseded and that nothing can remove again, once for each delete."""
@@ -179,16 +180,16 @@ class QuorumMetrics(Scenario):
             is_deleted = is_purged(sim, key, version)
             if version.value is not None and is_deleted and not _is_superseded_somewhere(sim, key, version):
                 undone[position] = (deleted_at,)
-                sim.note(agent, notes.Resurrected(key, str(version.value)))
+                sim.note(agent, observed.Resurrected(key, str(version.value)))
                 return
 
     # Metrics
 
     reads = counter("reads", "gets that returned a result")
-    stale_reads = counter(notes.StaleRead, "gets whose result was older than a write acknowledged before they began")
+    stale_reads = counter(observed.StaleRead, "gets whose result was older than a write acknowledged before they began")
     siblings = counter("siblings", "versions found beside a newer, concurrent one; k concurrent writes count k − 1")
     repaired = counter(notes.Repaired, "updates of a replica's key by read repair or anti-entropy")
-    resurrected = counter(notes.Resurrected, "deletes that were undone because their tombstones had been purged")
+    resurrected = counter(observed.Resurrected, "deletes that were undone because their tombstones had been purged")
     unavailable = counter(notes.TimedOut, "gets, puts and deletes that timed out without a quorum")
     latency_p95 = percentile(
         "latency",

@@ -1,4 +1,4 @@
-"""The notes of clients, nodes and observers, and their text in the Events pane."""
+"""The notes of clients and nodes, and their text in the Events pane."""
 
 from __future__ import annotations
 
@@ -119,29 +119,3 @@ class Discarded(Quiet):
 
     key: str
     tombstones: Versions
-
-
-# Observers
-
-
-class StaleRead(Recurring):
-    key: str
-    event_text = "{who} got a stale result for {key}: a newer write had already been acknowledged."
-    key_event = "≠ stale read by {who}"
-    tone = "bad"
-
-
-class Conflict(Recurring):
-    key: str
-    values: str
-    event_text = "Concurrent writes to {key} are kept as siblings: {values}."
-    key_event = "Ψ siblings"
-    tone = "warn"
-
-
-class Resurrected(Recurring):
-    key: str
-    value: str
-    event_text = "The deleted value {value} of {key} is back at {who}: its tombstone was purged too early."
-    key_event = "↺ deleted value is back"
-    tone = "bad"

@@ -5,7 +5,6 @@ import pytest
 from engine.base.errors import CommandError, ParameterError
 from engine.runtime.events import MESSAGE, SENT, TARGET
 from scenarios.launch import launch
-from scenarios.membership import screen
 from scenarios.membership.checks.invariants import measure_work
 from scenarios.membership.protocol.messages import Call
 from tests.scenarios.membership.support import DETECTION_ONLY, DETECTORS, notes_of, pending, run_group
@@ -232,7 +231,10 @@ def test_the_matrix_shows_each_view_beside_the_truth():
     sim = run_group("at 1s crash m2\nat 1s slow m3 3x", 7, agents=3)
     matrix = sim.scenario.stage(sim).zoomed_parts[0]
     assert matrix.column_notes == ("up", "down", "slow")
-    assert matrix.cells[:2] == (bytes([screen.ALIVE, screen.SUSPECT, screen.DRAINING]), bytes([screen.NO_RECORD] * 3))
+    assert matrix.cells[:2] == (
+        bytes([cluster.ALIVE, cluster.SUSPECT, cluster.DRAINING]),
+        bytes([cluster.NO_RECORD] * 3),
+    )
 
 
 @pytest.mark.parametrize("size", [(78, 12), (118, 18)])

@@ -17,7 +17,7 @@ from scenarios.gossip.commentary.why.attacks import describe_false_updates
 from scenarios.gossip.commentary.why.obstacles import describe_obstacles
 from scenarios.gossip.commentary.why.status import describe_progress
 from scenarios.gossip.protocol import notes
-from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries import cluster, observed, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import Tracked, Version, tally_of
 
@@ -101,7 +101,7 @@ def _explain_faults(evidence: GossipEvidence, faults: Sequence[FaultSpan]) -> It
 def _explain_worst_spread(evidence: GossipEvidence, period: HarmPeriod) -> Points:
     """Yield a rumour that died out in `period`, or else the version for which the agents waited longest in total."""
     sim = evidence.sim
-    if cold := [one for one in evidence.notes(notes.Cold, period.start, period.end) if one.data.left]:
+    if cold := [one for one in evidence.notes(observed.Cold, period.start, period.end) if one.data.left]:
         yield cold[-1]
         return
     spreads = _spreads(evidence, period)

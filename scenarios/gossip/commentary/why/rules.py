@@ -19,6 +19,7 @@ from scenarios.gossip.commentary.why.obstacles import describe_earlier_obstacles
 from scenarios.gossip.commentary.why.trust import WARNING_RULE, explain_distrust
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.membership import ADVERT_FORWARDS, INITIAL_GREETINGS
+from scenarios.gossip.queries import observed
 from scenarios.gossip.queries.tally import NO_SENDER, tally_of
 
 if TYPE_CHECKING:
@@ -40,7 +41,7 @@ def _published(evidence: GossipEvidence, noted: Noted[notes.Rumour]) -> Points:
     yield by_rule(exchanges.exchange_rule(sim), f"At first, only {sim.names[noted.agent]} had this one.")
 
 
-def _reached_some(evidence: GossipEvidence, noted: Noted[notes.Known]) -> Points:
+def _reached_some(evidence: GossipEvidence, noted: Noted[observed.Known]) -> Points:
     yield by_rule(exchanges.exchange_rule(evidence.sim), "So each receiver also passes the update on.")
 
 
@@ -50,7 +51,7 @@ def _reached_all(evidence: GossipEvidence, noted: Noted[Any]) -> Points:
     name, rule = sim.names[noted.agent], exchanges.exchange_rule(sim)
     update = next((one for one in tally_of(sim).tracked if one.version[:2] == (key, version)), None)
     receipt = update.receipts.get(noted.agent) if update else None
-    if isinstance(noted.data, notes.Agreed) and LIE_SEPARATOR in noted.data.text:
+    if isinstance(noted.data, observed.Agreed) and LIE_SEPARATOR in noted.data.text:
         yield by_rule(TEXT_RULE, f"{name} was the last to store it.")
         return
     if update is None or receipt is None or receipt.sender == NO_SENDER:
@@ -72,12 +73,12 @@ def _sender_of(evidence: GossipEvidence, noted: Noted[Any]) -> str:
     return f", from {evidence.sim.names[event[SOURCE]]}" if event and event[KIND] == Kind.DELIVER else ""
 
 
-def _interrupted(evidence: GossipEvidence, noted: Noted[notes.Interrupted]) -> Points:
+def _interrupted(evidence: GossipEvidence, noted: Noted[observed.Interrupted]) -> Points:
     interval = exchanges.format_seconds(evidence.sim.params.update_interval)
     yield by_rule(f"A new version replaces the rumour every {interval}, even while it still spreads.")
 
 
-def _died_out(evidence: GossipEvidence, noted: Noted[notes.Cold]) -> Points:
+def _died_out(evidence: GossipEvidence, noted: Noted[observed.Cold]) -> Points:
     sim, cold, time = evidence.sim, noted.data, format_moment(noted.time)
     if sim.lifecycle.is_alive(noted.agent):
         end = f"By {time}, no live agent was spreading {cold.key}, and no message carried it."
@@ -93,7 +94,7 @@ def _died_out(evidence: GossipEvidence, noted: Noted[notes.Cold]) -> Points:
             yield by_rule("Agents choose their peers at random.", f"No agent had sent it to {evidence.names(missing)}.")
 
 
-def _concurrent_version(evidence: GossipEvidence, noted: Noted[notes.ConcurrentVersion]) -> Points:
+def _concurrent_version(evidence: GossipEvidence, noted: Noted[observed.ConcurrentVersion]) -> Points:
     author, rival = evidence.sim.names[noted.agent], evidence.sim.names[noted.data.publisher]
     rule = "An agent numbers a new version after the one that it holds."
     yield by_rule(rule, f"{author} had not received the version of {rival}.")
@@ -111,17 +112,17 @@ def _deleted(evidence: GossipEvidence, noted: Noted[notes.Deleted]) -> Points:
         yield by_rule(RESURRECTION_RULE, f"{holders} still had it.")
 
 
-def _deleted_everywhere(evidence: GossipEvidence, noted: Noted[notes.DeletedEverywhere]) -> Points:
+def _deleted_everywhere(evidence: GossipEvidence, noted: Noted[observed.DeletedEverywhere]) -> Points:
     name = evidence.sim.names[noted.agent]
     yield by_rule(CERTIFICATE_RULE, f"{name} was the last to store it{_sender_of(evidence, noted)}.")
 
 
-def _certificate_expired(evidence: GossipEvidence, noted: Noted[notes.CertificateExpired]) -> Points:
+def _certificate_expired(evidence: GossipEvidence, noted: Noted[observed.CertificateExpired]) -> Points:
     last = f"{evidence.sim.names[noted.agent]} was the last to discard it, at {format_moment(noted.time)}."
     yield by_rule(exchanges.expiry_rule(evidence.sim), last)
 
 
-def _resurrected(evidence: GossipEvidence, noted: Noted[notes.Resurrected]) -> Points:
+def _resurrected(evidence: GossipEvidence, noted: Noted[observed.Resurrected]) -> Points:
     sim, key = evidence.sim, noted.data.key
     discards = [one for one in evidence.notes(notes.Discarded) if one.agent == noted.agent and one.data.key == key]
     what = "its expired certificate" if sim.params.death_certificates else "its copy"
@@ -136,14 +137,14 @@ def _resurrected(evidence: GossipEvidence, noted: Noted[notes.Resurrected]) -> P
 # Membership and trust
 
 
-def _discovered(evidence: GossipEvidence, noted: Noted[notes.Newcomer | notes.WellKnown]) -> Points:
+def _discovered(evidence: GossipEvidence, noted: Noted[observed.Newcomer | observed.WellKnown]) -> Points:
     yield by_rule(
         f"A new agent greets up to {INITIAL_GREETINGS} neighbours at once, and then another in each cycle. Each agent "
         f"that hears of it forwards its record {ADVERT_FORWARDS} times before any older record."
     )
 
 
-def _distrusted(evidence: GossipEvidence, noted: Noted[notes.FirstDistrust | notes.Shunned]) -> Points:
+def _distrusted(evidence: GossipEvidence, noted: Noted[observed.FirstDistrust | observed.Shunned]) -> Points:
     yield from explain_distrust(evidence, noted.agent, noted.data.other)
 
 
@@ -162,23 +163,23 @@ def _warnings_believed(evidence: GossipEvidence, noted: Noted[notes.WarningsBeli
 
 RULES: Mapping[type[Note], Rule] = {
     notes.Rumour: _published,
-    notes.Known: _reached_some,
-    notes.HalfKnow: _reached_some,
-    notes.AllKnow: _reached_all,
-    notes.AllKnowAgain: _reached_all,
-    notes.AllHaveVersion: _reached_all,
-    notes.Agreed: _reached_all,
-    notes.Interrupted: _interrupted,
-    notes.Cold: _died_out,
-    notes.ConcurrentVersion: _concurrent_version,
+    observed.Known: _reached_some,
+    observed.HalfKnow: _reached_some,
+    observed.AllKnow: _reached_all,
+    observed.AllKnowAgain: _reached_all,
+    observed.AllHaveVersion: _reached_all,
+    observed.Agreed: _reached_all,
+    observed.Interrupted: _interrupted,
+    observed.Cold: _died_out,
+    observed.ConcurrentVersion: _concurrent_version,
     notes.Deleted: _deleted,
-    notes.DeletedEverywhere: _deleted_everywhere,
-    notes.CertificateExpired: _certificate_expired,
-    notes.Resurrected: _resurrected,
-    notes.Newcomer: _discovered,
-    notes.WellKnown: _discovered,
-    notes.FirstDistrust: _distrusted,
-    notes.Shunned: _distrusted,
+    observed.DeletedEverywhere: _deleted_everywhere,
+    observed.CertificateExpired: _certificate_expired,
+    observed.Resurrected: _resurrected,
+    observed.Newcomer: _discovered,
+    observed.WellKnown: _discovered,
+    observed.FirstDistrust: _distrusted,
+    observed.Shunned: _distrusted,
     notes.Warned: _warned,
     notes.WarningsBelieved: _warnings_believed,
 }

@@ -7,7 +7,7 @@ import pytest
 from engine.base.duration import SECOND, format_moment
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 from scenarios.gossip.protocol import notes
-from scenarios.gossip.queries import propagation
+from scenarios.gossip.queries import observed, propagation
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, run_until
 
@@ -146,7 +146,7 @@ def test_a_pull_cannot_cross_a_one_way_partition():
 
 
 def test_a_rumour_dies_out_by_the_rule_of_its_parameters():
-    moment = moment_when(run_of(1, [], protocol="rumour", mode="push", k=1, update_interval=0), After(notes.Cold))
+    moment = moment_when(run_of(1, [], protocol="rumour", mode="push", k=1, update_interval=0), After(observed.Cold))
     missed = [agent.name for agent in moment.sim.agents if not agent.facts]
     rule, residue = moment.line("died out").points
     assert rule.startswith("An agent stops spreading a rumour after 1 contact")
@@ -156,7 +156,7 @@ def test_a_rumour_dies_out_by_the_rule_of_its_parameters():
 
 
 def test_distrust_has_the_unanswered_requests():
-    moment = moment_when(run_of(1, ["at 1s crash a-03"], agents=5, trust=True), After(notes.FirstDistrust))
+    moment = moment_when(run_of(1, ["at 1s crash a-03"], agents=5, trust=True), After(observed.FirstDistrust))
     rule, messages = moment.line("stops trusting").points
     assert "missed 2 from a-03" in rule and "lost because a-03 was down" in messages
 
@@ -164,7 +164,7 @@ def test_distrust_has_the_unanswered_requests():
 def test_an_agent_that_has_deleted_an_update_says_so_until_the_update_returns():
     run = run_of(4, ["at 4s delete a-02 f1"], update_interval=0)
     assert moment_when(run, After(notes.Discarded)).agent("a-02").points[0] == "a-02 discarded its copy of f1 at t=4s."
-    assert "discarded" not in moment_when(run, After(notes.Resurrected)).agent("a-02").text
+    assert "discarded" not in moment_when(run, After(observed.Resurrected)).agent("a-02").text
 
 
 def test_a_clock_that_is_ahead_can_bring_a_deleted_update_back():
@@ -174,6 +174,6 @@ def test_a_clock_that_is_ahead_can_bring_a_deleted_update_back():
         "An agent discards or refuses a death certificate 5s after the deletion, by its own clock. So a clock that is "
         "ahead can bring a deleted update back."
     )
-    moment = moment_when(run, After(notes.Resurrected))
+    moment = moment_when(run, After(observed.Resurrected))
     assert {note.time for note in notes_of(moment, notes.Discarded)} == {(5 + 5) * SECOND}
     assert moment.line("resurrected").text.endswith("from a-03.")

@@ -9,6 +9,7 @@ from engine.base.duration import SECOND
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, Kind
 from scenarios.gossip.commentary.why import attacks, exchanges
 from scenarios.gossip.protocol import messages, notes
+from scenarios.gossip.queries import observed
 from tests.support import handlers
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, run_until
@@ -95,7 +96,7 @@ def test_the_time_between_periodic_versions():
 
 def test_the_time_after_which_a_new_version_replaces_a_rumour():
     run = run_of(protocol="rumour", update_interval=1.5, interval=10)
-    first, second = next_note(run, notes.Interrupted), next_note(run, notes.Interrupted)
+    first, second = next_note(run, observed.Interrupted), next_note(run, observed.Interrupted)
     rule = "replaces the rumour every {},"
     assert_states(rule_of(run.sim, second), rule, second.time - first.time, within=0.015 * SECOND)
 
@@ -110,12 +111,12 @@ def test_a_periodic_version_supersedes_those_that_its_publisher_lacks():
 
 def test_the_number_and_the_winner_of_concurrent_versions():
     run = run_of("at 9s update a-05 f1 left", "at 9s update a-02 f1 right")
-    concurrent = next_note(run, notes.ConcurrentVersion)
+    concurrent = next_note(run, observed.ConcurrentVersion)
     text = rule_of(run.sim, concurrent)
     assert_states(text, "numbers a new version after the one that it holds. a-02 had not received the version of a-05.")
     assert concurrent.data.version == 2, text
     assert_states(text, "keep the one whose publisher has the highest number")
-    assert next_note(run, notes.Agreed).data.text == "left", text
+    assert next_note(run, observed.Agreed).data.text == "left", text
 
 
 @pytest.mark.parametrize(
@@ -134,7 +135,7 @@ def test_an_agent_keeps_the_highest_version_in_any_order_of_arrival(fault, rule)
 
 def test_the_time_after_which_a_death_certificate_expires():
     run = run_of("at 4s delete a-01 f1", death_certificates=True, certificate_ttl=7)
-    deleted, expired = next_note(run, notes.Deleted), next_note(run, notes.CertificateExpired)
+    deleted, expired = next_note(run, notes.Deleted), next_note(run, observed.CertificateExpired)
     assert_states(rule_of(run.sim, expired), "a death certificate {} after the deletion", expired.time - deleted.time)
 
 

@@ -9,6 +9,7 @@ from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.gossip.commentary.why import harms, trust
 from scenarios.gossip.protocol import messages, notes
 from scenarios.gossip.protocol.membership import PROBABILITY_ONE, reply_rate_of
+from scenarios.gossip.queries import observed
 from tests.support import handlers
 from tests.support.guilty_faults import history_of
 from tests.support.moments import commanded, moment_when
@@ -32,7 +33,7 @@ def first_agent(**params):
 
 def discovery_rule():
     run = run_of("at 1s join 1")
-    return rule_of(run.sim, next_note(run, notes.Newcomer))
+    return rule_of(run.sim, next_note(run, observed.Newcomer))
 
 
 def test_the_neighbours_that_a_new_agent_greets():
@@ -131,7 +132,7 @@ def test_the_odds_at_which_an_agent_avoids_a_silent_peer(missed):
     lowest_rate = bisect_left(range(PROBABILITY_ONE), True, key=is_avoided)
     probability = (1 - reply_rate_of(after_missed_replies(missed, lowest_rate))) ** missed
     run = run_of("at 0s crash a-02", agents=2)
-    text = rule_of(run.sim, next_note(run, notes.FirstDistrust))
+    text = rule_of(run.sim, next_note(run, observed.FirstDistrust))
     assert_states(text, "at most 1 in {} healthy peers would miss as many replies in a row", 1 / probability)
 
 
@@ -155,6 +156,6 @@ def test_whether_missed_replies_lead_to_distrust(params, script):
 
 def test_agents_with_trust_can_come_to_avoid_the_peers_across_a_partition():
     run = run_of("at 0s partition a-01,a-02,a-03 | *")
-    next_note(run, notes.FirstDistrust)
+    next_note(run, observed.FirstDistrust)
     [point] = harms._explain_faults(RunEvidence(run.sim), run.sim.fault_log.spans.active())
     assert_states(point.text, "keep choosing peers across a partition, unless they come to distrust them.")

@@ -8,6 +8,7 @@ import pytest
 from engine.runtime.events import MESSAGE, SOURCE
 from scenarios.gossip.commentary.why.exchanges import interest_rule
 from scenarios.gossip.protocol import messages, notes
+from scenarios.gossip.queries import observed
 from tests.support.guilty_faults import history_of
 from tests.support.moments import commanded, moment_when
 from tests.support.stated_rules import arrivals, assert_states, next_note, rule_of
@@ -52,7 +53,7 @@ def test_the_useless_contacts_after_which_an_agent_stops_spreading():
 
 def test_the_contacts_after_which_a_blind_agent_stops_spreading():
     run = run_of(removal="counter", feedback=False)
-    rule = rule_of(run.sim, next_note(run, notes.Cold))
+    rule = rule_of(run.sim, next_note(run, observed.Cold))
     pushes = [event for agent in run.sim.agents for event in arrivals(run.sim, messages.Push, agent.id)]
     assert_states(rule, "stops spreading a rumour after {} contacts.", sum([event[SOURCE] == 0 for event in pushes]))
 

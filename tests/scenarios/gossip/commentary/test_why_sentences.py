@@ -11,6 +11,7 @@ from scenarios.gossip.commentary.why.trust import CONFLICT_RULE
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.membership import reply_rate_of
 from scenarios.gossip.protocol.messages import Answer
+from scenarios.gossip.queries import observed
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, notes_of, run_until
 
@@ -93,7 +94,7 @@ def test_a_hot_rumour_has_its_count():
 
 
 def test_a_rumour_dies_out_when_its_last_spreader_stops():
-    moment = moment_when(run_of(protocol="rumour", mode="push", k=2), After(notes.Cold))
+    moment = moment_when(run_of(protocol="rumour", mode="push", k=2), After(observed.Cold))
     rule = "An agent stops spreading a rumour after 2 contacts in a row that told no peer anything new."
     first, *_, last = notes_of(moment.sim, notes.LostInterest)
     name = moment.sim.names[first.agent]
@@ -113,10 +114,10 @@ def test_a_rumour_with_a_coin_has_no_count():
 
 def test_a_death_certificate_expires_after_its_time_to_live():
     run = run_of("at 4s delete a-02 f1", death_certificates=True, certificate_ttl=7)
-    during = moment_when(run, After(notes.DeletedEverywhere))
+    during = moment_when(run, After(observed.DeletedEverywhere))
     assert during.agent("a-03").points == [f"{CERTIFICATE} a-03 holds one for f1."]
     assert during.line("a-02 deletes").points == [CERTIFICATE]
-    after = moment_when(run, After(notes.CertificateExpired))
+    after = moment_when(run, After(observed.CertificateExpired))
     assert after.line("has expired").points == [
         f"An agent discards or refuses a death certificate {brief_duration(after.sim.now - 4 * SECOND)} after the "
         "deletion, by its own clock. a-06 was the last to discard it, at t=11s."
@@ -124,8 +125,8 @@ def test_a_death_certificate_expires_after_its_time_to_live():
 
 
 def test_a_resurrection_follows_the_deletion():
-    moment = moment_when(run_of("at 4s delete a-02 f1"), After(notes.Resurrected))
-    (back,) = notes_of(moment.sim, notes.Resurrected)
+    moment = moment_when(run_of("at 4s delete a-02 f1"), After(observed.Resurrected))
+    (back,) = notes_of(moment.sim, observed.Resurrected)
     time, sender = format_moment(back.time), moment.sim.names[moment.sim.trace.raw_event(back.index)[SOURCE]]
     assert moment.line("a-02 deletes").points == [f"{NO_CERTIFICATE} 5 other live agents still had it."]
     assert moment.line("resurrected").points == [
@@ -158,7 +159,7 @@ def test_a_skipped_first_version_is_named_by_its_number():
 
 
 def test_past_loss_has_the_slowest_update():
-    sim = run_until(run_of("at 0s loss 60%"), After(notes.AllKnow))
+    sim = run_until(run_of("at 0s loss 60%"), After(observed.AllKnow))
     assert harm_of(sim, Measure.DELAY, 0) == [
         "A lost message is not sent again. The next try is a new exchange with a random peer, every 1s.",
         f"a-01 published update f1 at t=0s. It reached the last agent at {format_moment(sim.now)}.",
@@ -196,8 +197,8 @@ def test_a_fabricator_has_the_agents_that_store_its_update():
 
 
 def test_a_liar_has_the_agents_that_store_its_text():
-    moment = moment_when(run_of("at 3s byzantine a-05 liar", trust=True), After(notes.FirstDistrust))
+    moment = moment_when(run_of("at 3s byzantine a-05 liar", trust=True), After(observed.FirstDistrust))
     fooled = [agent.name for agent in moment.sim.agents if "says" in agent.facts["f1"].text and agent.name != "a-05"]
-    victim = moment.sim.agents[notes_of(moment.sim, notes.FirstDistrust)[0].agent]
+    victim = moment.sim.agents[notes_of(moment.sim, observed.FirstDistrust)[0].agent]
     assert moment.agent("a-05").points[1].endswith(f"The texts of a-05 are stored by {len(fooled)} of 5 other agents.")
     assert moment.line("stops trusting").points == [f"{CONFLICT_RULE} {victim.name} received such a text from a-05."]

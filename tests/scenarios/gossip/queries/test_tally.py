@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.messages import Advert, Entry, Push
-from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries import cluster, observed, propagation
 from scenarios.gossip.queries.tally import NO_SENDER, Receipt, Update, Version, tally_of
 from tests.support.handlers import (
     notes_of,
@@ -58,9 +57,9 @@ def test_an_update_is_resurrected_only_at_an_agent_that_deleted_it() -> None:
     sim.apply("delete a-01 f1")
     assert not cluster.published_updates(sim) and cluster.all_informed(sim)
     receive(sim.agents[1], 0, Push((ENTRY,), ADVERT))
-    assert not notes_of(sim.agents[0], notes.Resurrected) and not cluster.all_informed(sim)
+    assert not notes_of(sim.agents[0], observed.Resurrected) and not cluster.all_informed(sim)
     receive(sim.agents[0], 1, Push((ENTRY,), ADVERT))
-    assert len(notes_of(sim.agents[0], notes.Resurrected)) == 1
+    assert len(notes_of(sim.agents[0], observed.Resurrected)) == 1
 
 
 def test_an_agent_that_leaves_no_longer_distrusts_but_a_crashed_one_does() -> None:

@@ -5,7 +5,7 @@ import pytest
 from engine.base.duration import SECOND, format_span
 from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.member import Member
-from scenarios.membership.screen import main_view
+from scenarios.membership.screen.views import main_view
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 
 RUNS = [

@@ -2,9 +2,9 @@
 
 import pytest
 
-from scenarios.membership import screen
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.messages import Call, Instances, Lookup
+from scenarios.membership.screen import views
 from tests.scenarios.membership.support import DETECTORS, pending, run_group
 from tests.support.handlers import receive
 
@@ -14,7 +14,7 @@ def run_protected(script, until=25, **params):
 
 
 def stopped(sim):
-    return [member.name for member in sim.alive(Member) if screen.agent_row(sim, member).state == "not serving"]
+    return [member.name for member in sim.alive(Member) if views.agent_row(sim, member).state == "not serving"]
 
 
 @pytest.mark.integration
@@ -38,7 +38,7 @@ def test_both_sides_serve_by_default():
 @pytest.mark.parametrize("fault", ["crash", "leave"])
 def test_the_last_three_of_eight_members_refuse_lookups_and_requests(fault):
     sim = run_protected(f"at 1s {fault} m4,m5,m6,m7,m8")
-    assert next(screen.headlines(sim)).texts[0] == "No majority: m1, m2, m3 stopped serving"
+    assert next(views.headlines(sim)).texts[0] == "No majority: m1, m2, m3 stopped serving"
     assert not pending(sim)
     member, client = sim.agents[0], sim.ids["client-1"]
     assert receive(member, client, Lookup("web", 0)) == [Instances((), 0)]

@@ -6,12 +6,10 @@ from engine.base.plural import plural
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.main_view import MatrixCell
 from engine.views.parts.countdowns import timer_countdown
-from scenarios.membership.protocol.view import View
-from scenarios.membership.queries.cluster import Census
+from scenarios.membership.queries.cluster import ALIVE, DEAD, DRAINING, SUSPECT, Census, opinion
 from scenarios.membership.queries.run import MembershipRun
 
-ALIVE, DRAINING, SUSPECT, DEAD, NO_RECORD = range(5)
-LEGEND = (
+LEGEND = (  # indexed by `opinion`
     MatrixCell("·", "alive", "dim"),
     MatrixCell("▽", "draining", "accent"),
     MatrixCell("?", "suspect", "warn"),
@@ -19,16 +17,6 @@ LEGEND = (
     MatrixCell("-", "none", "dim"),
 )
 MAX_TIMERS = 200  # with more suspecting members, finding their earliest timeout would slow down the frame
-
-
-def opinion(view: View, member: int) -> int:
-    """Return the index in `LEGEND` of what `view` says about `member`."""
-    record = view.changes.get(member)
-    if record is None:
-        return ALIVE if member < view.initial else NO_RECORD
-    if record.status == "alive":
-        return DRAINING if record.is_draining else ALIVE
-    return SUSPECT if record.status == "suspect" else DEAD
 
 
 class Opinions:

@@ -23,10 +23,19 @@ from scenarios.membership.protocol.client import Client
 from scenarios.membership.protocol.member import MAX_INSTANCES, Member
 from scenarios.membership.protocol.params import SERVICES
 from scenarios.membership.protocol.view import View
-from scenarios.membership.queries.cluster import Census, census_without_frozen
+from scenarios.membership.queries.cluster import (
+    ALIVE,
+    DEAD,
+    DRAINING,
+    NO_RECORD,
+    SUSPECT,
+    Census,
+    census_without_frozen,
+    opinion,
+)
 from scenarios.membership.queries.history import last_change
-from scenarios.membership.queries.opinions import ALIVE, DEAD, DRAINING, LEGEND, NO_RECORD, SUSPECT, Opinions, opinion
 from scenarios.membership.queries.run import MembershipRun
+from scenarios.membership.screen.opinions import LEGEND, Opinions
 
 TRUTH = {Health.CRASHED: "down", Health.FAILED: "down", Health.FROZEN: "stop", Health.UP: "up"}  # otherwise slow
 MATRIX_WIDTH = 51  # shows eight columns

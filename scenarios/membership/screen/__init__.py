@@ -1,0 +1,1 @@
+"""The main view, and the rows of the panes."""
