@@ -1,2 +1,4 @@
-"""The CRDT scenario. `datatypes/` has the six data types, and `replica.py` the three ways to synchronize them.
-`history.py` and `conflicts.py` observe a run to count and explain its conflicts."""
+"""Conflict-free replicated data types: six types, and three ways to synchronize them.
+
+To learn the protocol, read `protocol/`. `scenario.py` names every part.
+"""

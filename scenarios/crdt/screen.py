@@ -9,8 +9,8 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view import Convergence, ConvergenceMerge, ConvergenceRow, StageView, Words
-from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.main_view import Convergence, ConvergenceMerge, ConvergenceRow, MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
@@ -24,6 +24,7 @@ from scenarios.crdt.protocol.datatypes.tagged import TaggedValues
 from scenarios.crdt.protocol.datatypes.two_phase_set import TwoPhaseSet
 from scenarios.crdt.protocol.notes import describe
 from scenarios.crdt.protocol.replica import OperationReplica, Replica
+from scenarios.crdt.queries import counters
 from scenarios.crdt.queries.cluster import divergent_replicas, reference_replica, replica_of, replicas_of
 from scenarios.crdt.queries.conflicts import Update, explain, is_conflict
 from scenarios.crdt.queries.history import Merge, history_of
@@ -36,6 +37,18 @@ MAX_VALUE_LENGTH = 300  # characters; no pane is wider
 ROWS_WITH_DIAGRAM = 11  # besides a row and a lane for each replica
 MAX_LISTED = 8  # entries of a replica's metadata
 STATUS_RANK = 15  # below the headlines about recent key events and partitions
+
+COLUMNS = (
+    Column("updates", "updates", align="right", width=7, help="updates that the replica has"),
+    Column("lacks", "missing", align="right", width=5, help="updates that have not reached it", is_pinned=True),
+)
+MESSAGE_KINDS = (
+    MessageKind("state", "■", "blue"),
+    MessageKind("delta", "◆", "good"),
+    MessageKind("operations", "●", "violet"),
+    MessageKind("ack", "·", "dim", quiet=True),
+)
+KEY_EVENTS = {"resolved": "conflict resolved"}
 
 _SYNC_NAMES = {"state": "state-based", "delta": "delta-based", "op": "operation-based"}
 
@@ -184,7 +197,7 @@ def _merge_details(sim: CrdtRun, merge: Merge) -> Words:
 def agent_row(sim: CrdtRun, agent: Agent) -> AgentRow:
     """Return the row of `agent` in the Agents pane."""
     held = sum(replica_of(sim, agent.id).clock.values())
-    lacks = sim.meters.value("updates") - held
+    lacks = counters.UPDATES.value(sim) - held
     cells = {"updates": held, "lacks": lacks or ""}
     return row_of(sim, agent, "behind" if lacks else "current", cells, tone="plain" if lacks else "good")
 

@@ -1,1 +1,1 @@
-"""Invariants, metrics, theory and Byzantine behaviours."""
+"""Invariants, metrics, the value that each data type must have, and Byzantine behaviours."""

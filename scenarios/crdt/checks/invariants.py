@@ -19,6 +19,7 @@ from scenarios.crdt.protocol.clocks import ahead_of, includes
 from scenarios.crdt.protocol.datatypes.base import format_set
 from scenarios.crdt.protocol.params import CrdtParams
 from scenarios.crdt.protocol.replica import Replica
+from scenarios.crdt.queries import counters
 from scenarios.crdt.queries.cluster import replica_of, replicas_of
 from scenarios.crdt.queries.history import history_of
 from scenarios.crdt.queries.run import CrdtRun
@@ -28,7 +29,7 @@ def measure_work(sim: CrdtRun) -> Work:
     """Count the updates that replicas have received from others, and those that running replicas still lack."""
     done = sum([count for one in replicas_of(sim) for origin, count in one.clock.items() if origin != one.id])
     waiting = count_missing([replica.clock for replica in sim.alive(Replica)])
-    harms = (Harm("update", "lost", sim.meters.value("lost")),)
+    harms = (Harm("update", "lost", counters.LOST_UPDATES.value(sim)),)
     return Work("update", "received", done, waiting, 4 * sim.params.interval, harms, is_broadcast=True)
 
 

@@ -1,1 +1,1 @@
-"""Facts about a whole run, which no agent can see."""
+"""Facts about a whole run, which no replica can see, such as the conflicts among its updates."""
