@@ -1,27 +1,20 @@
-"""The quorum scenario: its agents, presets, commands and views."""
+"""The quorum scenario: the list of its parts, and its agents, end condition and commands."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
-from engine.base.plural import plural
-from engine.base.tone import Tone
-from engine.base.viewdata.formatting import format_percent
-from engine.base.viewdata.main_view import MessageKind, StageView, Words
-from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, first_half, running_agents
-from engine.declarations.theory import Theory
 from scenarios.common.outcomes import with_failures
 from scenarios.quorum.checks import theory
 from scenarios.quorum.checks.faults import MISBEHAVIOURS, IntermittentNode
 from scenarios.quorum.checks.invariants import QuorumInvariants
-from scenarios.quorum.checks.metrics import MAX_STALENESS, share_within
 from scenarios.quorum.commentary import stories
 from scenarios.quorum.commentary.guide import GUIDE, faults_to_try
 from scenarios.quorum.commentary.tutorials import EXPERIMENTS
@@ -29,16 +22,15 @@ from scenarios.quorum.protocol.client import MAX_FALLBACK_ROUNDS, Call, Client
 from scenarios.quorum.protocol.node import MAINTENANCE_INTERVAL, Node
 from scenarios.quorum.protocol.params import QuorumParams
 from scenarios.quorum.protocol.spec import PROTOCOL
-from scenarios.quorum.protocol.versions import live_values
-from scenarios.quorum.queries.cluster import current_ring, divergent_keys, known_keys, latest_versions
+from scenarios.quorum.queries import counters
+from scenarios.quorum.queries.cluster import divergent_keys
 from scenarios.quorum.queries.run import QuorumRun
-from scenarios.quorum.screen import views
+from scenarios.quorum.screen import labels, results, views
 from scenarios.quorum.screen.scoreboard import SCOREBOARD
 
 MAX_KEY_LENGTH = 64
 MAX_VALUE_LENGTH = 256
 FINITE_HORIZON = 86_400.0  # seconds; a run with finite load ends by itself, so this only has to admit late commands
-MAX_PRINTED_NODES = 8
 SETTLING_CYCLES = 4  # the times that each node compares with every peer before a run ends with divergent replicas
 
 
@@ -56,8 +48,6 @@ class QuorumStore(QuorumInvariants):
         "P. Bailis et al., Probabilistically Bounded Staleness for Practical Partial Quorums, PVLDB 5(8), 2012",
         "D. Karger et al., Consistent Hashing and Random Trees, STOC 1997",
     )
-    Params = QuorumParams
-    protocol_spec = PROTOCOL
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"operations": 0},
         "staleness": {
@@ -72,26 +62,22 @@ class QuorumStore(QuorumInvariants):
             "rate": 20.0,
         },
     }
-    roles = (Role("n{}", Node, count="nodes", digits=0), Role("c{}", Client, count="clients", digits=0))
-    numbered_per_role = True
     horizon = 120.0
     default_speed = 0.5
-    rate_window = 5.0
     preview_at = 6.0
-    columns = (
-        Column(
-            "activity",
-            "activity",
-            width=14,
-            help="a client's last result, or the hints that a node keeps",
-            is_pinned=True,
-            is_activity=True,
-        ),
-    )
+
+    # protocol/
+    Params = QuorumParams
+    roles = (Role("n{}", Node, count="nodes", digits=0), Role("c{}", Client, count="clients", digits=0))
+    numbered_per_role = True
+    protocol_spec = PROTOCOL
+    phases = "read", "read-reply", "write", "write-ack"
+
+    # checks/ (the base classes have the metrics and invariants)
+    rate_window = 5.0
     misbehaviours = MISBEHAVIOURS
-    guide = GUIDE
-    experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose, summary=SCOREBOARD)
+    unsafe = ("leave", "join")  # Quorums of the old and the new ring need not overlap.
+    hunt_variations = ("fanout", "r=2,3", "w=2,3", "tokens=1,4", "keys=1,2")
     hunt_params: ClassVar[Mapping[str, Any]] = {
         "nodes": 4,
         "clients": 3,
@@ -102,45 +88,32 @@ class QuorumStore(QuorumInvariants):
         "timeout": 0.4,
         "anti_entropy": 1.0,
     }
-    hunt_variations = ("fanout", "r=2,3", "w=2,3", "tokens=1,4", "keys=1,2")
-    unsafe = ("leave", "join")  # Quorums of the old and the new ring need not overlap.
-    message_kinds = (
-        MessageKind("read", "▸", "plain"),
-        MessageKind("read-reply", "◂", "blue"),
-        MessageKind("write", "■", "accent"),
-        MessageKind("write-ack", "✓", "good"),
-        MessageKind("read-repair", "◆", "warn"),
-        MessageKind("handoff", "▲", "violet"),
-        MessageKind("handoff-ack", "△", "violet"),
-        MessageKind("sync-keys", "●", "rose"),
-        MessageKind("sync-reply", "○", "rose"),
-        MessageKind("sync-root", "·", "dim", quiet=True),
-        MessageKind("sync-branches", "·", "dim", quiet=True),
-    )
-    phases = "read", "read-reply", "write", "write-ack"
-    key_event_labels: ClassVar[Mapping[str, str]] = {"timed-out": "no quorum", "conflict": "siblings"}
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "reads": "reads",
-        "stale_reads": "stale reads",
-        "unavailable": "unavailable",
-        "siblings": "conflicts",
-        "repaired": "repaired",
-        "resurrected": "resurrected",
-        "latency_p95": "latency p95",
-        "stale_rate": "stale rate",
-        "availability": "availability",
-        "writes": "writes",
-        "deletes": "deletes",
-        "handoffs": "handoffs",
-        "divergent": "divergent",
-        "imbalance": "imbalance",
-    }
+    theories = staticmethod(theory.theories)
+
+    # commentary/
+    guide = GUIDE
+    experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose, summary=SCOREBOARD)
+
+    # screen/
+    stage = staticmethod(views.main_view)
+    detail = staticmethod(views.detail)
+    agent_row = staticmethod(views.agent_row)
+    node_style = staticmethod(views.node_style)
+    headlines = staticmethod(views.headlines)
+    result_tables = staticmethod(results.result_tables)
+    result_rows = staticmethod(results.result_rows)
+    columns = labels.COLUMNS
+    message_kinds = labels.MESSAGE_KINDS
+    key_event_labels = labels.KEY_EVENTS
 
     def __init__(self, params: QuorumParams | None = None) -> None:
         super().__init__(params)
         self.params.check_sizes()
         if not self.is_endless:
             self.horizon = FINITE_HORIZON
+
+    # Agents
 
     def create(self, name: str, role: str) -> Agent:
         if role == "node" and self.params.uptime < 1:
@@ -163,7 +136,7 @@ class QuorumStore(QuorumInvariants):
             if not any(sim.lifecycle.is_up(agent.id) for agent in sim.agents if agent.role == "node"):
                 return self._with_outcomes(sim, "the operations have ended, and no replica is running")
             return self._with_outcomes(sim, "the operations have ended and the running replicas agree")
-        if sim.now > sim.meters.gauges.get("active at", 0) + self._settling_time():
+        if sim.now > counters.ACTIVE_AT.value(sim, 0) + self._settling_time():
             return self._with_outcomes(sim, "the operations have ended, but some replicas still disagree")
         return ""
 
@@ -210,73 +183,6 @@ class QuorumStore(QuorumInvariants):
     def delete(self, sim: QuorumRun, client: int, key: str) -> None:
         """make a client delete a key, by writing a tombstone"""
         _submit(sim, client, Call("delete", key))
-
-    # Results and views
-
-    def result_tables(self, sim: QuorumRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
-        ring = current_ring(sim)
-        last_operations = [
-            {
-                "client": client.name,
-                "operation": str(client.last_call),
-                "values": None if client.last_result is None else live_values(client.last_result),
-                "timed_out": client.last_result is None,
-            }
-            for client in sim.agents
-            if isinstance(client, Client) and client.last_call is not None
-        ]
-        keys = [
-            {
-                "key": key,
-                "replicas": [sim.names[replica] for replica in ring.replicas(key)],
-                "values": live_values(latest_versions(sim, key)),
-            }
-            for key in known_keys(sim)
-        ]
-        tables: dict[str, Sequence[Mapping[str, Any]]] = {
-            "ring": [{"node": sim.names[node], "share": share} for node, share in ring.shares.items()],
-            "keys": keys,
-            "clients": last_operations,
-        }
-        if self.stale_reads(sim):
-            limits = range(1, MAX_STALENESS + 1)
-            tables["staleness"] = [{"within_versions": limit, "share": share_within(sim, limit)} for limit in limits]
-        return tables
-
-    def result_rows(self, sim: QuorumRun) -> Mapping[str, Sequence[Sequence[str]]]:
-        shares = sorted(current_ring(sim).shares.items(), key=lambda item: -item[1])
-        ring = [(sim.names[node], f"{format_percent(share)} of the ring") for node, share in shares[:MAX_PRINTED_NODES]]
-        if len(shares) > MAX_PRINTED_NODES:
-            ring.append(("", f"… and {len(shares) - MAX_PRINTED_NODES:,} more; --json lists all"))
-        staleness = [
-            (f"within {plural(limit, 'version')}", f"{format_percent(share)} of the gets")
-            for limit in range(1, MAX_STALENESS + 1)
-            if (share := share_within(sim, limit)) is not None
-        ]
-        return {"ring": ring, "staleness": staleness}
-
-    def theories(self, sim: QuorumRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
-        return theory.theories(sim)
-
-    def agent_row(self, sim: QuorumRun, agent: Agent) -> AgentRow:
-        if isinstance(agent, Client):
-            return views.client_row(sim, agent)
-        assert isinstance(agent, Node)
-        return views.node_row(sim, agent)
-
-    def node_style(self, sim: QuorumRun, agent: Agent) -> tuple[Tone, str]:
-        if isinstance(agent, Node):
-            return "warn" if agent.hints else "blue", ""
-        return "plain", ""
-
-    def stage(self, sim: QuorumRun) -> StageView:
-        return views.main_view(sim)
-
-    def detail(self, sim: QuorumRun, key: str) -> Words | None:
-        return views.detail(sim, key)
-
-    def headlines(self, sim: QuorumRun) -> Iterable[Headline]:
-        return views.headlines(sim)
 
 
 def _check_text(what: str, text: str, max_length: int) -> None:

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from itertools import chain
 from typing import Any
 
-from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.checkers.guarantees import linearizable, monotonic_reads, read_your_writes
 from engine.declarations.agent import Agent
@@ -19,15 +18,15 @@ from scenarios.quorum.protocol import notes
 from scenarios.quorum.protocol.client import Client
 from scenarios.quorum.protocol.node import Node
 from scenarios.quorum.protocol.versions import Version, Versions, format_versions, live_values, reconcile
-from scenarios.quorum.queries import observed
-from scenarios.quorum.queries.cluster import current_ring, divergent_keys, latest_versions, node_of, open_arrivals
+from scenarios.quorum.queries import counters, observed
+from scenarios.quorum.queries.cluster import (
+    current_ring,
+    divergent_keys,
+    lagging_keys,
+    node_of,
+    open_arrivals,
+)
 from scenarios.quorum.queries.run import QuorumRun
-
-
-def lagging_keys(sim: QuorumRun) -> list[str]:
-    """Return the divergent keys, except those whose latest write is so recent that it may still be in flight."""
-    cutoff = sim.now - round(sim.params.timeout * SECOND)
-    return [key for key in divergent_keys(sim) if all(one.written_at < cutoff for one in latest_versions(sim, key))]
 
 
 def _missed_predecessor(sim: QuorumRun, client: int, wrote: notes.Wrote, earlier: Versions, verb: str) -> str:
@@ -71,10 +70,10 @@ def measure_work(sim: QuorumRun) -> Work:
     waiting = sum([len(client.arrivals) for client in clients])
     has_work = any(client.has_work for client in clients)
     gap = LONGEST_EXPONENTIAL / params.rate if params.rate else 0
-    done = sim.meters.value("reads") + sim.meters.value("writes")
+    done = counters.READS.value(sim) + counters.WRITES.value(sim)
     harms = (
-        Harm("stale read", "returned", sim.meters.value("stale-read")),
-        Harm("operation", "timed out", sim.meters.value("timed-out")),
+        Harm("stale read", "returned", counters.STALE_READS.value(sim)),
+        Harm("operation", "timed out", counters.TIMEOUTS.value(sim)),
     )
     return Work(
         "operation",
@@ -83,8 +82,8 @@ def measure_work(sim: QuorumRun) -> Work:
         waiting or (None if has_work else 0),
         gap,
         harms,
-        delay="latency",
-        interval="latency of success",
+        delay=counters.LATENCY.name,
+        interval=counters.SUCCESS_LATENCY.name,
         open_arrivals=open_arrivals,
     )
 

@@ -11,9 +11,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from math import comb, fsum, prod, sqrt
+from typing import Any
 
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
+from scenarios.quorum.checks.metrics import PURGED
+from scenarios.quorum.queries import counters
 from scenarios.quorum.queries.cluster import current_ring
 from scenarios.quorum.queries.run import QuorumRun
 
@@ -36,7 +40,7 @@ def expected_imbalance(nodes: int, tokens: int) -> float:
     return sqrt((nodes - 1) / (nodes * tokens + 1)) if nodes else 0.0
 
 
-def theories(sim: QuorumRun) -> dict[str, Theory]:
+def theories(sim: QuorumRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
     """Return the theoretical value of each metric that has one."""
     return {
         "stale_rate": _staleness(sim),
@@ -47,7 +51,7 @@ def theories(sim: QuorumRun) -> dict[str, Theory]:
 
 def _staleness(sim: QuorumRun) -> Theory:
     params = sim.params
-    has_purged = bool(sim.meters.tables.get("purged"))
+    has_purged = bool(sim.meters.tables.get(PURGED))
     if params.quorums_intersect and not has_purged and sim.disturbed.keys().isdisjoint(QUORUM_BREAKERS):
         return Theory(0.0)
     premises = {
@@ -72,8 +76,8 @@ def _availability(sim: QuorumRun) -> Theory:
     }
     if withheld := broken_premise(sim.disturbed, LOAD_COMMANDS) or first_false_premise(premises):
         return Theory(withheld=withheld)
-    count = sim.meters.value
-    gets, writes = count("reads") + count("failed gets"), count("writes") + count("failed writes")
+    gets = counters.READS.value(sim) + counters.FAILED_GETS.value(sim)
+    writes = counters.WRITES.value(sim) + counters.FAILED_WRITES.value(sim)
     write_share = writes / (gets + writes) if gets + writes else params.write_share
     for_gets, for_writes = [quorum_availability(params.n, needed, params.uptime) for needed in (params.r, params.w)]
     return Theory(for_gets + write_share * (for_writes - for_gets))

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from engine.base.duration import SECOND
 from engine.views.memoize import memoize
 from scenarios.quorum.protocol.client import Client
 from scenarios.quorum.protocol.node import Node
 from scenarios.quorum.protocol.ring import Ring, current_membership, ring_of
 from scenarios.quorum.protocol.versions import Versions, reconcile_all
+from scenarios.quorum.queries import counters
 from scenarios.quorum.queries.run import QuorumRun
 
 
@@ -47,7 +49,7 @@ def hinted_copies(sim: QuorumRun) -> dict[str, list[Versions]]:
     return copies
 
 
-@memoize(lambda sim: (sim.restores, sim.meters.value("changes")))
+@memoize(lambda sim: (sim.restores, counters.CHANGES.value(sim)))
 def divergent_keys(sim: QuorumRun) -> list[str]:
     """Return the keys whose running replicas lack a version that a running node holds."""
     ring, is_alive = current_ring(sim), sim.lifecycle.is_alive
@@ -62,6 +64,12 @@ def divergent_keys(sim: QuorumRun) -> list[str]:
         if any(is_alive(replica) and node_of(sim, replica).data.get(key) != latest for replica in ring.replicas(key)):
             divergent.append(key)
     return divergent
+
+
+def lagging_keys(sim: QuorumRun) -> list[str]:
+    """Return the divergent keys, except those whose latest write is so recent that it may still be in flight."""
+    cutoff = sim.now - round(sim.params.timeout * SECOND)
+    return [key for key in divergent_keys(sim) if all(one.written_at < cutoff for one in latest_versions(sim, key))]
 
 
 def open_arrivals(sim: QuorumRun) -> list[int]:

@@ -1,1 +1,1 @@
-"""The main view, and the rows of the panes."""
+"""The main view, the rows of the panes, the status line and the tables of results."""

@@ -11,14 +11,15 @@ from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import CopyStatus, HashRing, KeyCopy, RingKey, RingNode, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
-from scenarios.quorum.checks.invariants import lagging_keys
 from scenarios.quorum.protocol.client import Client
 from scenarios.quorum.protocol.node import Node
 from scenarios.quorum.protocol.ring import RING_SIZE, Ring, position_of
 from scenarios.quorum.protocol.versions import Version, Versions, format_versions, is_stale, missing_versions
-from scenarios.quorum.queries.cluster import current_ring, known_keys, latest_versions, node_of
+from scenarios.quorum.queries import counters
+from scenarios.quorum.queries.cluster import current_ring, known_keys, lagging_keys, latest_versions, node_of
 from scenarios.quorum.queries.run import QuorumRun
 from scenarios.quorum.screen.table import OTHER_ROWS, TOMBSTONE, answer_table, shown_clients
 
@@ -124,6 +125,21 @@ def _copy(sim: QuorumRun, ring: Ring, node: Node, key: str, latest: Versions) ->
 # Agent rows
 
 
+def agent_row(sim: QuorumRun, agent: Agent) -> AgentRow:
+    """Return the agent's row in the Agents pane."""
+    if isinstance(agent, Client):
+        return client_row(sim, agent)
+    assert isinstance(agent, Node)
+    return node_row(sim, agent)
+
+
+def node_style(sim: QuorumRun, agent: Agent) -> tuple[Tone, str]:
+    """Colour a node in the network drawing by whether it keeps hints."""
+    if isinstance(agent, Node):
+        return "warn" if agent.hints else "blue", ""
+    return "plain", ""
+
+
 def node_row(sim: QuorumRun, node: Node) -> AgentRow:
     hints = _hint_count(node)
     state, category = plural(len(node.data), "key"), noun_for(len(node.data), "key")
@@ -202,5 +218,5 @@ def headlines(sim: QuorumRun) -> Iterator[Headline]:
         rule = "r + w > n: read and write quorums overlap"
     else:
         rule = "r + w ≤ n: a read can miss a write"
-    counts = f"{plural(sim.meters.value('reads'), 'read')}, {sim.meters.value('stale-read'):,} stale"
+    counts = f"{plural(counters.READS.value(sim), 'read')}, {counters.STALE_READS.value(sim):,} stale"
     yield Headline((f"{rule} · {counts}", counts), "dim", SUMMARY_RANK)
