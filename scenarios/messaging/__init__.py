@@ -1,1 +1,4 @@
-"""Messaging patterns and delivery guarantees. Start with scenario.py; delivery.py has the agents' base class."""
+"""Messaging patterns and delivery guarantees, after Hohpe & Woolf, Enterprise Integration Patterns, 2003.
+
+To learn the protocol, read `protocol/`. `scenario.py` names every part.
+"""

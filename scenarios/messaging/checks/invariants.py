@@ -21,7 +21,7 @@ from scenarios.messaging.protocol.endpoint import ORDERS, Endpoint
 from scenarios.messaging.protocol.id_bitmap import IdBitmap
 from scenarios.messaging.protocol.params import MessagingParams
 from scenarios.messaging.protocol.pipeline import Aggregator
-from scenarios.messaging.queries import outstanding
+from scenarios.messaging.queries import counters, outstanding
 from scenarios.messaging.queries.run import MessagingRun
 
 CHECKED_REQUESTS = 1_000  # the latest requests, whose responders are remembered
@@ -35,7 +35,7 @@ def measure_work(sim: MessagingRun) -> Work:
 
     With at-most-once delivery, a lost message is not retried, so only new messages are work.
     """
-    params, count = sim.params, sim.meters.value
+    params = sim.params
     waiting: int | None = 0
     gap = 0.0
     if params.delivery != "at-most-once":
@@ -43,18 +43,18 @@ def measure_work(sim: MessagingRun) -> Work:
     elif params.rate:
         waiting, gap = None, LONGEST_EXPONENTIAL * max(params.work, 1 / params.rate)
     harms = (
-        Harm("message", "dead-lettered", count("given-up")),
-        Harm("message", "expired", count("expired")),
-        Harm("duplicate", "delivered", count("duplicate")),
+        Harm("message", "dead-lettered", counters.DEAD_LETTERS.value(sim)),
+        Harm("message", "expired", counters.EXPIRED.value(sim)),
+        Harm("duplicate", "delivered", counters.DUPLICATES.value(sim)),
     )
     return Work(
         "message",
         "delivered",
-        count("delivered"),
+        counters.DELIVERED.value(sim),
         waiting,
         gap,
         harms,
-        delay="latency",
+        delay=counters.LATENCY.name,
         open_arrivals=outstanding.send_times,
     )
 

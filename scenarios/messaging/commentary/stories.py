@@ -12,6 +12,7 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import PlannedStory, violation_stop
 from scenarios.common.sole_fault import sole_fault
 from scenarios.messaging.protocol import notes
+from scenarios.messaging.queries import counters
 from scenarios.messaging.queries.outstanding import count_outstanding
 from scenarios.messaging.queries.run import MessagingRun
 from scenarios.messaging.queries.traffic import Hop, Traffic
@@ -38,7 +39,7 @@ class LostAck(PlannedStory):
     def __init__(self, sim: MessagingRun, loss: float) -> None:
         super().__init__(sim)
         self.loss = loss
-        self.earlier_duplicates = sim.meters.value("duplicate")
+        self.earlier_duplicates = counters.DUPLICATES.value(sim)
         self.hop: Hop | None = None
         self.label = self.sender = self.receiver = ""
 
@@ -88,11 +89,14 @@ class LostAck(PlannedStory):
 
     @stage("Count the duplicates", "The duplicates were not counted")
     def verdict(self, sim: MessagingRun) -> StoryStop:
-        count = sim.meters.value
-        duplicates = plural(count("duplicate") - self.earlier_duplicates, "duplicate")
+        duplicates = plural(counters.DUPLICATES.value(sim) - self.earlier_duplicates, "duplicate")
         cost = f"Cost since the fault: {duplicates}."
-        delivered, pending, dead = count("delivered"), count_outstanding(sim), count("given-up")
-        if (forgotten := count("sent") - delivered - pending - dead) > 0:
+        delivered, pending, dead = (
+            counters.DELIVERED.value(sim),
+            count_outstanding(sim),
+            counters.DEAD_LETTERS.value(sim),
+        )
+        if (forgotten := counters.SENT.value(sim) - delivered - pending - dead) > 0:
             return StoryStop(f"{plural(forgotten, 'message')} neither arrived nor can be retried.", tone="bad")
         dead_letters = f", {dead:,} dead-lettered" if dead else ""
         return violation_stop(sim, cost) or StoryStop(

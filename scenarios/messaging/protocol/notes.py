@@ -107,18 +107,6 @@ class Executed(Quiet):
     is_repeat: bool
 
 
-class RanAgain(Recurring):
-    """A worker has run a task that some worker had already run."""
-
-    producer: AgentId
-    number: int
-    event_text = "{who} runs {producer}'s task {number} again: it had already been run."
-    key_event = "▣ {who} runs a task again"
-    tone = "warn"
-
-    display = NoteDisplay(Field("task", "the task's number at its producer", "number"))
-
-
 class Answered(Note):
     """The response to a request. `remembered` is whether it came from the cache."""
 

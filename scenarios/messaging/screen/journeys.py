@@ -22,6 +22,7 @@ from scenarios.messaging.protocol.broker import Broker
 from scenarios.messaging.protocol.delivery import MessagingAgent
 from scenarios.messaging.protocol.endpoint import Endpoint
 from scenarios.messaging.protocol.params import MessagingParams
+from scenarios.messaging.queries import counters
 from scenarios.messaging.queries.outstanding import count_outstanding
 from scenarios.messaging.queries.traffic import MAX_EVENTS, Hop, Traffic, in_flight, to_passage
 from scenarios.messaging.screen.outcomes import hop_key, hop_row
@@ -178,12 +179,11 @@ def _display_window(params: MessagingParams) -> int:
 
 def _outcome_totals(sim: MessagingRun) -> tuple[Share, ...]:
     """Return the totals for the summary bar: delivered, lost, expired and pending messages."""
-    value = sim.meters.value
     delivery = sim.params.delivery
-    delivered = value("delivered")
-    failed, expired = value("given-up"), value("expired")
+    delivered = counters.DELIVERED.value(sim)
+    failed, expired = counters.DEAD_LETTERS.value(sim), counters.EXPIRED.value(sim)
     if delivery == "at-most-once":
-        missing = max(0, value("sent") - delivered - failed - expired)
+        missing = max(0, counters.SENT.value(sim) - delivered - failed - expired)
         pending = min(missing, len(_ids_in_progress(sim)))
         failed += missing - pending
     else:  # not a difference, because an expired message or a dead letter may also have been delivered
@@ -198,7 +198,7 @@ def _outcome_totals(sim: MessagingRun) -> tuple[Share, ...]:
 
 def _delivered_label(sim: MessagingRun) -> str:
     """Return the label of the delivered messages. Duplicates are copies of those, so they have no share of the bar."""
-    copies = sim.meters.value("duplicate")
+    copies = counters.DUPLICATES.value(sim)
     if sim.params.pattern == "queue":
         return f"done ({copies:,} done again)" if copies else "done"
     duplicates = f"{copies:,} deduplicated" if sim.params.delivery == "exactly-once" else plural(copies, "duplicate")

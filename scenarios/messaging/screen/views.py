@@ -27,6 +27,7 @@ from scenarios.messaging.protocol.broker import QUEUE_CAPACITY, Broker
 from scenarios.messaging.protocol.delivery import MessagingAgent
 from scenarios.messaging.protocol.endpoint import Endpoint
 from scenarios.messaging.protocol.pipeline import Aggregator
+from scenarios.messaging.queries import counters
 from scenarios.messaging.queries.traffic import Traffic
 from scenarios.messaging.screen import journeys
 
@@ -83,6 +84,11 @@ def agent_row(sim: MessagingRun, agent: Agent) -> AgentRow:
         "dead": agent.dead_letters or "",
     }
     return row_of(sim, agent, state, cells, tone=tone, category=category)
+
+
+def node_style(sim: MessagingRun, agent: Agent) -> tuple[Tone, str]:
+    """Mark the agents that only forward messages with the first letter of their role."""
+    return ("plain", "") if isinstance(agent, Endpoint) else ("accent", agent.role[0].upper())
 
 
 def main_view(sim: MessagingRun) -> StageView:
@@ -222,12 +228,13 @@ def headlines(sim: MessagingRun) -> Iterator[Headline]:
     workers = len(running(sim, Endpoint))
     if queued > BACKLOG_PER_WORKER * max(1, workers):
         yield Headline((f"{queued:,} tasks queued for {plural(workers, 'worker')}",), "warn", BACKLOG_RANK)
-    if sim.params.rate and (sent := sim.meters.value("sent")):
-        delivered, retries, duplicates = map(sim.meters.value, ("delivered", "retried", "duplicate"))
+    if sim.params.rate and (sent := counters.SENT.value(sim)):
+        delivered, retries = counters.DELIVERED.value(sim), counters.RETRIES.value(sim)
+        duplicates = counters.DUPLICATES.value(sim)
         brief = f"{delivered:,} of {plural(sent, 'message')} delivered"
         full = f"{brief} · {plural(retries, 'retry')}, {plural(duplicates, 'duplicate')}"
         texts = (full, brief)
-        if hits := sim.meters.value("remembered"):
+        if hits := counters.CACHE_HITS.value(sim):
             cached = f"{plural(hits, 'request')} answered from the cache"
             texts = (f"{full} · {cached}", cached)
         yield Headline(texts, "accent", PROGRESS_RANK)
@@ -243,7 +250,7 @@ def _stuck_headline(sim: MessagingRun, stuck: Counter[int]) -> Headline:
         share = "all" if len(stuck) == 1 else f"{count:,}"
         state = f", which is {stopped.text}" if (stopped := stopped_label(sim, receiver)) else ""
         target = f", {share} to {sim.name_of(receiver)}{state}"
-    dead_letters = sim.meters.value("given-up")
+    dead_letters = counters.DEAD_LETTERS.value(sim)
     dead = f"; {plural(dead_letters, 'dead letter')}" if dead_letters else ""
     texts = dict.fromkeys((f"{brief}{target}{dead}", f"{brief}{target}", brief, shortest))
     return Headline(tuple(texts), "warn", UNACKED_RANK, "heal" if sim.network.cuts else "")
