@@ -1,2 +1,4 @@
-"""The membership scenario. `peer.py` spreads membership updates, and `member.py` adds services and draining. The
-failure detectors are in `swim.py`, `lifeguard.py` and `heartbeat.py`."""
+"""Failure detection by probes or heartbeats, and service discovery.
+
+To learn the protocol, read `protocol/`. `scenario.py` names every part.
+"""

@@ -1,4 +1,4 @@
-"""The membership scenario: its setup and its commands."""
+"""The membership scenario: the list of its parts, and its agents, end condition and commands."""
 
 from __future__ import annotations
 
@@ -6,30 +6,26 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.base.errors import CommandError
-from engine.base.viewdata.main_view import MessageKind
-from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
-from engine.declarations.decorators import Role, arg, command, hears, one_of
-from engine.runtime.trace.trace import Noted
+from engine.declarations.decorators import Role, arg, command, one_of
 from scenarios.membership.checks.faults import MISBEHAVIOURS
 from scenarios.membership.checks.invariants import MembershipInvariants
 from scenarios.membership.checks.metrics import MembershipMetrics
 from scenarios.membership.commentary import stories
 from scenarios.membership.commentary.guide import GUIDE, faults_to_try
 from scenarios.membership.commentary.tutorials import EXPERIMENTS
-from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.client import Client
 from scenarios.membership.protocol.heartbeat import HeartbeatMember
-from scenarios.membership.protocol.lifeguard import MAX_TIMEOUT_FACTOR, LifeguardMember
+from scenarios.membership.protocol.lifeguard import LifeguardMember
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.params import SERVICES, MembershipParams
-from scenarios.membership.protocol.peer import suspicion_timeout
 from scenarios.membership.protocol.spec import PROTOCOL
 from scenarios.membership.protocol.swim import SwimMember
+from scenarios.membership.queries import counters
 from scenarios.membership.queries.history import MembershipHistory
 from scenarios.membership.queries.run import MembershipRun
-from scenarios.membership.screen import views
+from scenarios.membership.screen import labels, views
 
 MEMBER_CLASSES: dict[str, type[Member]] = {
     "swim": SwimMember,
@@ -37,20 +33,6 @@ MEMBER_CLASSES: dict[str, type[Member]] = {
     "heartbeat": HeartbeatMember,
     "phi": HeartbeatMember,
 }
-FAULT_NOTES = (
-    "crash",
-    "restart",
-    "freeze",
-    "thaw",
-    "join",
-    "leave",
-    "byzantine",
-    "slowed",
-    "partition",
-    "heal",
-    "link",
-)
-SETTLING_PERIODS = 30  # for detection and dissemination after a fault, in addition to the timeouts
 MAX_EXTENSION_S = 86_400.0  # how long a script can keep a run going after `periods`
 
 
@@ -70,60 +52,36 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
         "2018",
         "N. Hayashibara, X. Défago, R. Yared and T. Katayama, The φ Accrual Failure Detector, SRDS 2004",
     )
-    Params = MembershipParams
-    protocol_spec = PROTOCOL
-    params: MembershipParams
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {"demo": {"periods": 0, "loss": 0.08, "indirect": 1}}
     horizon = 120.0
     preview_at = 6.5
+
+    # protocol/ (`create` chooses the members' class)
+    Params = MembershipParams
+    params: MembershipParams
     roles = (Role("m{}", Member, count="agents", digits=0), Role("client-{}", Client, count="clients", digits=0))
     numbered_per_role = True
+    protocol_spec = PROTOCOL
+    phases = "ping", "ack"
+
+    # checks/ (the base classes have the metrics and invariants)
     misbehaviours = MISBEHAVIOURS
+    hunt_variations = ("detector", "suspicion=0,1", "indirect=0,1", "targets", "monitors=0,1")
+    hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 4, "clients": 1, "rate": 1, "suspicion": 1, "periods": 0}
+
+    # commentary/
     guide = GUIDE
     experiments = EXPERIMENTS
     commentary = Commentary(faults=faults_to_try, stories=stories.choose)
-    hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 4, "clients": 1, "rate": 1, "suspicion": 1, "periods": 0}
-    hunt_variations = ("detector", "suspicion=0,1", "indirect=0,1", "targets", "monitors=0,1")
-    columns = (
-        Column("service", "service", width=8, help="the services that a member advertises, or that a client uses"),
-        Column("incarnation", "incarnation", align="right", width=4, help="the member's incarnation number"),
-        Column(
-            "live",
-            "members",
-            align="right",
-            width=4,
-            help="members that it has not declared dead, with itself",
-            is_pinned=True,
-            is_activity=True,
-        ),
-    )
-    message_kinds = (
-        MessageKind("ping", "○", "blue"),
-        MessageKind("ack", "●", "good"),
-        MessageKind("ping-req", "◆", "warn"),
-        MessageKind("nack", "✕", "bad"),
-        MessageKind("heartbeat", "●", "good"),
-        MessageKind("lookup", "·", "dim", quiet=True),
-        MessageKind("instances", "·", "dim", quiet=True),
-        MessageKind("call", "·", "dim", quiet=True),
-        MessageKind("result", "·", "dim", quiet=True),
-    )
-    phases = "ping", "ack"
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "served": "requests done",
-        "failed_requests": "failed",
-        "false_positives": "false deaths",
-        "detection_periods": "periods to detect",
-        "suspicions": "suspicions",
-        "messages_per_member_per_period": "messages/period",
-        "predictions": "crashes predicted",
-        "predictions_correct": "predicted correctly",
-        "refutations": "refutations",
-        "removal_periods": "periods to remove",
-        "false_positive_rate": "false rate",
-    }
 
-    # Setup
+    # screen/
+    stage = staticmethod(views.main_view)
+    detail = staticmethod(views.detail)
+    item_event = staticmethod(views.item_event)
+    agent_row = staticmethod(views.agent_row)
+    headlines = staticmethod(views.headlines)
+    columns = labels.COLUMNS
+    message_kinds = labels.MESSAGE_KINDS
 
     def __init__(self, params: MembershipParams | None = None) -> None:
         super().__init__(params)
@@ -131,6 +89,8 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
         self._length = self.params.periods * self.params.period_us
         if not self.is_endless:
             self.horizon = self.params.periods * self.params.period + MAX_EXTENSION_S
+
+    # Agents
 
     def create(self, name: str, role: str) -> Agent:
         """Create a client, or a member with the chosen detector."""
@@ -140,19 +100,9 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     def is_endless(self) -> bool:
         return not self.params.periods
 
-    @hears(*FAULT_NOTES, notes.Advertised)
-    def extend_run(self, sim: MembershipRun, noted: Noted) -> None:
-        """Keep the run going until the group has had time to react to a fault."""
-        params = self.params
-        suspicion = suspicion_timeout(params, params.agents)
-        if params.detector == "lifeguard":
-            suspicion *= MAX_TIMEOUT_FACTOR
-        silence = params.timeout if params.detector == "heartbeat" else 0
-        sim.meters.gauge("settled at", sim.now + suspicion + (silence + SETTLING_PERIODS) * params.period_us)
-
     def finished(self, sim: MembershipRun) -> str:
         """End the run after `periods` periods, or later if there was a recent fault."""
-        if not 0 < self._length <= sim.now or sim.now < sim.meters.gauges.get("settled at", 0):
+        if not 0 < self._length <= sim.now or sim.now < counters.SETTLED_AT.value(sim, 0):
             return ""
         return f"{sim.now // self.params.period_us:,} periods have passed"
 
@@ -174,14 +124,6 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
             offered = ", ".join(agent.advertised) or "no service"
             raise CommandError(f"cannot withdraw {service}: {agent.name} advertises {offered}")
         agent.advertise(tuple([other for other in agent.advertised if other != service]))
-
-    # Views
-
-    stage = staticmethod(views.main_view)
-    detail = staticmethod(views.detail)
-    item_event = staticmethod(views.item_event)
-    agent_row = staticmethod(views.agent_row)
-    headlines = staticmethod(views.headlines)
 
 
 def _running_member(sim: MembershipRun, agent: int) -> Member:

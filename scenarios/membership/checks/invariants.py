@@ -17,6 +17,7 @@ from scenarios.membership.protocol.client import Client, answer_ttl
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.params import MembershipParams
 from scenarios.membership.protocol.peer import suspicion_timeout
+from scenarios.membership.queries import counters
 from scenarios.membership.queries.cluster import census
 from scenarios.membership.queries.run import MembershipRun
 
@@ -25,13 +26,13 @@ CLOCK_TOLERANCE = MILLISECOND  # a timer is rounded whenever its clock's drift c
 
 def measure_work(sim: MembershipRun) -> Work | None:
     """Count the requests that were served. Clients keep sending new ones, and do not queue them."""
-    params, served = sim.params, sim.meters.value("served")
+    params, served = sim.params, counters.SERVED.value(sim)
     if not (params.rate and params.services and params.clients):
         return None
     gap = LONGEST_EXPONENTIAL * max(1 / params.rate, params.work, params.period)
     harms = (
-        Harm("request", "failed", sim.meters.value("request-failed")),
-        Harm("false positive", "reported", sim.meters.value("false positives")),
+        Harm("request", "failed", counters.FAILED_REQUESTS.value(sim)),
+        Harm("false positive", "reported", counters.FALSE_POSITIVES.value(sim)),
     )
     return Work("request", "served", served, None if sim.alive(Client) else 0, gap, harms)
 

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from engine.declarations.decorators import counter, hears, metric, sees
+from engine.declarations.counters import SampleSet
+from engine.declarations.decorators import Row, counter, hears, metric, sees
 from engine.declarations.messages import Message
 from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
@@ -14,11 +15,28 @@ from engine.runtime.trace.trace import Noted
 from scenarios.membership.checks import theory
 from scenarios.membership.checks.faults import OVERLOADED
 from scenarios.membership.protocol import notes
+from scenarios.membership.protocol.lifeguard import MAX_TIMEOUT_FACTOR
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.messages import MEMBERSHIP_MESSAGES
 from scenarios.membership.protocol.params import PROBING_DETECTORS, MembershipParams
-from scenarios.membership.queries import load
+from scenarios.membership.protocol.peer import suspicion_timeout
+from scenarios.membership.queries import counters, load
 from scenarios.membership.queries.run import MembershipRun
+
+FAULT_NOTES = (
+    "crash",
+    "restart",
+    "freeze",
+    "thaw",
+    "join",
+    "leave",
+    "byzantine",
+    "slowed",
+    "partition",
+    "heal",
+    "link",
+)
+SETTLING_PERIODS = 30  # for detection and dissemination after a fault, in addition to the timeouts
 
 # Tables in `sim.meters`, by member
 DOWN = "down"
@@ -29,11 +47,6 @@ CRASHED_INCARNATION = "crashed incarnation"
 
 def _table(sim: MembershipRun, name: str) -> dict[int, tuple[int, ...]]:
     return sim.meters.tables.setdefault(name, {})
-
-
-def _mean(sim: MembershipRun, name: str) -> float | None:
-    distribution = sim.meters.distributions.get(name)
-    return None if distribution is None else distribution.mean
 
 
 class MembershipMetrics(Scenario):
@@ -56,13 +69,13 @@ class MembershipMetrics(Scenario):
         if not isinstance(member, Member) or member.id in down:
             return
         if down or sim.now % self.params.period_us:
-            sim.meters.count("irregular crashes")
+            counters.IRREGULAR_CRASHES.add(sim)
         down[member.id] = ()
         _table(sim, UNDETECTED)[member.id] = _table(sim, UNDECLARED)[member.id] = (sim.now,)
         _table(sim, CRASHED_INCARNATION)[member.id] = (member.incarnation,)
         load.change_running(sim, -1)
         if member.is_draining and noted.kind == "crash":
-            sim.meters.count("predictions correct")
+            counters.CORRECT_PREDICTIONS.add(sim)
 
     @hears("restart", "join")
     def observe_start(self, sim: MembershipRun, noted: Noted) -> None:
@@ -73,59 +86,99 @@ class MembershipMetrics(Scenario):
 
     @hears(notes.Suspected)
     def observe_suspicion(self, sim: MembershipRun, noted: Noted[notes.Suspected]) -> None:
-        self._record_delay(sim, UNDETECTED, noted.data.member)
+        self._record_delay(sim, UNDETECTED, counters.DETECTION_PERIODS, noted.data.member)
 
     @hears(notes.DeclaredDead)
     def observe_declaration(self, sim: MembershipRun, noted: Noted[notes.DeclaredDead]) -> None:
         member = noted.data.member
-        self._record_delay(sim, UNDETECTED, member)
-        self._record_delay(sim, UNDECLARED, member)
+        self._record_delay(sim, UNDETECTED, counters.DETECTION_PERIODS, member)
+        self._record_delay(sim, UNDECLARED, counters.REMOVAL_PERIODS, member)
         (crashed_incarnation,) = _table(sim, CRASHED_INCARNATION).get(member, (-1,))
         if noted.data.incarnation > crashed_incarnation and sim.agents[member].mode != OVERLOADED.name:
-            sim.meters.count("false positives")
+            counters.FALSE_POSITIVES.add(sim)
 
-    def _record_delay(self, sim: MembershipRun, table: str, member: int) -> None:
-        """Record the periods since the crash of `member`, if it is still in `table`."""
+    @hears(*FAULT_NOTES, notes.Advertised)
+    def extend_run(self, sim: MembershipRun, noted: Noted) -> None:
+        """Keep the run going until the group has had time to react to a fault."""
+        params = self.params
+        suspicion = suspicion_timeout(params, params.agents)
+        if params.detector == "lifeguard":
+            suspicion *= MAX_TIMEOUT_FACTOR
+        silence = params.timeout if params.detector == "heartbeat" else 0
+        counters.SETTLED_AT.set(sim, sim.now + suspicion + (silence + SETTLING_PERIODS) * params.period_us)
+
+    def _record_delay(self, sim: MembershipRun, table: str, delays: SampleSet, member: int) -> None:
+        """Add the periods since the crash of `member` to `delays`, if it is still in `table`."""
         for crashed_at in _table(sim, table).pop(member, ()):
-            sim.meters.observe(table, (sim.now - crashed_at) / self.params.period_us)
+            delays.add(sim, (sim.now - crashed_at) / self.params.period_us)
 
     # Metrics
 
-    @metric(unit="periods", theory="SWIM §3.1: e/(e − 1) in a large group", cumulative=True)
+    @metric(
+        unit="periods", theory="SWIM §3.1: e/(e − 1) in a large group", cumulative=True, row=Row("detected in", place=4)
+    )
     def detection_periods(self, sim: MembershipRun) -> float | None:
         """Mean periods from a crash until the first member suspects it, or declares it with suspicion=0."""
-        return _mean(sim, UNDETECTED)
+        return counters.DETECTION_PERIODS.mean(sim)
 
     false_positives = counter(
-        "false positives", "times that a member has declared another dead that had not crashed and was not overloaded"
+        counters.FALSE_POSITIVES,
+        "times that a member has declared another dead that had not crashed and was not overloaded",
+        row=Row("false deaths", place=3),
     )
 
-    @metric(theory="2 for SWIM; one per monitor for heartbeats", recent=Ratio(load.messages_and_member_periods))
+    @metric(
+        theory="2 for SWIM; one per monitor for heartbeats",
+        recent=Ratio(load.messages_and_member_periods),
+        row=Row("msgs/period", place=6),
+    )
     def messages_per_member_per_period(self, sim: MembershipRun) -> float | None:
         """Messages that a running member sends per completed period, without the traffic of clients."""
         messages, member_time = load.completed_load(sim)
         return messages * self.params.period_us / member_time if member_time else None
 
-    predictions = counter(notes.Drained, "times that a member has drained because its replies slowed down")
-    predictions_correct = counter("predictions correct", "times that a member has crashed while it was draining")
+    predictions = counter(
+        notes.Drained,
+        "times that a member has drained because its replies slowed down",
+        row=Row("predictions", place=7),
+    )
+    predictions_correct = counter(
+        counters.CORRECT_PREDICTIONS,
+        "times that a member has crashed while it was draining",
+        row=Row("predicted OK", place=8),
+    )
 
-    @metric(cumulative=True)
+    @metric(unit="periods", cumulative=True, row=Row("removed in"))
     def removal_periods(self, sim: MembershipRun) -> float | None:
         """Mean periods from a crash until the first member declares it dead."""
-        return _mean(sim, UNDECLARED)
+        return counters.REMOVAL_PERIODS.mean(sim)
 
     @metric(
-        theory="(1 − q²)(1 − q⁴)ᵏ for SWIM without suspicion", recent=Ratio(load.false_positives_and_member_periods)
+        theory="(1 − q²)(1 − q⁴)ᵏ for SWIM without suspicion",
+        recent=Ratio(load.false_positives_and_member_periods),
+        row=Row("false rate"),
     )
     def false_positive_rate(self, sim: MembershipRun) -> float | None:
         """False positives per running member per period."""
         member_time = load.member_time(sim, sim.now)
-        return sim.meters.value("false positives") * self.params.period_us / member_time if member_time else None
+        return counters.FALSE_POSITIVES.value(sim) * self.params.period_us / member_time if member_time else None
 
-    suspicions = counter(notes.Suspected, "times that a member's own detector has suspected another member")
-    refutations = counter(notes.Refuted, "times that a member has refuted a suspicion, or its declared death")
-    served = counter(notes.Served, "requests that got a result", counts_operations=True)
-    failed_requests = counter(notes.RequestFailed, "requests that timed out, or had no healthy instance")
+    suspicions = counter(
+        notes.Suspected,
+        "times that a member's own detector has suspected another member",
+        row=Row("suspicions", place=5),
+    )
+    refutations = counter(
+        notes.Refuted,
+        "times that a member has refuted a suspicion, or its declared death",
+        row=Row("refutations", place=9),
+    )
+    served = counter(
+        counters.SERVED, "requests that got a result", counts_operations=True, row=Row("requests done", place=1)
+    )
+    failed_requests = counter(
+        counters.FAILED_REQUESTS, "requests that timed out, or had no healthy instance", row=Row("failed", place=2)
+    )
 
     # Theory
 
@@ -146,7 +199,7 @@ class MembershipMetrics(Scenario):
         premises = {
             "the formula is for probes": params.detector in PROBING_DETECTORS,
             "messages are lost": not params.loss,
-            "the formula is for single crashes at the start of a period": not sim.meters.value("irregular crashes"),
+            "the formula is for single crashes at the start of a period": not counters.IRREGULAR_CRASHES.value(sim),
         }
         if reason := self._withheld(sim, premises, "crash"):
             return Theory(withheld=reason)

@@ -7,7 +7,18 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from engine.declarations.counters import Count
+from scenarios.membership.queries.counters import FALSE_POSITIVES
 from scenarios.membership.queries.run import MembershipRun
+
+MESSAGES = Count("membership messages")
+RUNNING = Count("running members")
+TIME_OFFSET = Count("member time offset")  # µs
+
+# These are replaced once per period. They are counts, and not gauges, because they are integers.
+PERIOD_END = Count("period end")  # µs
+COMPLETED_MESSAGES = Count("completed messages")
+COMPLETED_TIME = Count("completed member time")  # µs
 
 
 class Load(NamedTuple):
@@ -20,27 +31,26 @@ class Load(NamedTuple):
 def count_message(sim: MembershipRun) -> None:
     """Count a message that is sent now."""
     _close_periods(sim)
-    sim.meters.count("membership messages")
+    MESSAGES.add(sim)
 
 
 def change_running(sim: MembershipRun, change: int) -> None:
     """Record that the number of running members changes by `change` now."""
     _close_periods(sim)
-    sim.meters.count("running members", change)
-    sim.meters.count("member time offset", -change * sim.now)
+    RUNNING.add(sim, change)
+    TIME_OFFSET.add(sim, -change * sim.now)
 
 
 def member_time(sim: MembershipRun, until: int) -> int:
     """Return the µs that all members have run up to the time `until`, which is not before the latest change."""
-    return sim.meters.value("running members") * until + sim.meters.value("member time offset")
+    return RUNNING.value(sim) * until + TIME_OFFSET.value(sim)
 
 
 def completed_load(sim: MembershipRun) -> Load:
     """Return the totals of all completed periods."""
-    meters = sim.meters
-    if sim.now < meters.value("period end"):
-        return Load(meters.value("completed messages"), meters.value("completed member time"))
-    return Load(meters.value("membership messages"), member_time(sim, sim.now - sim.now % sim.params.period_us))
+    if sim.now < PERIOD_END.value(sim):
+        return Load(COMPLETED_MESSAGES.value(sim), COMPLETED_TIME.value(sim))
+    return Load(MESSAGES.value(sim), member_time(sim, sim.now - sim.now % sim.params.period_us))
 
 
 def messages_and_member_periods(sim: MembershipRun) -> tuple[int, float]:
@@ -51,13 +61,13 @@ def messages_and_member_periods(sim: MembershipRun) -> tuple[int, float]:
 
 def false_positives_and_member_periods(sim: MembershipRun) -> tuple[int, float]:
     """Return the false positives so far, and the periods that all members have run."""
-    return sim.meters.value("false positives"), member_time(sim, sim.now) / sim.params.period_us
+    return FALSE_POSITIVES.value(sim), member_time(sim, sim.now) / sim.params.period_us
 
 
 def _close_periods(sim: MembershipRun) -> None:
     """Store the totals before the first change in a new period."""
     counters = sim.meters.counters
-    if sim.now >= counters.get("period end", 0):
+    if sim.now >= counters.get(PERIOD_END.name, 0):
         period = sim.params.period_us
-        counters["completed messages"], counters["completed member time"] = completed_load(sim)
-        counters["period end"] = (sim.now // period + 1) * period
+        counters[COMPLETED_MESSAGES.name], counters[COMPLETED_TIME.name] = completed_load(sim)
+        counters[PERIOD_END.name] = (sim.now // period + 1) * period

@@ -1,1 +1,1 @@
-"""The main view, and the rows of the panes."""
+"""The main view, the rows of the panes and the status line."""

@@ -7,6 +7,7 @@ from engine.runtime.events import MESSAGE, SENT, TARGET
 from scenarios.launch import launch
 from scenarios.membership.checks.invariants import measure_work
 from scenarios.membership.protocol.messages import Call
+from scenarios.membership.queries import cluster
 from tests.scenarios.membership.support import DETECTION_ONLY, DETECTORS, notes_of, pending, run_group
 from widgets.main_view.layout import compose
 
