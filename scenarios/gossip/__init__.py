@@ -1,6 +1,4 @@
-"""Gossip: anti-entropy and rumour mongering (Demers et al. 1987).
+"""Gossip: anti-entropy and rumour mongering (Demers et al. 1987). Table numbers refer to the report CSL-89-1.
 
-Start with `gossiper.py`, the agent, and its protocols `anti_entropy.py` and `rumour.py`. `membership.py` selects peers,
-and `scenario.py` sets up a run. `observers.py` keeps the records of `tally.py`, which metrics and views read. An
-*update* is a versioned text under a key such as `f1`; the agent attribute `facts` holds the latest version of each.
+To learn the protocol, read `protocol/`. `scenario.py` names every part.
 """

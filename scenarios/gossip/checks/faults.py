@@ -19,7 +19,7 @@ from scenarios.gossip.protocol.messages import (
     Welcome,
 )
 from scenarios.gossip.protocol.notes import Heard
-from scenarios.gossip.queries import cluster
+from scenarios.gossip.queries import cluster, counters
 from scenarios.gossip.queries.run import GossipRun
 
 LIE_SEPARATOR = ", says "  # A Byzantine agent appends this and its own name to the text of an update
@@ -38,7 +38,7 @@ class Silent(Misbehaviour):
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         """Remove updates from pushes and drop feedback, so that only the agent's own requests remain."""
         if isinstance(message, Push):
-            world_of(agent).meters.count("updates", -len(message.entries))
+            counters.UPDATES.add(world_of(agent), -len(message.entries))
             return message.but(entries=()) if message.asks else None
         return None if isinstance(message, Feedback) else message
 

@@ -16,7 +16,7 @@ from engine.runtime.trace.trace import Noted
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.messages import DeathCertificate, Entry
-from scenarios.gossip.queries import cluster, spread
+from scenarios.gossip.queries import cluster, counters, spread
 from scenarios.gossip.queries.run import GossipRun
 
 CHECKED_VERSIONS = 256  # versions per key that the invariants remember
@@ -24,17 +24,17 @@ CHECKED_VERSIONS = 256  # versions per key that the invariants remember
 
 def measure_work(sim: GossipRun) -> Work:
     """Count the times that an agent has received a true update from another, and the agents that lack one."""
-    falsified = sim.meters.value("falsified deliveries")
+    falsified = counters.FALSIFIED_DELIVERIES.value(sim)
     return Work(
         "update",
         "received",
-        done=sim.meters.value("deliveries") - falsified,
+        done=counters.DELIVERIES.value(sim) - falsified,
         waiting=spread.count_out_of_date(sim),
         longest_gap=LONGEST_EXPONENTIAL * sim.params.interval,
         harms=(Harm("false update", "received", falsified, is_fraud=True),),
         why_missed="agents skipped a version",
         is_broadcast=True,
-        spread_time=spread.SPREAD_TIME,
+        spread_time=counters.SPREAD_TIME.name,
         open_arrivals=spread.publication_times,
     )
 

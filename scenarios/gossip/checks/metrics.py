@@ -2,28 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import ClassVar
-
 from msgspec.structs import replace
 
 from engine.base.duration import seconds
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import live_metric, metric
+from engine.declarations.decorators import Row, live_metric, metric
 from engine.declarations.recent import Ratio
 from engine.declarations.sampled_metrics import Unsampled
-from engine.views.main_metrics import with_secondary
 from scenarios.gossip.checks.observers import GossipObservers
 from scenarios.gossip.protocol.params import GossipParams
-from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries import cluster, counters, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.traffic import traffic_of
 
 
 def _recent_time_to_all(sim: GossipRun) -> float | None:
     """Return the time that the latest update took, if it reached all agents within the recent window."""
-    gauges = sim.meters.gauges
-    return gauges["time to all"] if gauges.get("reached all at", -1) >= sim.meters.window_start(sim.now) else None
+    is_recent = counters.REACHED_ALL_AT.value(sim, -1) >= sim.meters.window_start(sim.now)
+    return counters.TIME_TO_ALL.value(sim, None) if is_recent else None
+
+
+def _is_rumour(params: GossipParams) -> bool:
+    return params.protocol == "rumour"
+
+
+def _is_anti_entropy(params: GossipParams) -> bool:
+    """Return whether no update can die out, which makes the measures of Demers et al. secondary."""
+    return params.protocol == "anti-entropy"
 
 
 class GossipMetrics(GossipObservers):
@@ -38,7 +43,7 @@ class GossipMetrics(GossipObservers):
         else:  # the coverage is then a mean over all updates
             self.live_metrics = ()
 
-    @metric(is_share=True)
+    @metric(is_share=True, row=Row("coverage", place=1))
     def coverage(self, sim: GossipRun) -> float:
         """share of live agents that have an update, averaged over updates; with update_interval, for the latest one"""
         if self.is_endless:
@@ -52,7 +57,11 @@ class GossipMetrics(GossipObservers):
         """share of live agents that have the update in the main view"""
         return propagation.count_informed(sim) / max(1, cluster.live_count(sim))
 
-    @metric(unit="rounds", theory="about log₂ n + ln n for push among n agents on a mesh (Pittel 1987)")
+    @metric(
+        unit="rounds",
+        theory="about log₂ n + ln n for push among n agents on a mesh (Pittel 1987)",
+        row=Row(Unsampled("rounds to all"), place=4, secondary_if=lambda params: params.timing != "rounds"),
+    )
     def rounds_to_all(self, sim: GossipRun) -> int | None:
         """rounds until the slowest update reached all live agents, in any version; timing=rounds only"""
         if self.params.timing != "rounds" or not cluster.all_informed(sim):
@@ -68,17 +77,18 @@ class GossipMetrics(GossipObservers):
     def latest_rounds_to_all(self, sim: GossipRun) -> float | None:
         """rounds that the latest update to reach all live agents took; timing=rounds only"""
         is_measured = self.params.timing == "rounds" and _recent_time_to_all(sim) is not None
-        return sim.meters.gauges["rounds to all"] if is_measured else None
+        return counters.ROUNDS_TO_ALL.value(sim, None) if is_measured else None
 
     @metric(
         unit="s",
         theory="2(n−1)/n·H(n−1) intervals for n agents (H: harmonic number) with push or pull, Poisson timing and no "
         "latency; half of that with push-pull; 2·H(n−1) with partner=any",
+        row=Row(Unsampled("time to all"), place=3, secondary_if=_is_rumour),
     )
     def time_to_all(self, sim: GossipRun) -> float | None:
         """time until the slowest update reached all live agents; with update_interval, the latest update that did"""
         if self.is_endless:
-            return sim.meters.gauges.get("time to all")
+            return counters.TIME_TO_ALL.value(sim, None)
         if not cluster.all_informed(sim):
             return None
         live = list(cluster.live_agents(sim))
@@ -86,28 +96,32 @@ class GossipMetrics(GossipObservers):
         times = [agent.learned[key] - update.published_at for key, update in updates for agent in live]
         return seconds(max(times)) if times else None
 
-    @metric(theory="e^−m for push, where m is the number of updates sent per agent", is_share=True)
+    @metric(
+        theory="e^−m for push, where m is the number of updates sent per agent",
+        is_share=True,
+        row=Row("residue", place=2, secondary_if=_is_anti_entropy),
+    )
     def residue(self, sim: GossipRun) -> float:
         """share of live agents that have not received the update"""
         return 1.0 - self.coverage(sim)
 
-    @metric(cumulative=True)
+    @metric(cumulative=True, row=Row("msgs/agent", secondary_if=_is_rumour))
     def messages_per_agent(self, sim: GossipRun) -> float:
         """messages sent per agent, including requests and feedback"""
         return sim.network.sent / len(sim.agents)
 
-    @metric(cumulative=True)
+    @metric(cumulative=True, row=Row("updates/agent", secondary_if=_is_anti_entropy))
     def updates_per_agent(self, sim: GossipRun) -> float:
         """updates sent per agent, including redundant ones (the traffic of Demers et al.)"""
-        return sim.meters.value("updates") / len(sim.agents)
+        return counters.UPDATES.value(sim) / len(sim.agents)
 
-    @metric(is_share=True, recent=Ratio(traffic_of))
+    @metric(is_share=True, recent=Ratio(traffic_of), row=Row("duplicates", place=5, summary_place=1))
     def redundant_share(self, sim: GossipRun) -> float | None:
         """share of received updates that the receiver already had"""
         redundant, received = traffic_of(sim)
         return redundant / received if received else None
 
-    @metric(unit="cycles")
+    @metric(unit="cycles", row=Row(Unsampled("last cycle"), secondary_if=_is_anti_entropy))
     def last_informed_cycle(self, sim: GossipRun) -> int | None:
         """cycles (intervals) from publication until the last agent so far got any version (t_last of Demers et al.)"""
         return max([update.last_cycle for update in cluster.published_updates(sim).values()], default=None)
@@ -118,22 +132,8 @@ class GossipMetrics(GossipObservers):
         receipts = propagation.receipts(sim)
         return cluster.last_receipt_cycle(sim, receipts) if receipts else None
 
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "coverage": "coverage",
-        "residue": "residue",
-        "time_to_all": Unsampled("time to all"),  # `sample` reads a gauge instead
-        "rounds_to_all": Unsampled("rounds to all"),
-        "redundant_share": "duplicates",
-        "messages_per_agent": "messages/agent",
-        "updates_per_agent": "updates/agent",
-        "last_informed_cycle": Unsampled("last cycle"),
-    }
-
     def metric_views(self, sim: GossipRun) -> tuple[MetricView, ...]:
-        """Return the rows. Those of Demers et al. are secondary unless a rumour can die out.
-
-        While the main view follows another update than the latest, the labels name the update that they measure.
-        """
+        """Return the rows. If the main view does not follow the latest update, labels name the one they measure."""
         rows = {row.name: row for row in super().metric_views(sim)}
         if not self.is_endless and len(cluster.published_updates(sim)) > 1:
             for name in ("coverage", "residue"):
@@ -143,21 +143,16 @@ class GossipMetrics(GossipObservers):
         if (followed := propagation.followed(sim)) and followed.version != propagation.latest_update(sim):
             subject = f"v{followed.version.version}+" if followed.is_superseded else followed.version.key
             rows["coverage"] = replace(rows["coverage"], label=f"{subject} coverage")
-        secondary = [] if self.params.timing == "rounds" else ["rounds_to_all"]
-        if self.params.protocol == "rumour":
-            secondary += ["time_to_all", "messages_per_agent"]
-        else:
-            secondary += ["residue", "updates_per_agent", "last_informed_cycle"]
-        return with_secondary(rows.values(), secondary)
+        return tuple(rows.values())
 
     def sample(self, sim: GossipRun) -> dict[str, float]:
-        """Return the sampled metrics, and the coverage of each update."""
-        count = len(sim.agents)
+        """Return the sampled metrics, the coverage of each update, and the gauge that stands for `time_to_all`."""
+        count, time_to_all = len(sim.agents), counters.TIME_TO_ALL.value(sim, None)
         live = max(1, cluster.live_count(sim))
         return {
             **{f"heard {key}": update.holders / live for key, update in cluster.published_updates(sim).items()},
             "redundant_share": 0.0,  # until it has a value
             **super().sample(sim),
-            **({"time_to_all": sim.meters.gauges["time to all"]} if "time to all" in sim.meters.gauges else {}),
+            **({} if time_to_all is None else {"time_to_all": time_to_all}),
             "received_per_agent": traffic_of(sim).received / count,
         }

@@ -1,4 +1,4 @@
-"""The observers of a gossip run. They maintain the records of `tally.py`, and add summary notes."""
+"""The observers of a gossip run. They maintain the records of `queries/tally.py`, and add summary notes."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.membership import BAD_REPUTATION
 from scenarios.gossip.protocol.messages import Answer, AnswerV2, DeathCertificate, Push
 from scenarios.gossip.protocol.params import GossipParams
-from scenarios.gossip.queries import cluster, observed, propagation, spread
+from scenarios.gossip.queries import cluster, counters, observed, propagation, spread
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import Tracked, Update, Version, tally_of
 
@@ -35,11 +35,11 @@ class GossipObservers(Scenario):
     @sees(Push, Answer, AnswerV2)
     def count_sent_updates(self, sim: GossipRun, sender: int, message: Push | Answer) -> None:
         if message.entries:
-            sim.meters.count("updates", len(message.entries))
+            counters.UPDATES.add(sim, len(message.entries))
 
     @hears(notes.CallsItself)
     def count_own_updates(self, sim: GossipRun, noted: Noted[notes.CallsItself]) -> None:
-        sim.meters.count("updates", noted.data.facts)
+        counters.UPDATES.add(sim, noted.data.facts)
 
     @hears(notes.Heard, notes.HeardCertificate)
     def count_receipt(self, sim: GossipRun, noted: Noted[notes.Heard | notes.HeardCertificate]) -> None:
@@ -49,9 +49,9 @@ class GossipObservers(Scenario):
         propagation.record_receipt(sim, noted, version)
         spread.record_holder(sim, agent.id, version)
         if noted.data.origin != agent.id:
-            sim.meters.count("deliveries")
+            counters.DELIVERIES.add(sim)
             if sim.lifecycle.misbehaved and isinstance(noted.data, notes.Heard) and is_false(noted.data):
-                sim.meters.count("falsified deliveries")
+                counters.FALSIFIED_DELIVERIES.add(sim)
         updates = tally_of(sim).updates
         if key not in updates:
             updates[key] = Update(published_at=sim.now, publisher=agent.id)
@@ -89,7 +89,7 @@ class GossipObservers(Scenario):
     @hears(notes.Deleted, notes.HeardCertificate)
     def record_deletion(self, sim: GossipRun, noted: Noted[notes.Deleted | notes.HeardCertificate]) -> None:
         """Record the highest deleted version of a key, for the run and for the agent."""
-        sim.meters.count("deletions", isinstance(noted.data, notes.Deleted))
+        counters.DELETIONS.add(sim, isinstance(noted.data, notes.Deleted))
         update, version = tally_of(sim).update(noted.data.key), noted.data.version
         update.deleted_version = max(update.deleted_version, version)
         update.deleted_by[noted.agent] = max(update.deleted_by.get(noted.agent, 0), version)
@@ -125,7 +125,7 @@ class GossipObservers(Scenario):
             tally.distrusted_by[other] -= 1
             return
         tally.distrusted_by[other] += 1
-        if sim.meters.count("distrusts") == 1:
+        if counters.DISTRUSTS.add(sim) == 1:
             sim.note(noted.agent, observed.FirstDistrust(other, noted.data.silent))
         elif other not in tally.shunned and _is_avoided_by_half(sim, other):
             tally.shunned.add(other)
@@ -164,9 +164,9 @@ def _is_avoided_by_half(sim: GossipRun, peer: int) -> bool:
 def _record_time_to_all(sim: GossipRun, agent: int, tracked: Tracked) -> None:
     """Record that `agent` is the last to receive an update. An agent that restarts or joins can be the last again."""
     duration = sim.now - propagation.publication_time(tracked.receipts)
-    sim.meters.gauge("time to all", seconds(duration))
-    sim.meters.gauge("rounds to all", cluster.last_receipt_cycle(sim, tracked.receipts))
-    sim.meters.gauge("reached all at", sim.now)
+    counters.TIME_TO_ALL.set(sim, seconds(duration))
+    counters.ROUNDS_TO_ALL.set(sim, cluster.last_receipt_cycle(sim, tracked.receipts))
+    counters.REACHED_ALL_AT.set(sim, sim.now)
     if not tracked.has_reached_all:
         tracked.has_reached_all = True
         if tracked.is_superseded:

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import math
 from bisect import bisect_left, bisect_right
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import lru_cache
+from typing import Any
 
 from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND
@@ -17,7 +18,7 @@ from engine.declarations.theory import Theory, broken_premise, first_false_premi
 from engine.runtime.topology.latency import from_model, quantiles
 from scenarios.gossip.checks import theory
 from scenarios.gossip.protocol.params import GossipParams
-from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries import cluster, counters, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import tally_of
 from scenarios.gossip.queries.traffic import traffic_of
@@ -30,7 +31,7 @@ MAX_AVOIDING_SHARE = (
 )
 
 
-def theories(sim: GossipRun) -> dict[str, Theory]:
+def theories(sim: GossipRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
     """Return the expected value of each metric that has one, or the reason why it does not apply to this run."""
     params = sim.params
     n = len(sim.agents)
@@ -46,7 +47,7 @@ def theories(sim: GossipRun) -> dict[str, Theory]:
         by_metric["time_to_all"] = Theory(theory.mean_time_to_all(n, mode, 1 / params.interval, loss, partner))
     if not by_metric["residue"].withheld:
         by_metric["residue"] = Theory(theory.rumour_residue(traffic_of(sim).received / n))
-    return by_metric
+    return by_metric | coverage_trend(sim)
 
 
 @lru_cache(maxsize=4)
@@ -85,7 +86,7 @@ def _violated_premise(sim: GossipRun, premises: dict[str, bool], *, of_curve: bo
         "assumes a single update": of_curve or len(tally_of(sim).published) == 1,
     }
     allowed = ("rumour", "update", "partition") if of_curve else ("rumour", "update")
-    distrust = sim.meters.value("distrusts") and "partition" not in sim.disturbed
+    distrust = counters.DISTRUSTS.value(sim) and "partition" not in sim.disturbed
     return (
         first_false_premise(premises | shared)
         or broken_premise(sim.disturbed, allowed)

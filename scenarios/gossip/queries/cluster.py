@@ -1,6 +1,6 @@
 """Queries about the agents and updates of a run, for metrics, invariants and views.
 
-Most read the records of `tally.py`, which `observers.py` maintains.
+Most read the records of `tally.py`, which `checks/observers.py` maintains.
 """
 
 from __future__ import annotations

@@ -3,11 +3,10 @@
 from __future__ import annotations
 
 from engine.base.duration import seconds
-from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries import cluster, counters, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import Spreading, Version, tally_of
 
-SPREAD_TIME = "time to spread"  # a distribution
 MAX_SPREADING = 64  # each receipt is compared with all of them
 
 
@@ -30,7 +29,7 @@ def record_holder(sim: GossipRun, agent: int, version: Version) -> None:
             if len(one.holders) - len(one.holders & tally.absent) >= live:
                 tally.spreading.remove(one)
                 if is_new and agent != version.origin:  # otherwise the agents that lacked it have stopped
-                    sim.meters.observe(SPREAD_TIME, seconds(sim.now - one.published_at))
+                    counters.SPREAD_TIME.add(sim, seconds(sim.now - one.published_at))
 
 
 def _open_versions(sim: GossipRun) -> list[Spreading]:

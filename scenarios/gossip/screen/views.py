@@ -15,7 +15,6 @@ from engine.base.viewdata.main_view import (
     Hearing,
     Matrix,
     MatrixCell,
-    MessageKind,
     RingMember,
     Spread,
     StageView,
@@ -38,7 +37,7 @@ from scenarios.gossip.checks.faults import holders_of_false_text
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.messages import Answer, DeathCertificate, Entry, Push
-from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries import cluster, counters, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.subject import shown_story
 from scenarios.gossip.queries.tally import NO_SENDER, Receipts, Version, tally_of
@@ -57,16 +56,6 @@ LEGEND = (
     MatrixCell("∅", "death certificate", "plain"),
 )
 MISSING, HAS_UPDATE, OTHER_VERSION, DOWN, SPREADING, CERTIFICATE = range(len(LEGEND))
-
-
-MESSAGE_KINDS = (
-    MessageKind("push", "▸"),
-    MessageKind("pull", "◇", "good"),
-    MessageKind("answer", "◂", "violet"),
-    MessageKind("feedback", "·", "dim"),
-    MessageKind("hello", "△", "blue"),
-    MessageKind("welcome", "▽", "blue"),
-)
 
 
 def agent_row(sim: GossipRun, agent: Agent) -> AgentRow:
@@ -153,7 +142,7 @@ def main_view(sim: GossipRun) -> StageView:
     update = tracked.version
     others = [key for key, other in tally_of(sim).updates.items() if key != update.key and other.holders < live]
     is_rewritten = update.version > 1 and not sim.params.update_interval
-    if sim.meters.value("deletions"):  # only the matrix shows who holds a certificate
+    if counters.DELETIONS.value(sim):  # only the matrix shows who holds a certificate
         return StageView("Deletion", (update_matrix(sim), spread_view(sim)), height=MAIN_VIEW_HEIGHT)
     title = f"Propagation of update {update.key}"
     if tracked.is_superseded:
@@ -299,7 +288,7 @@ def update_matrix(sim: GossipRun) -> Matrix:
         row_ids=tuple(present),
     )
     return (
-        _with_certificate_first(matrix) if sim.params.death_certificates and sim.meters.value("deletions") else matrix
+        _with_certificate_first(matrix) if sim.params.death_certificates and counters.DELETIONS.value(sim) else matrix
     )
 
 

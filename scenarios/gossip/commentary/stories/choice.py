@@ -12,7 +12,7 @@ from scenarios.gossip.checks.faults import Falsifier, holders_of_false_text
 from scenarios.gossip.commentary.stories.faults import Crash, Loss, Partition
 from scenarios.gossip.commentary.stories.lies import Lie, LieEnded
 from scenarios.gossip.commentary.stories.repairs import Heal, LossEnded, Restart
-from scenarios.gossip.queries import cluster
+from scenarios.gossip.queries import cluster, counters
 from scenarios.gossip.queries.propagation import PERIODIC_KEY
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.subject import latest_story, live_ids, within_reach
@@ -26,7 +26,7 @@ def choose(sim: GossipRun, trigger: Trigger) -> Story | None:
     params = sim.params
     if (params.protocol, params.topology) != ("anti-entropy", "mesh") or len(sim.agents) > MAX_AGENTS:
         return None
-    if cluster.live_count(sim) < 2 or sim.meters.value("deletions") or sim.holds.rules:
+    if cluster.live_count(sim) < 2 or counters.DELETIONS.value(sim) or sim.holds.rules:
         return None
     if not all(map(_is_known, [*trigger.started, *sim.fault_log.spans.active()])):
         return None

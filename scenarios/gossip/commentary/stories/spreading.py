@@ -9,7 +9,7 @@ from engine.base.duration import format_span
 from engine.declarations.stories import Stage, StoryStop, stage
 from scenarios.gossip.checks.faults import holders_of_false_text
 from scenarios.gossip.commentary.stories.wording import count_having, everyone, exchange_rule, who
-from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries import cluster, counters, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.subject import SubjectStory, latest_story, live_ids, within_reach
 from scenarios.gossip.queries.tally import Tracked
@@ -81,7 +81,7 @@ class Spreading(SubjectStory):
 
     def ending(self, sim: GossipRun) -> StoryStop | None:
         """Return the last stop, once the update can get no further."""
-        if sim.meters.value("deletions"):
+        if counters.DELETIONS.value(sim):
             return StoryStop(
                 f"An agent deleted an update while update {self.subject.version.name} was spreading.", is_ending=True
             )

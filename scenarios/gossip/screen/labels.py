@@ -1,0 +1,47 @@
+"""The columns of the Agents pane, and the labels of messages and key events."""
+
+from engine.base.viewdata.main_view import MessageKind
+from engine.base.viewdata.panes import Column
+
+COLUMNS = (
+    Column("facts", "updates", align="right", width=7, help="number of updates stored, one per key"),
+    Column(
+        "hot",
+        "hot",
+        align="right",
+        width=3,
+        help="hot rumours that it is spreading",
+        is_secondary=True,
+        is_activity=True,
+    ),
+    Column("heard", "received at", align="right", width=7, help="when it received the update shown", is_secondary=True),
+    Column("known", "peers", align="right", width=5, help="agents in its partial view", is_secondary=True),
+    Column(
+        "doubts",
+        "avoided by",
+        align="right",
+        width=6,
+        help="number of agents that distrust and avoid it",
+        is_secondary=True,
+    ),
+    Column("offers", "offers", width=8, help="the capability that it advertises", is_secondary=True),
+    Column("version", "update", width=6, help="its version of the update that the views follow", is_pinned=True),
+)
+MESSAGE_KINDS = (
+    MessageKind("push", "▸"),
+    MessageKind("pull", "◇", "good"),
+    MessageKind("answer", "◂", "violet"),
+    MessageKind("feedback", "·", "dim"),
+    MessageKind("hello", "△", "blue"),
+    MessageKind("welcome", "▽", "blue"),
+)
+KEY_EVENTS = {
+    "rumour": "published",
+    "half-know": "half informed",
+    "all-know": "all informed",
+    "all-have-version": "all informed",
+    "agreed": "converged",
+    "cold": "rumour died out",
+    "deleted-everywhere": "deletion complete",
+    "first-distrust": "peer distrusted",
+}
