@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from engine.declarations.counters import Count
 from engine.simulation import Simulation
 
 _SINCE = "busy since"  # the table of busy workers
-_TOTAL = "busy time"
+_TOTAL = Count("busy time")  # µs
 
 
 def busy_since(sim: Simulation) -> dict[int, tuple[int, ...]]:
@@ -22,7 +23,7 @@ def stop(sim: Simulation, worker: int) -> tuple[int, ...] | None:
     """Record that `worker` stops now. Return its row of `busy_since`, or None if it was not busy."""
     row = busy_since(sim).pop(worker, None)
     if row is not None:
-        sim.meters.count(_TOTAL, sim.now - row[0])
+        _TOTAL.add(sim, sim.now - row[0])
     return row
 
 
@@ -42,7 +43,7 @@ def totals(sim: Simulation, workers: int, until: int) -> tuple[int, int]:
     joined = [lifecycle.joined.get(agent, 0) for agent in range(_first_worker(sim) + workers, len(sim.agents))]
     available = workers * until
     available += sum(max(0, until - time) for time in joined) - sum(max(0, until - time) for time in departures)
-    busy = sim.meters.value(_TOTAL) + sum(max(0, until - row[0]) for row in busy_since(sim).values())
+    busy = _TOTAL.value(sim) + sum(max(0, until - row[0]) for row in busy_since(sim).values())
     return busy, available
 
 

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
+from engine.declarations.counters import Gauge
 from engine.declarations.notes import Quiet
 from engine.simulation import Simulation
 
 PERIOD_TIMER = "period"
 JITTER = 100  # timers are spread over the first 1/JITTER of a period, so a random agent is first
+_CLAIMED = Gauge("period")  # the number of the latest period that was claimed
 
 
 class PeriodElapsed(Quiet):
@@ -36,9 +38,9 @@ def on_period_timer(agent: Agent, interval: float) -> None:
 def claim_period(sim: Simulation, interval: float) -> bool:
     """Return True for the first call in each period after the first."""
     period = sim.now // _micros(interval)
-    if period <= sim.meters.gauges.get("period", 0):
+    if period <= _CLAIMED.value(sim, 0):
         return False
-    sim.meters.gauge("period", period)
+    _CLAIMED.set(sim, period)
     return True
 
 
