@@ -1,4 +1,4 @@
-"""The views of Paxos: each ballot's progress with the acceptors, and the agent rows."""
+"""The views of Paxos: each ballot's progress with the acceptors, the agent rows, and the labels of the panes."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from engine.base.viewdata.main_view import (
     Words,
     at_least,
 )
-from engine.base.viewdata.panes import AgentRow
+from engine.base.viewdata.panes import AgentRow, Column
 from engine.declarations.agent import Agent
 from engine.runtime.events import NOBODY
 from engine.views.messages.traffic import message_of, spacetime
@@ -40,6 +40,23 @@ MAIN_VIEW_HEIGHT = at_least(12)  # ten ballots
 MAX_SHOWN_BALLOTS = 48  # enough to fill a tall pane
 MAX_LANES = 12  # agents in the sequence diagram
 
+COLUMNS = (
+    Column(
+        "ballot",
+        "ballot",
+        align="right",
+        width=8,
+        help="a proposer's ballot, or an acceptor's promise in its newest slot",
+        is_pinned=True,
+    ),
+    Column("knows", "known", align="right", width=5, help="slots whose chosen value it has learned"),
+    Column("votes", "votes", align="right", width=5, help="slots in which it has accepted a value"),
+    Column("waits", "queue", align="right", width=5, help="its values that are not chosen yet"),
+)
+KEY_EVENTS = {
+    "leads": "new leader",
+    "decided": "value chosen",
+}
 MESSAGE_KINDS = (
     MessageKind("prepare", "△", "warn"),
     MessageKind("promise", "▲", "warn"),
@@ -222,11 +239,6 @@ def detail(sim: PaxosRun, key: str) -> Words | None:
         lines = ["no value learned yet"]
     lines.append(f"ballots prepared for this slot: {prepares}")
     return Words(key, tuple([(line, "plain") for line in lines]))
-
-
-def is_leader(sim: PaxosRun, agent: Agent) -> bool:
-    """Return whether `agent` is a proposer that has completed phase 1 for all future slots."""
-    return isinstance(agent, Proposer) and agent.phase == LEADING
 
 
 def agent_row(sim: PaxosRun, agent: Agent) -> AgentRow:
