@@ -21,6 +21,7 @@ from scenarios.paxos.protocol.learner import Learner
 from scenarios.paxos.protocol.messages import NO_OP, Value
 from scenarios.paxos.protocol.params import PaxosParams
 from scenarios.paxos.protocol.proposer import MAX_BACKOFF_DOUBLINGS, Proposer
+from scenarios.paxos.queries import counters
 from scenarios.paxos.queries.cluster import open_arrivals, owning_proposer, remaining_work
 from scenarios.paxos.queries.quorums import CHECKED_SLOTS, proves_value_chosen, value_of
 from scenarios.paxos.queries.run import PaxosRun
@@ -30,12 +31,12 @@ OVERDUE_TIMEOUTS = 10  # A value is overdue after the longest backoff and this m
 
 def measure_work(sim: PaxosRun) -> Work:
     """Count the chosen values that a learner knows, and those that running proposers hold or no learner knows yet."""
-    proposers, chosen = sim.alive(Proposer), sim.meters.value("decided")
+    proposers, chosen = sim.alive(Proposer), counters.DECIDED.value(sim)
     learners = [agent for agent in sim.agents if isinstance(agent, Learner)]
     known = max([one.first_unchosen for one in learners if not isinstance(one, Proposer)])
     unknown = min(chosen, max([one.first_unchosen for one in learners]) - known)
     waiting = unknown + sum([len(proposer.waiting) for proposer in proposers])
-    return Work("value", "learned", chosen - unknown, waiting, delay="latency", open_arrivals=open_arrivals)
+    return Work("value", "learned", chosen - unknown, waiting, delay=counters.LATENCY.name, open_arrivals=open_arrivals)
 
 
 class PaxosInvariants(Scenario):
@@ -110,7 +111,7 @@ class PaxosInvariants(Scenario):
         for proposer in sim.alive(Proposer):
             max_backoff = round(proposer.max_backoff * 2**MAX_BACKOFF_DOUBLINGS)
             waited = sim.now - min(proposer.submitted_at.values(), default=sim.now)
-            since_progress = sim.now - sim.meters.gauges.get(f"last learned {proposer.id}", 0)
+            since_progress = sim.now - counters.LAST_LEARNED.per(proposer.id).value(sim, 0)
             if min(waited, since_progress) > max_backoff + OVERDUE_TIMEOUTS * proposer.quorum_timeout:
                 return f"a value of {proposer.name} is overdue"
         return ""
