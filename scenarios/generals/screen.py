@@ -32,11 +32,11 @@ from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.common.fault_bound import bound_warning
-from scenarios.generals.checks.invariants import has_verdict, is_order_missing, participating_generals
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.protocol.messages import Order, OrderMessage, Path
 from scenarios.generals.protocol.notes import Orders, Verdict
-from scenarios.generals.queries import GeneralsRun
+from scenarios.generals.queries.campaigns import has_verdict, is_order_missing, participating_generals
+from scenarios.generals.queries.run import GeneralsRun
 
 MAX_NODES = 4_000
 MAX_DEPTH = 20

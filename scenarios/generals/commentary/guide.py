@@ -8,7 +8,7 @@ from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
 from scenarios.generals.commentary.stories import SplitOrders, is_order_due
-from scenarios.generals.queries import GeneralsRun
+from scenarios.generals.queries.run import GeneralsRun
 
 GUIDE = Guide(
     summary=(

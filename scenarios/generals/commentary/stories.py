@@ -8,11 +8,11 @@ from engine.base.plural import list_names, plural
 from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
-from scenarios.generals.checks.invariants import participating_generals
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.protocol.messages import Order
 from scenarios.generals.protocol.notes import Decides, Verdict
-from scenarios.generals.queries import GeneralsRun
+from scenarios.generals.queries.campaigns import participating_generals
+from scenarios.generals.queries.run import GeneralsRun
 
 MIN_TESTS_PER_ROUND = 4  # with shorter rounds, the next order could replace the one that the story follows
 

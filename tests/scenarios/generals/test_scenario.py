@@ -13,8 +13,8 @@ from engine.declarations.misbehaviour import Misbehaviour
 from engine.simulation import Simulation
 from engine.views.causes import causes_of
 from scenarios.generals import screen
-from scenarios.generals.checks.invariants import generals_to_blame, has_verdict, participating_generals
 from scenarios.generals.protocol.messages import Attack, OrderMessage, Path, Retreat
+from scenarios.generals.queries.campaigns import generals_to_blame, has_verdict, participating_generals
 from scenarios.generals.scenario import Generals
 from scenarios.launch import launch
 from tests.scenarios.generals.support import FOUR, run_campaign

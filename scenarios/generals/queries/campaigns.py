@@ -15,7 +15,7 @@ from typing import cast
 from engine.base.plural import abbreviate_list
 from scenarios.generals.protocol.general import COMMANDER, General, Status
 from scenarios.generals.protocol.notes import Verdict
-from scenarios.generals.queries import GeneralsRun
+from scenarios.generals.queries.run import GeneralsRun
 
 FAULT_CAUSES: dict[Status, str] = {"down": "down", "omission": "lost or late messages"}
 
