@@ -12,6 +12,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import (
     FALSE_MESSAGE,
     MatrixCell,
+    MessageKind,
     SpaceTime,
     StageView,
     Tree,
@@ -21,7 +22,7 @@ from engine.base.viewdata.main_view import (
     at_least,
     walk,
 )
-from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.base.viewdata.passages import Passage
 from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, Kind
@@ -33,9 +34,13 @@ from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.common.fault_bound import bound_warning
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
-from scenarios.generals.protocol.messages import Order, OrderMessage, Path
+from scenarios.generals.protocol.messages import MESSAGE_TYPES, Order, OrderMessage, Path
 from scenarios.generals.protocol.notes import Orders, Verdict
-from scenarios.generals.queries.campaigns import has_verdict, is_order_missing, participating_generals
+from scenarios.generals.queries.campaigns import (
+    has_verdict,
+    is_order_missing,
+    participating_generals,
+)
 from scenarios.generals.queries.run import GeneralsRun
 
 MAX_NODES = 4_000
@@ -50,10 +55,20 @@ ORDER_CELLS = {
     "retreat": MatrixCell("▽", "retreat", "warn"),
     None: MatrixCell("·", "pending", "dim"),
 }
+MESSAGE_KINDS = tuple(
+    [MessageKind(order, ORDER_CELLS[order].glyph, ORDER_CELLS[order].tone) for order in MESSAGE_TYPES]
+)
 BOTH_ORDERS = MatrixCell("◆", "both", "bad")
 NO_ORDER = MatrixCell("✕", "nothing", "bad")
 LIE = "a lie"
 _STATUS_GLYPHS = {"loyal": "", "traitor": " ☠", "down": " ✕", "omission": " ?"}
+COLUMNS = (
+    Column("received", "received", align="right", width=8, help="orders that it has received on time", is_pinned=True),
+)
+KEY_EVENTS = {
+    "orders": "order sent",
+    "verdict": "outcome",
+}
 
 
 def main_view(sim: GeneralsRun) -> StageView:

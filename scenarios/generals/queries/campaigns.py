@@ -1,4 +1,4 @@
-"""Classifies the generals as loyal or faulty, and checks the interactive consistency conditions IC1 and IC2.
+"""Classifies the generals as loyal or faulty, and compares the decisions of the loyal ones.
 
 The paper has only one kind of fault: a general that was down counts as one of the m traitors, and so does one end of
 each link that lost or delayed a message (§6, A1). If such faults bring the total above m, the algorithm guarantees
@@ -12,12 +12,8 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Sequence
 from typing import cast
 
-from engine.base.plural import abbreviate_list
 from scenarios.generals.protocol.general import COMMANDER, General, Status
-from scenarios.generals.protocol.notes import Verdict
 from scenarios.generals.queries.run import GeneralsRun
-
-FAULT_CAUSES: dict[Status, str] = {"down": "down", "omission": "lost or late messages"}
 
 
 def participating_generals(sim: GeneralsRun, *statuses: Status) -> list[General]:
@@ -108,37 +104,3 @@ def generals_to_blame(links: Collection[tuple[int, int]]) -> list[int]:
         if neighbours[general].issubset(blamed):
             blamed.remove(general)
     return blamed
-
-
-def end_campaign(sim: GeneralsRun) -> Verdict:
-    """Mark the generals that did not decide or that account for the lost messages, and return the outcome."""
-    sim.meters.counters["judged"] = sim.meters.value("campaigns")
-    for general in participating_generals(sim, "loyal"):
-        if general.campaign.decision is None:
-            general.campaign.status = "down"
-    everyone = participating_generals(sim)
-    for id in generals_to_blame(failed_links(participating_generals(sim, "loyal"))):
-        everyone[id].campaign.status = "omission"
-    generals = checked_generals(sim)
-    if violation := describe_disagreement(generals) or describe_disobedience(generals):
-        sim.meters.count("failed campaigns")
-        return Verdict(violation + _faults_clause(sim, "down", "omission"), False)
-    decision = next((general.campaign.decision for general in generals if general.id != COMMANDER), None)
-    if decision is None:
-        sim.meters.count("failed campaigns")
-    elif is_order_missing(sim):  # they agree on the default
-        sim.meters.count("missing orders")
-    outcome = f"all loyal lieutenants {decision}" if decision else "no loyal lieutenant is left"
-    return Verdict(outcome + _faults_clause(sim, "omission"), True)
-
-
-def _faults_clause(sim: GeneralsRun, *statuses: Status) -> str:
-    """Return a clause that names the generals with these statuses, or "" if there are none."""
-    names = [general.name for general in participating_generals(sim, *statuses)]
-    if not names:
-        return ""
-    verb = "counts" if len(names) == 1 else "count"
-    causes = [
-        cause for status, cause in FAULT_CAUSES.items() if status in statuses and participating_generals(sim, status)
-    ]
-    return f"; {abbreviate_list(names)} {verb} as faulty ({', '.join(causes)})"

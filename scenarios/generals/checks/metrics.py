@@ -1,0 +1,48 @@
+"""The metrics of the generals scenario."""
+
+from __future__ import annotations
+
+from engine.base.viewdata.panes import MetricView
+from engine.declarations.decorators import metric
+from engine.declarations.scenario import Scenario
+from scenarios.generals.protocol.general import COMMANDER
+from scenarios.generals.queries.campaigns import (
+    checked_generals,
+    describe_disagreement,
+    describe_disobedience,
+    has_verdict,
+    participating_generals,
+)
+from scenarios.generals.queries.run import GeneralsRun
+
+
+class GeneralsMetrics(Scenario):
+    """The cost and the outcome of the latest campaign."""
+
+    @metric(
+        theory="for n generals and m tolerated traitors, M(n, m) = (n−1) + (n−1)·M(n−1, m−1) oral messages, "
+        "or (n−1)² signed messages under a loyal commander"
+    )
+    def messages(self, sim: GeneralsRun) -> int:
+        """messages sent in the latest campaign"""
+        return sim.messages["sent"] - sim.meters.value("sent before")
+
+    @metric(theory="m + 1 to tolerate m traitors")
+    def rounds(self, sim: GeneralsRun) -> int:
+        """rounds completed in the latest campaign"""
+        return max(0, *[general.campaign.round - 1 for general in participating_generals(sim)])
+
+    @metric()
+    def agreed(self, sim: GeneralsRun) -> bool | None:
+        """whether all loyal lieutenants made the same decision"""
+        return not describe_disagreement(checked_generals(sim)) if has_verdict(sim) else None
+
+    @metric()
+    def valid(self, sim: GeneralsRun) -> bool | None:
+        """whether all loyal lieutenants obeyed the commander; yes if the commander is faulty"""
+        return not describe_disobedience(checked_generals(sim)) if has_verdict(sim) else None
+
+    def metric_views(self, sim: GeneralsRun) -> tuple[MetricView, ...]:
+        """Omit `valid` under a faulty commander, because it is then true whatever the lieutenants do."""
+        is_vacuous = all(general.id != COMMANDER for general in checked_generals(sim))
+        return tuple([row for row in super().metric_views(sim) if not (is_vacuous and row.name == "valid")])
