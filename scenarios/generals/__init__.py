@@ -1,1 +1,1 @@
-"""The Byzantine generals problem. `general.py` has the protocol, and `invariants.py` decides who counts as loyal."""
+"""The Byzantine generals problem. Start with `protocol/`; `queries/campaigns.py` decides who counts as loyal."""

@@ -36,6 +36,7 @@ from scenarios.common.fault_bound import bound_warning
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.protocol.messages import MESSAGE_TYPES, Order, OrderMessage, Path
 from scenarios.generals.protocol.notes import Orders, Verdict
+from scenarios.generals.queries import counters
 from scenarios.generals.queries.campaigns import (
     has_verdict,
     is_order_missing,
@@ -75,7 +76,7 @@ def main_view(sim: GeneralsRun) -> StageView:
     """Return the message tree. With room, the view also has the sequence diagram."""
     params = sim.params
     legend = " · ? = omission fault" if participating_generals(sim, "omission") else ""
-    order = f", order {sim.meters.value('campaigns')}" if params.order_interval else ""
+    order = f", order {counters.CAMPAIGNS.value(sim)}" if params.order_interval else ""
     signed = " with signatures" if params.algorithm == "sm" else ""
     title = f"Message tree of {params.generals} generals{signed}{order}{legend}"
     height = SMALL_TREE_ROWS if _is_small_tree(sim) else at_least(SMALL_TREE_ROWS)
@@ -99,7 +100,7 @@ def sequence_diagram(sim: GeneralsRun) -> SpaceTime:
     diagram = spacetime(sim, sim.present()[:MAX_LANES], notes={})
     suspects = [passage for passage in diagram.passages if passage.source in sim.lifecycle.misbehaved]
     latest = message_of(sim, diagram.passages[-1]) if diagram.passages else None
-    if isinstance(latest, OrderMessage) and latest.campaign != sim.meters.value("campaigns"):
+    if isinstance(latest, OrderMessage) and latest.campaign != counters.CAMPAIGNS.value(sim):
         return replace(diagram, passages=(), marks=(), folds=())
     return replace(diagram, tags=tuple([(one.number, FALSE_MESSAGE) for one in suspects if _is_lie(sim, one)]))
 
@@ -313,7 +314,7 @@ def _round_action(sim: GeneralsRun, number: int) -> str:
 
 def headlines(sim: GeneralsRun) -> Iterator[Headline]:
     """Yield the status line: the current round, or the outcome of the campaign."""
-    prefix = f"order {sim.meters.value('campaigns')}: " if sim.params.order_interval else ""
+    prefix = f"order {counters.CAMPAIGNS.value(sim)}: " if sim.params.order_interval else ""
     if not has_verdict(sim):
         number = min(max(1, *[general.campaign.round for general in participating_generals(sim)]), sim.params.m + 1)
         brief = f"round {number} of {sim.params.m + 1}"

@@ -1,1 +1,1 @@
-"""Invariants, metrics, theory and Byzantine behaviours."""
+"""The invariants, metrics, theory and traitors' strategies."""

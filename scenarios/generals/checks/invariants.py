@@ -13,6 +13,7 @@ from engine.runtime.trace.trace import Noted
 from scenarios.generals.protocol.general import COMMANDER, Status
 from scenarios.generals.protocol.notes import Decides, Verdict
 from scenarios.generals.protocol.params import GeneralsParams
+from scenarios.generals.queries import counters
 from scenarios.generals.queries.campaigns import (
     checked_generals,
     describe_disagreement,
@@ -22,6 +23,7 @@ from scenarios.generals.queries.campaigns import (
     has_verdict,
     is_beyond_guarantee,
     is_order_missing,
+    messages_sent,
     participating_generals,
 )
 from scenarios.generals.queries.run import GeneralsRun
@@ -31,10 +33,10 @@ FAULT_CAUSES: dict[Status, str] = {"down": "down", "omission": "lost or late mes
 
 def measure_work(sim: GeneralsRun) -> Work:
     """Count the campaigns that had an order and ended in agreement. Repeated orders are continuous work."""
-    gap, failed = sim.params.order_interval, sim.meters.value("failed campaigns")
-    waiting, missing = None if gap else int(not has_verdict(sim)), sim.meters.value("missing orders")
+    gap, failed = sim.params.order_interval, counters.FAILED_CAMPAIGNS.value(sim)
+    waiting, missing = None if gap else int(not has_verdict(sim)), counters.MISSING_ORDERS.value(sim)
     harms = Harm("campaign", "failed", failed), Harm("order", "skipped", missing)
-    return Work("order", "executed", sim.meters.value("judged") - failed - missing, waiting, 2 * gap, harms)
+    return Work("order", "executed", counters.JUDGED.value(sim) - failed - missing, waiting, 2 * gap, harms)
 
 
 class GeneralsInvariants(Scenario):
@@ -50,7 +52,7 @@ class GeneralsInvariants(Scenario):
             return
         campaign = generals[noted.agent].campaign
         if noted.kind == "byzantine":
-            has_started = campaign.round or sim.messages["sent"] - sim.meters.value("sent before")
+            has_started = campaign.round or messages_sent(sim)
             campaign.status = "loyal" if noted.data["mode"] == "honest" and not has_started else "traitor"
         elif noted.kind == "restart" and campaign.status == "loyal" and sim.now > campaign.start_time:
             campaign.status = "down"
@@ -87,7 +89,7 @@ class GeneralsInvariants(Scenario):
 
 def end_campaign(sim: GeneralsRun) -> Verdict:
     """Mark the generals that did not decide or that account for the lost messages, and return the outcome."""
-    sim.meters.counters["judged"] = sim.meters.value("campaigns")
+    sim.meters.counters[counters.JUDGED.name] = counters.CAMPAIGNS.value(sim)
     for general in participating_generals(sim, "loyal"):
         if general.campaign.decision is None:
             general.campaign.status = "down"
@@ -96,13 +98,13 @@ def end_campaign(sim: GeneralsRun) -> Verdict:
         everyone[id].campaign.status = "omission"
     generals = checked_generals(sim)
     if violation := describe_disagreement(generals) or describe_disobedience(generals):
-        sim.meters.count("failed campaigns")
+        counters.FAILED_CAMPAIGNS.add(sim)
         return Verdict(violation + _faults_clause(sim, "down", "omission"), False)
     decision = next((general.campaign.decision for general in generals if general.id != COMMANDER), None)
     if decision is None:
-        sim.meters.count("failed campaigns")
+        counters.FAILED_CAMPAIGNS.add(sim)
     elif is_order_missing(sim):  # they agree on the default
-        sim.meters.count("missing orders")
+        counters.MISSING_ORDERS.add(sim)
     outcome = f"all loyal lieutenants {decision}" if decision else "no loyal lieutenant is left"
     return Verdict(outcome + _faults_clause(sim, "omission"), True)
 

@@ -11,7 +11,8 @@ from scenarios.common.planned_story import fitting_brief, fitting_text, violatio
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.protocol.messages import Order
 from scenarios.generals.protocol.notes import Decides, Verdict
-from scenarios.generals.queries.campaigns import participating_generals
+from scenarios.generals.queries import counters
+from scenarios.generals.queries.campaigns import messages_sent, participating_generals
 from scenarios.generals.queries.run import GeneralsRun
 
 MIN_TESTS_PER_ROUND = 4  # with shorter rounds, the next order could replace the one that the story follows
@@ -41,7 +42,7 @@ class SplitOrders(Story):
 
     def __init__(self, sim: GeneralsRun) -> None:
         super().__init__(sim)
-        self.order = sim.meters.value("campaigns") + (not is_order_due(sim))
+        self.order = counters.CAMPAIGNS.value(sim) + (not is_order_due(sim))
         self.ordered_at = 0
         self.messages = 0
 
@@ -77,7 +78,7 @@ class SplitOrders(Story):
         lieutenants = _lieutenants(sim)
         if not self._have_received(sim, sim.params.message_count // len(lieutenants)):
             return None
-        self.messages = sim.messages["sent"] - sim.meters.value("sent before")
+        self.messages = messages_sent(sim)
         votes = lieutenants[0].votes_for_path((COMMANDER,), sim.params.m + 1)
         attack, retreat = votes.count("attack"), votes.count("retreat")
         rule = f"A tie counts as {DEFAULT_ORDER}." if attack == retreat else "Each will follow the majority."

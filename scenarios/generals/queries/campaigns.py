@@ -13,6 +13,7 @@ from collections.abc import Collection, Sequence
 from typing import cast
 
 from scenarios.generals.protocol.general import COMMANDER, General, Status
+from scenarios.generals.queries import counters
 from scenarios.generals.queries.run import GeneralsRun
 
 
@@ -52,7 +53,12 @@ def is_order_missing(sim: GeneralsRun) -> bool:
 
 def has_verdict(sim: GeneralsRun) -> bool:
     """Return whether the latest campaign has ended."""
-    return sim.meters.value("judged") == sim.meters.value("campaigns")
+    return counters.JUDGED.value(sim) == counters.CAMPAIGNS.value(sim)
+
+
+def messages_sent(sim: GeneralsRun) -> int:
+    """Return the number of messages that were sent in the latest campaign."""
+    return sim.messages["sent"] - counters.SENT_BEFORE.value(sim)
 
 
 def describe_disagreement(generals: Sequence[General]) -> str:

@@ -1,5 +1,6 @@
 """Data about `generals` for the tests that run on every scenario."""
 
+from scenarios.generals.queries import counters
 from tests.support.cases import Case, CrashRun, crashes, three_faults
 
 CRASH_RUNS = (
@@ -18,7 +19,7 @@ CASE = Case(
     snapshot=("seven", 0.25),
     faults=three_faults("g1", "g0,g1,g2", "loss 30%", at=(1, 2, 3, 5, 6)),
     crash_runs=CRASH_RUNS,
-    progress=lambda sim: sim.meters.value("judged"),
+    progress=counters.JUDGED.value,
     bounded_state=(600, "crash g1"),
     conditional="traitors order commander strategy",
     digest_runs=("-p algorithm=sm -p traitors=2 -p commander=traitor",),
