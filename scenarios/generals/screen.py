@@ -37,11 +37,7 @@ from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, Genera
 from scenarios.generals.protocol.messages import MESSAGE_TYPES, Order, OrderMessage, Path
 from scenarios.generals.protocol.notes import Orders, Verdict
 from scenarios.generals.queries import counters
-from scenarios.generals.queries.campaigns import (
-    has_verdict,
-    is_order_missing,
-    participating_generals,
-)
+from scenarios.generals.queries.campaigns import has_verdict, is_order_missing, participating_generals
 from scenarios.generals.queries.run import GeneralsRun
 
 MAX_NODES = 4_000

@@ -6,9 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from engine.declarations.theory import Theory
-from scenarios.generals.queries.campaigns import (
-    participating_generals,
-)
+from scenarios.generals.queries.campaigns import participating_generals
 from scenarios.generals.queries.run import GeneralsRun
 
 

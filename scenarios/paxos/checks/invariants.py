@@ -6,12 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from engine.declarations.agent import Agent
-from engine.declarations.decorators import (
-    durability,
-    liveness,
-    one_of,
-    safety,
-)
+from engine.declarations.decorators import durability, liveness, one_of, safety
 from engine.declarations.scenario import Scenario
 from engine.declarations.work import Work
 from engine.runtime.trace.trace import Noted

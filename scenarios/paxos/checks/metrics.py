@@ -5,15 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import seconds
-from engine.declarations.decorators import (
-    Row,
-    counter,
-    hears,
-    live_metric,
-    metric,
-    percentile,
-    sees,
-)
+from engine.declarations.decorators import Row, counter, hears, live_metric, metric, percentile, sees
 from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
