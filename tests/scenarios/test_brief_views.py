@@ -13,7 +13,7 @@ from engine.views.framing import Framer
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find
 from scenarios.streams.queries import cluster
-from scenarios.voting.screen.views import current_tally
+from scenarios.voting.queries import current_tally
 from tests.support.app import open_live_screen, play_to, press, resize, screen_text
 from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose

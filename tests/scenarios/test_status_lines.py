@@ -9,7 +9,7 @@ from engine.declarations.work import work_of
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from scenarios.finality.screen import pbft_ledgers
-from scenarios.voting.screen.views import current_tally
+from scenarios.voting.queries import current_tally
 from tests.app.runs.control_run.support import history_of
 from tests.support.demos import demo, recorded_demo, watch
 

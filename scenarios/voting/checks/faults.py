@@ -9,12 +9,12 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
 from engine.declarations.misbehaviour import Misbehaviour, world_of
+from scenarios.voting.checks.manipulation import Manipulation, find_manipulation
 from scenarios.voting.protocol import notes
-from scenarios.voting.protocol.choice.manipulation import Manipulation, find_manipulation
 from scenarios.voting.protocol.choice.profiles import format_ranking, prefers
 from scenarios.voting.protocol.choice.rules import RULES
-from scenarios.voting.protocol.roles import CHAIR, Chair, Voter, chair_of
-from scenarios.voting.queries import VotingRun
+from scenarios.voting.protocol.roles import CHAIR, Chair, Voter
+from scenarios.voting.queries import VotingRun, chair_of
 
 
 class Strategic(Misbehaviour):

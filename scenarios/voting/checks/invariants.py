@@ -16,9 +16,8 @@ from engine.runtime.trace.trace import Noted
 from scenarios.voting.protocol import messages as m
 from scenarios.voting.protocol import notes
 from scenarios.voting.protocol.params import Electorate, VotingParams
-from scenarios.voting.protocol.roles import CLOSING_MARGIN_US, Chair, Voter, chair_of
-from scenarios.voting.queries import VotingRun
-from scenarios.voting.screen import views
+from scenarios.voting.protocol.roles import CLOSING_MARGIN_US, Chair, Voter
+from scenarios.voting.queries import VotingRun, chair_of, current_tally
 
 MAX_REMEMBERED_POLLS = 256  # limits the memory of the right-winner invariant
 
@@ -42,7 +41,7 @@ class VotingInvariants(Scenario):
         """every counted voter is counted once, with its own weight"""
         counted = Counter[int]()
         weights = dict(enumerate(self.electorate.weights, 1))
-        for vote in views.current_tally(sim).votes:
+        for vote in current_tally(sim).votes:
             counted[vote.voter] += vote.weight
         miscounted = next((voter for voter, votes in counted.items() if votes != weights.get(voter, 1)), None)
         if not miscounted:
@@ -76,7 +75,7 @@ class VotingInvariants(Scenario):
     @safety(notes.Decided)
     def quorum_met(self, sim: VotingRun, noted: Noted[notes.Decided], memory: dict[Any, Any]) -> str:
         """no decision is made without a quorum"""
-        tally = views.current_tally(sim)
+        tally = current_tally(sim)
         quorum = self.params.quorum_of(tally.weight)
         return (
             f"decided with {tally.weight_present:,} of {quorum:,} required votes"
@@ -100,7 +99,7 @@ class VotingInvariants(Scenario):
     def right_winner(self, sim: VotingRun, noted: Noted[notes.Decided | notes.Informed], memory: dict[Any, Any]) -> str:
         """the winner that the chair declares and that voters receive is the one that the rule elects"""
         if isinstance(noted.data, notes.Decided):
-            memory[noted.data.poll] = views.current_tally(sim).result.winner
+            memory[noted.data.poll] = current_tally(sim).result.winner
             if len(memory) > MAX_REMEMBERED_POLLS:
                 del memory[next(iter(memory))]
         elif len(memory) == MAX_REMEMBERED_POLLS and noted.data.poll < next(iter(memory)):

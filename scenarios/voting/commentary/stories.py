@@ -8,8 +8,8 @@ from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import violation_stop
 from scenarios.voting.protocol import notes
-from scenarios.voting.protocol.roles import CHAIR, Voter, chair_of
-from scenarios.voting.queries import VotingRun
+from scenarios.voting.protocol.roles import CHAIR, Voter
+from scenarios.voting.queries import VotingRun, chair_of
 
 
 def choose(sim: VotingRun, trigger: Trigger) -> Story | None:

@@ -11,7 +11,6 @@ from msgspec import Struct
 
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
-from engine.declarations.decorators import one_of
 from engine.declarations.display import AgentDisplay, Field
 from scenarios.voting.protocol import messages as m
 from scenarios.voting.protocol import notes
@@ -20,7 +19,6 @@ from scenarios.voting.protocol.choice.delegation import resolve_delegations
 from scenarios.voting.protocol.choice.profiles import Ranking, is_valid, restrict_ranking
 from scenarios.voting.protocol.choice.tally import CastVote, PollVotes
 from scenarios.voting.protocol.params import VotingParams
-from scenarios.voting.queries import VotingRun
 
 CHAIR = 0
 REMINDER_PERCENTS = (60, 70, 80, 90)  # of the time until the deadline; voters take at most 50% to decide
@@ -235,8 +233,3 @@ class Voter(Agent):
             self.informed = result.poll
             self.ctx.cancel_timer("repeat")
             self.ctx.note(notes.Informed(result.poll, result.winner))
-
-
-def chair_of(sim: VotingRun) -> Chair:
-    """Return the chair of a run. This is for observers; agents must not call it."""
-    return one_of(Chair, sim, CHAIR)

@@ -1,9 +1,8 @@
-"""The views of the voting scenario: the tally, the agent rows, the status line and the theory values."""
+"""The views of the voting scenario: the tally, the agent rows and the status line."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from typing import Any
+from collections.abc import Iterator
 
 from msgspec.structs import replace
 
@@ -12,18 +11,14 @@ from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.declarations.theory import Theory, broken_premise
 from engine.views.headline import NEWS
-from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.parts.countdowns import timer_countdown
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.voting.protocol.choice.profiles import format_ranking
-from scenarios.voting.protocol.choice.tally import PollVotes
-from scenarios.voting.protocol.choice.theory import paradox_probability, quorum_availability
-from scenarios.voting.protocol.roles import CHAIR, Voter, chair_of
-from scenarios.voting.queries import VotingRun
+from scenarios.voting.protocol.roles import CHAIR, Voter
+from scenarios.voting.queries import VotingRun, chair_of, current_tally
 from scenarios.voting.screen import tally_views
 
 MAIN_VIEW_HEIGHT = 10
@@ -31,28 +26,6 @@ OPEN_RANK = 15  # this headline ranks below those about recent events and partit
 CLOSED_RANK = NEWS + 1  # this one ranks above them
 OUTAGE_RANK = 45
 MAX_LIFELINES = 32  # agents in the sequence diagram
-MIN_DEADLINE_LATENCIES = 40  # with a deadline of at least this many latencies, no ballot needs a reminder
-
-
-def _tally_key(sim: VotingRun) -> object:
-    """Return a cache key that changes whenever the tally does."""
-    poll = chair_of(sim).poll
-    return sim.restores, poll.proposal, len(poll.box), poll.counted
-
-
-@memoize(_tally_key)
-def current_tally(sim: VotingRun) -> PollVotes:
-    """Return the final tally of a closed poll, or the tally of the ballots received so far."""
-    poll = chair_of(sim).poll
-    return poll.counted or poll.tally(poll.box)
-
-
-@memoize(_tally_key)
-def sincere_tally(sim: VotingRun) -> PollVotes:
-    """Return the current tally with every ballot replaced by the voter's true preference."""
-    return current_tally(sim).with_rankings(
-        {agent.id: agent.sincere for agent in sim.agents if isinstance(agent, Voter)}
-    )
 
 
 def main_view(sim: VotingRun) -> StageView:
@@ -150,23 +123,3 @@ def headlines(sim: VotingRun) -> Iterator[Headline]:
     elif poll.winner or not poll.counted:
         shown = tally_views.shown_rules(tally.results_by_rule, tally.rule)
         yield Headline(tally_views.outcome_texts(tally, "wins" if poll.winner else "leads", shown), "accent", rank)
-
-
-def theories(sim: VotingRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
-    """Return the expected number of messages, and the probabilities of a quorum and of Condorcet's paradox."""
-    params = sim.params
-    poll = chair_of(sim).poll
-    needs_reminders = params.loss or params.deadline < MIN_DEADLINE_LATENCIES * params.latency
-    if reason := broken_premise(sim.disturbed) or ("ballots may be lost or late" if needs_reminders else ""):
-        return dict.fromkeys(("messages", "quorum_reached", "paradox"), Theory(withheld=reason))
-    expected = {}
-    if params.availability == 1:
-        expected["messages"] = Theory(3 * params.voters * poll.proposal.poll)
-    if params.weights or params.delegation:
-        return expected
-    is_impartial = params.culture == "impartial" and not (params.profile or params.strategic)
-    if params.availability < 1:
-        expected["quorum_reached"] = Theory(quorum_availability(params.voters, poll.quorum, params.availability))
-    elif is_impartial and len(poll.proposal.candidates) == 3:
-        expected["paradox"] = Theory(paradox_probability(params.voters))
-    return expected

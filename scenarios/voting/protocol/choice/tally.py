@@ -17,7 +17,7 @@ from typing import NamedTuple
 from msgspec import Struct
 from msgspec.structs import replace
 
-from scenarios.voting.protocol.choice import manipulation, rules
+from scenarios.voting.protocol.choice import rules
 from scenarios.voting.protocol.choice.profiles import Profile, Ranking
 
 
@@ -76,11 +76,6 @@ class PollVotes(Struct, frozen=True, dict=True):
         for vote in self.votes:
             totals[vote.proxy, vote.ranking] += 1 if self.rule in rules.UNWEIGHTED else vote.weight
         return {proxy: (ranking, votes) for (proxy, ranking), votes in totals.items()}
-
-    @cached_property
-    def is_manipulable(self) -> bool | None:
-        """Whether one proxy could gain by an insincere ballot; None if there are too many ballots to try."""
-        return manipulation.is_manipulable(rules.RULES[self.rule], self.profile(), self.votes_by_proxy.values())
 
     def with_rankings(self, rankings: Mapping[int, Ranking]) -> PollVotes:
         """Return the tally that results if the proxies in `rankings` cast those rankings instead."""

@@ -12,7 +12,7 @@ from scenarios.launch import launch
 from scenarios.voting.protocol.choice.cultures import impartial
 from scenarios.voting.protocol.choice.profiles import Profile
 from scenarios.voting.protocol.choice.rules import condorcet_winner
-from scenarios.voting.screen.views import current_tally
+from scenarios.voting.queries import current_tally
 from tests.scenarios.voting.support import run_election
 from tests.support.fidelity import Row, agree, mean, rounding
 

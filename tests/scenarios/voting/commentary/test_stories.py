@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.voting.protocol.roles import chair_of
+from scenarios.voting.queries import chair_of
 from scenarios.voting.screen.views import headlines, main_view
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 

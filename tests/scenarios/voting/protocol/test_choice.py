@@ -9,17 +9,12 @@ from itertools import combinations, islice, pairwise, permutations, product
 import pytest
 
 from engine.base.streams import Stream
+from scenarios.voting.checks.manipulation import find_manipulation, is_manipulable
+from scenarios.voting.checks.theory import GUILBAUD_LIMIT, MAX_EXACT_VOTERS, paradox_probability, quorum_availability
 from scenarios.voting.protocol.ballots import parse_ballots
 from scenarios.voting.protocol.choice import cultures, rules
 from scenarios.voting.protocol.choice.delegation import resolve_delegations
-from scenarios.voting.protocol.choice.manipulation import find_manipulation, is_manipulable
 from scenarios.voting.protocol.choice.profiles import Profile, prefers, ranked_names, strict_ranking
-from scenarios.voting.protocol.choice.theory import (
-    GUILBAUD_LIMIT,
-    MAX_EXACT_VOTERS,
-    paradox_probability,
-    quorum_availability,
-)
 
 
 def profile(text: str, candidates: str = "ABC") -> Profile:

@@ -1,14 +1,20 @@
-"""The probabilities of reaching a quorum and of Condorcet's paradox."""
+"""The expected number of messages, and the probabilities of reaching a quorum and of Condorcet's paradox."""
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import lru_cache
 from math import asin, comb, exp, fsum, lgamma, log, pi
+from typing import Any
+
+from engine.declarations.theory import Theory, broken_premise
+from scenarios.voting.queries import VotingRun, chair_of
 
 GUILBAUD_LIMIT = 1 / 4 - 3 / (2 * pi) * asin(1 / 3)
 """The limit of `paradox_probability` as the number of voters grows (Guilbaud 1952)."""
 
 MAX_EXACT_VOTERS = 101  # the exact sum takes cubic time
+MIN_DEADLINE_LATENCIES = 40  # with a deadline of at least this many latencies, no ballot needs a reminder
 
 
 @lru_cache(maxsize=64)
@@ -46,3 +52,23 @@ def paradox_probability(voters: int) -> float | None:
     )
     profiles: int = 6**voters
     return (profiles - 3 * wins) / profiles
+
+
+def theories(sim: VotingRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    """Return the expected number of messages, and the probabilities of a quorum and of Condorcet's paradox."""
+    params = sim.params
+    poll = chair_of(sim).poll
+    needs_reminders = params.loss or params.deadline < MIN_DEADLINE_LATENCIES * params.latency
+    if reason := broken_premise(sim.disturbed) or ("ballots may be lost or late" if needs_reminders else ""):
+        return dict.fromkeys(("messages", "quorum_reached", "paradox"), Theory(withheld=reason))
+    expected = {}
+    if params.availability == 1:
+        expected["messages"] = Theory(3 * params.voters * poll.proposal.poll)
+    if params.weights or params.delegation:
+        return expected
+    is_impartial = params.culture == "impartial" and not (params.profile or params.strategic)
+    if params.availability < 1:
+        expected["quorum_reached"] = Theory(quorum_availability(params.voters, poll.quorum, params.availability))
+    elif is_impartial and len(poll.proposal.candidates) == 3:
+        expected["paradox"] = Theory(paradox_probability(params.voters))
+    return expected
