@@ -1,1 +1,1 @@
-"""The voting scenario. `roles.py` has the protocol, and `choice/` the rules that count the votes."""
+"""Group decisions by voting. Start with `protocol/`."""

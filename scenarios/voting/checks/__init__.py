@@ -1,1 +1,1 @@
-"""Invariants, metrics, theory and Byzantine behaviours."""
+"""The invariants, metrics, theory, strategic voting and Byzantine behaviours."""

@@ -8,6 +8,7 @@ from typing import Any
 
 from engine.base.duration import SECOND, format_duration
 from engine.declarations.agent import Agent
+from engine.declarations.counters import Count
 from engine.declarations.decorators import durability, hears, liveness, safety
 from engine.declarations.scenario import Scenario
 from engine.declarations.work import Harm, Work
@@ -20,14 +21,16 @@ from scenarios.voting.protocol.roles import CLOSING_MARGIN_US, Chair, Voter
 from scenarios.voting.queries import VotingRun, chair_of, current_tally
 
 MAX_REMEMBERED_POLLS = 256  # limits the memory of the right-winner invariant
+DECIDED = Count("decided")
+LAPSED = Count("lapsed")
 
 
 def measure_work(sim: VotingRun) -> Work:
     """Count the polls that have a winner. Repeated polls are continuous work."""
     params = sim.params
     waiting = None if params.poll_gap else int(not chair_of(sim).poll.counted)
-    harms = (Harm("poll", "closed without a decision", sim.meters.value("lapsed")),)
-    return Work("poll", "decided", sim.meters.value("decided"), waiting, 2 * (params.deadline + params.poll_gap), harms)
+    harms = (Harm("poll", "closed without a decision", LAPSED.value(sim)),)
+    return Work("poll", "decided", DECIDED.value(sim), waiting, 2 * (params.deadline + params.poll_gap), harms)
 
 
 class VotingInvariants(Scenario):
@@ -143,7 +146,7 @@ class VotingInvariants(Scenario):
 
     @hears(notes.Decided, notes.Lapsed)
     def count_decision(self, sim: VotingRun, noted: Noted[notes.Decided | notes.Lapsed]) -> None:
-        sim.meters.count(noted.kind)
+        (DECIDED if isinstance(noted.data, notes.Decided) else LAPSED).add(sim)
 
     @liveness(work=measure_work)
     def all_informed(self, sim: VotingRun) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.declarations.decorators import metric
+from engine.declarations.decorators import Row, metric
 from engine.declarations.scenario import Scenario
 from engine.views.memoize import memoize
 from scenarios.voting.checks.manipulation import is_manipulable
@@ -20,22 +20,22 @@ def _is_manipulable(sim: VotingRun) -> bool | None:
 class VotingMetrics(Scenario):
     """The metrics. All except `messages` describe the latest poll."""
 
-    @metric(is_share=True)
+    @metric(is_share=True, row=Row("turnout", place=1))
     def turnout(self, sim: VotingRun) -> float:
         """share of the total weight that voted; includes abstentions, excludes lost delegations"""
         return current_tally(sim).weight_present / max(1, current_tally(sim).weight)
 
-    @metric(is_name=True)
+    @metric(is_name=True, row=Row("winner"))
     def winner(self, sim: VotingRun) -> str | None:
         """winner declared by the chair; none without a decision"""
         return chair_of(sim).poll.winner or None
 
-    @metric(is_name=True)
+    @metric(is_name=True, row=Row("Condorcet"))
     def condorcet_winner(self, sim: VotingRun) -> str | None:
         """candidate who beats every rival head to head in the votes so far, if any"""
         return rules.condorcet_winner(current_tally(sim).profile())
 
-    @metric(unit="rules")
+    @metric(unit="rules", row=Row("same winner"))
     def rules_agree(self, sim: VotingRun) -> int | None:
         """rules that elect the same winner, out of seven preferential or five majority rules"""
         winner = self.winner(sim)
@@ -43,35 +43,36 @@ class VotingMetrics(Scenario):
             sum([count.winner == winner for count in current_tally(sim).results_by_rule.values()]) if winner else None
         )
 
-    @metric(theory="the binomial probability that enough voters are up")
+    @metric(theory="the binomial probability that enough voters are up", row=Row("quorum met", place=2))
     def quorum_reached(self, sim: VotingRun) -> bool:
         """whether the turnout reaches the quorum"""
         return current_tally(sim).weight_present >= chair_of(sim).poll.quorum
 
-    @metric(theory="3 per voter: proposal, ballot and result", cumulative=True)
+    @metric(theory="3 per voter: proposal, ballot and result", cumulative=True, row=Row("messages"))
     def messages(self, sim: VotingRun) -> int:
         """total messages sent"""
         return sim.messages["sent"]
 
-    @metric()
+    @metric(row=Row("manipulable"))
     def manipulable(self, sim: VotingRun) -> bool | None:
         """whether a single voter could gain by voting insincerely; checked for up to five candidates"""
         return _is_manipulable(sim) if self.winner(sim) else None
 
-    @metric(is_name=True)
+    @metric(is_name=True, row=Row("sincere vote"))
     def sincere_winner(self, sim: VotingRun) -> str | None:
         """winner if every ballot had been the voter's true preference"""
         return sincere_tally(sim).result.winner if self.winner(sim) else None
 
     @metric(
         theory="with impartial culture and three candidates, the probability is 1/18 for three voters "
-        "and 8.77% in the limit (Guilbaud 1952)"
+        "and 8.77% in the limit (Guilbaud 1952)",
+        row=Row("paradox"),
     )
     def paradox(self, sim: VotingRun) -> bool | None:
         """whether there is a winner, but no Condorcet winner"""
         return self.condorcet_winner(sim) is None if self.winner(sim) else None
 
-    @metric()
+    @metric(row=Row("tie"))
     def tied(self, sim: VotingRun) -> bool | None:
         """whether the winner was chosen by a tie-break"""
         return current_tally(sim).result.is_tied if self.winner(sim) else None
