@@ -16,9 +16,9 @@ from scenarios.hierarchy.protocol.layout import ROOT
 from scenarios.hierarchy.protocol.member import Member
 from scenarios.hierarchy.protocol.worker import Worker as TeamWorker
 from scenarios.hierarchy.screen import root_of
-from scenarios.scheduling.checks.metrics import scheduler_of
 from scenarios.scheduling.protocol.messages import SCHEDULER
 from scenarios.scheduling.protocol.worker import Worker as CentralWorker
+from scenarios.scheduling.queries.cluster import scheduler_of
 
 RUNNING, WAITING, DONE, NOT_DONE = "●", "○", "█", "░"
 TITLE = f"who holds the tasks ({RUNNING} running, {WAITING} waiting)"

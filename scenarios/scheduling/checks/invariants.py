@@ -15,13 +15,13 @@ from engine.protocols.sequences import Numbers
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
 from scenarios.common.tasks import Task
-from scenarios.scheduling.checks import metrics
-from scenarios.scheduling.checks.metrics import scheduler_of
 from scenarios.scheduling.protocol import notes
 from scenarios.scheduling.protocol.fleet import Fleet
 from scenarios.scheduling.protocol.messages import SCHEDULER
 from scenarios.scheduling.protocol.scheduler import Scheduler
 from scenarios.scheduling.protocol.worker import Worker
+from scenarios.scheduling.queries import cluster
+from scenarios.scheduling.queries.cluster import scheduler_of
 from scenarios.scheduling.queries.run import SchedulingRun
 
 MAX_ADMISSION_DELAY = 10 * SECOND  # far more than a slow clock can explain
@@ -31,8 +31,8 @@ def measure_work(sim: SchedulingRun) -> Work:
     """Count the tasks that are done or unfinished. Tasks also arrive while the scheduler is not running."""
     scheduler = scheduler_of(sim)
     is_blocked = scheduler.workload.next_time is not None and not sim.lifecycle.is_up(SCHEDULER)
-    waiting = metrics.unfinished(sim) or (None if is_blocked else 0)
-    harms = (Harm("deadline", "missed", sim.meters.value("late") + metrics.overdue(sim)),)
+    waiting = cluster.unfinished(sim) or (None if is_blocked else 0)
+    harms = (Harm("deadline", "missed", sim.meters.value("late") + cluster.overdue(sim)),)
     return Work("task", "marked done", sim.meters.value("done"), waiting, 5 * sim.params.size, harms)
 
 
@@ -93,7 +93,7 @@ class SchedulingInvariants(Scenario):
         arrival = scheduler.workload.next_time
         if arrival is not None and arrival < sim.now - MAX_ADMISSION_DELAY and SCHEDULER not in sim.lifecycle.left:
             return f"a task that arrived at {format_duration(arrival)} has not been admitted"
-        not_due = metrics.not_yet_due(sim) if self.is_endless else set()
+        not_due = cluster.not_yet_due(sim) if self.is_endless else set()
         unfinished = scheduler.backlog.added - sim.meters.value("done") - len(not_due)
         if unfinished <= 0:
             return ""

@@ -8,10 +8,11 @@ from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from scenarios.common import busy_time
 from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_crash
-from scenarios.scheduling.checks.metrics import Outcome, recent_runs, scheduler_of
 from scenarios.scheduling.protocol import notes
 from scenarios.scheduling.protocol.records import TaskRecord
 from scenarios.scheduling.protocol.worker import Worker
+from scenarios.scheduling.queries.cluster import scheduler_of
+from scenarios.scheduling.queries.history import Outcome, recent_runs
 from scenarios.scheduling.queries.run import SchedulingRun
 
 MAX_NAME_LENGTH = 10  # of a task from a file

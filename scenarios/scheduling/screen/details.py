@@ -8,8 +8,8 @@ from itertools import chain
 from engine.base.duration import brief_duration
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
-from scenarios.scheduling.checks.metrics import scheduler_of
 from scenarios.scheduling.protocol.records import TaskRecord
+from scenarios.scheduling.queries.cluster import scheduler_of
 from scenarios.scheduling.queries.run import SchedulingRun
 from scenarios.scheduling.screen.gantt import KEY_PREFIX
 

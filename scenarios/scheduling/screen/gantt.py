@@ -15,14 +15,15 @@ from engine.base.viewdata.main_view import Gantt, GanttBar, GanttDeadline, Gantt
 from engine.views.stopped import running_periods, stopped_label
 from scenarios.common import busy_time
 from scenarios.common.tasks import Task
-from scenarios.scheduling.checks import metrics
-from scenarios.scheduling.checks.metrics import CHARTED_WORKERS, Outcome, scheduler_of
 from scenarios.scheduling.commentary.stories import LostTask
 from scenarios.scheduling.protocol.fleet import Fleet
 from scenarios.scheduling.protocol.messages import SCHEDULER
 from scenarios.scheduling.protocol.params import SchedulingParams, parse_periodic
 from scenarios.scheduling.protocol.records import TaskRecord
 from scenarios.scheduling.protocol.worker import RUN, Worker
+from scenarios.scheduling.queries import cluster, history
+from scenarios.scheduling.queries.cluster import scheduler_of
+from scenarios.scheduling.queries.history import CHARTED_WORKERS, Outcome
 from scenarios.scheduling.queries.run import SchedulingRun
 
 POLICY_TITLES = {"edf": "earliest deadline first", "fifo": "first in, first out", "heft": "earliest finish time (HEFT)"}
@@ -51,7 +52,7 @@ def worker_status(sim: SchedulingRun, worker: Worker) -> tuple[str, str, Tone]:
 def gantt_chart(sim: SchedulingRun, window: int) -> Gantt:
     """Return a row for each worker or, with one worker and periodic tasks, for each of those tasks."""
     scheduler = scheduler_of(sim)
-    now = metrics.elapsed(sim)
+    now = cluster.elapsed(sim)
     step = window // SCROLL_STEPS
     future = 0 if scheduler.is_finished or (_is_known_in_advance(sim) and now < window) else FUTURE_STEPS * step
     start = max(0, ceil_div(now + future - window, step) * step)
@@ -78,7 +79,7 @@ def gantt_chart(sim: SchedulingRun, window: int) -> Gantt:
         rows.append(GanttRow(worker.name, tuple(bar for _, bar in own), deadlines, worker.id, note, tone))
     waiting = [record for record in scheduler.tasks.values() if record.is_ready and record.task.status == "pending"]
     note = f"{len(waiting):,} ready" if waiting else "empty"
-    if not sim.lifecycle.is_up(SCHEDULER) and (unfinished := metrics.unfinished(sim)):
+    if not sim.lifecycle.is_up(SCHEDULER) and (unfinished := cluster.unfinished(sim)):
         note = f"{unfinished:,} waiting"
     rows.append(GanttRow("queue", (), _deadlines(waiting[:MAX_QUEUED], now), note=note, has_bars=False))
     return Gantt(title, tuple(rows), start, start + window, now, len(sim.agents) - 1 - len(workers), SCHEDULER)
@@ -95,7 +96,7 @@ def _count_late_results(sim: SchedulingRun, since: int, now: int) -> int:
     return len(
         {
             run.number
-            for run in metrics.recent_runs(sim)
+            for run in history.recent_runs(sim)
             if run.end >= since and run.outcome == Outcome.FINISHED and (record := records.get(run.number))
             if record.task.is_late(record.finished_at or now) and not record.task.is_late(run.end)
         }
@@ -138,7 +139,7 @@ def _bars(sim: SchedulingRun, workers: list[Worker], since: int) -> dict[int, li
             bar = GanttBar(KEY_PREFIX + task.id, label, *period, state, _tone(sim, record), task.deadline, worker)
             bars[worker].append((record, bar))
 
-    for run in metrics.recent_runs(sim):
+    for run in history.recent_runs(sim):
         if run.end >= since and run.number in records:
             add(run.worker, records[run.number], run.start, run.end, "lost" if run.outcome == Outcome.LOST else "run")
     for worker in workers:

@@ -17,8 +17,7 @@ from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
 from scenarios.common.silence import is_silent, silence_countdown
-from scenarios.scheduling.checks import metrics, theory
-from scenarios.scheduling.checks.metrics import CHARTED_WORKERS, scheduler_of
+from scenarios.scheduling.checks import theory
 from scenarios.scheduling.protocol.fleet import Fleet
 from scenarios.scheduling.protocol.messages import SCHEDULER
 from scenarios.scheduling.protocol.notes import Stole
@@ -26,7 +25,10 @@ from scenarios.scheduling.protocol.params import parse_periodic
 from scenarios.scheduling.protocol.policies import ListScheduling
 from scenarios.scheduling.protocol.records import TaskRecord
 from scenarios.scheduling.protocol.worker import Worker
+from scenarios.scheduling.queries import cluster, history
 from scenarios.scheduling.queries.arrivals import unadmitted
+from scenarios.scheduling.queries.cluster import scheduler_of
+from scenarios.scheduling.queries.history import CHARTED_WORKERS
 from scenarios.scheduling.queries.run import SchedulingRun
 from scenarios.scheduling.screen.gantt import gantt_chart, worker_status
 
@@ -44,9 +46,9 @@ def headlines(sim: SchedulingRun) -> Iterator[Headline]:
         yield Headline((f"{brief}: workers finish their tasks and get no new ones", brief), "warn", OUTAGE_RANK)
     else:
         yield from _reassignment(sim)
-    if overdue := metrics.overdue(sim):
+    if overdue := cluster.overdue(sim):
         brief = f"{plural(overdue, 'task')} overdue"
-        yield Headline((f"{brief}, of {metrics.unfinished(sim):,} unfinished", brief), "warn", OVERDUE_RANK)
+        yield Headline((f"{brief}, of {cluster.unfinished(sim):,} unfinished", brief), "warn", OVERDUE_RANK)
 
 
 def _reassignment(sim: SchedulingRun) -> Iterator[Headline]:
@@ -69,7 +71,7 @@ def agent_row(sim: SchedulingRun, agent: Agent, fleet: Fleet) -> AgentRow:
         return row_of(sim, agent, f"{len(scheduler_of(sim).tasks):,} open", tone="accent", category="open")
     spec = fleet.spec(agent.id)
     state, category, tone = worker_status(sim, agent)
-    busy = min(1.0, metrics.busy_time_of(sim, agent.id) / max(1, metrics.elapsed(sim)))
+    busy = min(1.0, history.busy_time_of(sim, agent.id) / max(1, cluster.elapsed(sim)))
     cells = {
         "busy": f"{busy:.0%}",
         "speed": f"{spec.speed:g}",
@@ -105,7 +107,7 @@ def _costs(sim: SchedulingRun, fleet: Fleet) -> Bars:
     rows = []
     for worker in workers:
         price = fleet.spec(worker.id).price
-        cost = price * metrics.busy_time_of(sim, worker.id) / SECOND
+        cost = price * history.busy_time_of(sim, worker.id) / SECOND
         rows.append(BarRow(worker.name, cost, f"{format_decimal(cost):>6} at price {price:g}/s", agent=worker.id))
     return Bars("cost by worker", tuple(rows), others=len(sim.agents) - 1 - len(workers))
 
@@ -157,9 +159,9 @@ def _waiting_for_scheduler(sim: SchedulingRun) -> Words:
         "assigned, with no result received": len(records) - pending,
     }
     lines: list[tuple[str, Tone]] = [(f"{count:,} {text}", "plain") for text, count in counts.items() if count]
-    if overdue := metrics.overdue(sim):
+    if overdue := cluster.overdue(sim):
         lines.append((f"{plural(overdue, 'task')} overdue in total", "bad"))
-    return Words(f"tasks waiting for the scheduler: {metrics.unfinished(sim):,}", tuple(lines) or (("none", "dim"),))
+    return Words(f"tasks waiting for the scheduler: {cluster.unfinished(sim):,}", tuple(lines) or (("none", "dim"),))
 
 
 def _queue_line(record: TaskRecord, now: int) -> tuple[str, Tone]:

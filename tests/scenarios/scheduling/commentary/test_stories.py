@@ -6,8 +6,8 @@ from engine.base.duration import SECOND
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
-from scenarios.scheduling.checks.metrics import scheduler_of
 from scenarios.scheduling.protocol import notes
+from scenarios.scheduling.queries.cluster import scheduler_of
 from tests.support.sole_crashes import SEEDS, first_story, main_view_text, notes_since, read, safety_holds
 from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
 

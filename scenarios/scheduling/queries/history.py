@@ -9,9 +9,8 @@ from typing import NamedTuple
 from engine.base.duration import SECOND
 from scenarios.common import busy_time
 from scenarios.scheduling.protocol.fleet import Fleet
-from scenarios.scheduling.protocol.messages import SCHEDULER
-from scenarios.scheduling.protocol.scheduler import HISTORY, Scheduler
-from scenarios.scheduling.queries.arrivals import unadmitted
+from scenarios.scheduling.protocol.scheduler import HISTORY
+from scenarios.scheduling.queries.cluster import scheduler_of
 from scenarios.scheduling.queries.run import SchedulingRun
 
 CHARTED_WORKERS = 50  # the Gantt chart has rows for this many workers
@@ -33,13 +32,6 @@ class Run(NamedTuple):
     start: int
     end: int
     outcome: int
-
-
-def scheduler_of(sim: SchedulingRun) -> Scheduler:
-    """Return the scheduler, even if it is down."""
-    scheduler = sim.agents[SCHEDULER]
-    assert isinstance(scheduler, Scheduler)
-    return scheduler
 
 
 def start_run(sim: SchedulingRun, worker: int, task_id: str) -> None:
@@ -78,33 +70,3 @@ def total_cost(sim: SchedulingRun, fleet: Fleet) -> float:
     """Return the price of all busy time so far, including work that was lost."""
     running = [fleet.spec(worker).price * (sim.now - row[0]) for worker, row in busy_time.busy_since(sim).items()]
     return math.fsum([sim.meters.gauges.get("cost", 0.0), *running]) / SECOND
-
-
-def elapsed(sim: SchedulingRun) -> int:
-    """Return the time of the last completion if all tasks are done, and otherwise the current time."""
-    return int(sim.meters.gauges.get("last completion", 0)) if scheduler_of(sim).is_finished else sim.now
-
-
-def unfinished(sim: SchedulingRun) -> int:
-    """Return the number of tasks without a result, including those that wait for a stopped scheduler."""
-    return len(scheduler_of(sim).tasks) + unadmitted(sim).tasks
-
-
-def oldest_age(sim: SchedulingRun) -> int:
-    """Return the µs since the oldest task without a result arrived, or 0 if there is none."""
-    scheduler = scheduler_of(sim)
-    arrivals = [record.task.arrival for record in scheduler.tasks.values()]
-    if unadmitted(sim).tasks and scheduler.workload.next_time is not None:
-        arrivals.append(scheduler.workload.next_time)
-    return sim.now - min([sim.now, *arrivals])
-
-
-def overdue(sim: SchedulingRun) -> int:
-    """Return the number of unfinished tasks whose deadline has passed."""
-    return sum(record.task.is_late(sim.now) for record in scheduler_of(sim).tasks.values()) + unadmitted(sim).overdue
-
-
-def not_yet_due(sim: SchedulingRun) -> set[str]:
-    """Return the ids of the unfinished tasks that have a deadline and can still meet it."""
-    tasks = (record.task for record in scheduler_of(sim).tasks.values())
-    return {task.id for task in tasks if task.deadline is not None and not task.is_late(sim.now)}
