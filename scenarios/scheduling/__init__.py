@@ -1,1 +1,1 @@
-"""A central scheduler that assigns tasks to workers and rebalances them. Start with `scheduler.py`."""
+"""A central scheduler that assigns tasks to workers and rebalances them. Start with `protocol/`."""

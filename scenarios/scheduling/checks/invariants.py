@@ -20,7 +20,7 @@ from scenarios.scheduling.protocol.fleet import Fleet
 from scenarios.scheduling.protocol.messages import SCHEDULER
 from scenarios.scheduling.protocol.scheduler import Scheduler
 from scenarios.scheduling.protocol.worker import Worker
-from scenarios.scheduling.queries import cluster
+from scenarios.scheduling.queries import cluster, counters
 from scenarios.scheduling.queries.cluster import scheduler_of
 from scenarios.scheduling.queries.run import SchedulingRun
 
@@ -32,8 +32,8 @@ def measure_work(sim: SchedulingRun) -> Work:
     scheduler = scheduler_of(sim)
     is_blocked = scheduler.workload.next_time is not None and not sim.lifecycle.is_up(SCHEDULER)
     waiting = cluster.unfinished(sim) or (None if is_blocked else 0)
-    harms = (Harm("deadline", "missed", sim.meters.value("late") + cluster.overdue(sim)),)
-    return Work("task", "marked done", sim.meters.value("done"), waiting, 5 * sim.params.size, harms)
+    harms = (Harm("deadline", "missed", counters.LATE.value(sim) + cluster.overdue(sim)),)
+    return Work("task", "marked done", counters.DONE.value(sim), waiting, 5 * sim.params.size, harms)
 
 
 class SchedulingInvariants(Scenario):
@@ -94,7 +94,7 @@ class SchedulingInvariants(Scenario):
         if arrival is not None and arrival < sim.now - MAX_ADMISSION_DELAY and SCHEDULER not in sim.lifecycle.left:
             return f"a task that arrived at {format_duration(arrival)} has not been admitted"
         not_due = cluster.not_yet_due(sim) if self.is_endless else set()
-        unfinished = scheduler.backlog.added - sim.meters.value("done") - len(not_due)
+        unfinished = scheduler.backlog.added - counters.DONE.value(sim) - len(not_due)
         if unfinished <= 0:
             return ""
         oldest = next((task_id for task_id in scheduler.tasks if task_id not in not_due), None)

@@ -6,7 +6,7 @@ from typing import Any
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import counter, hears, metric, sees
+from engine.declarations.decorators import Row, counter, hears, metric, sees
 from engine.declarations.recent import Ratio
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
@@ -16,7 +16,7 @@ from scenarios.scheduling.protocol import notes
 from scenarios.scheduling.protocol.fleet import Fleet
 from scenarios.scheduling.protocol.messages import Assign, Cancel, Result
 from scenarios.scheduling.protocol.params import SchedulingParams
-from scenarios.scheduling.queries import cluster, history
+from scenarios.scheduling.queries import cluster, counters, history
 from scenarios.scheduling.queries.history import Outcome
 from scenarios.scheduling.queries.run import SchedulingRun
 
@@ -43,62 +43,71 @@ class SchedulingMetrics(Scenario):
 
     @hears(notes.Completed)
     def record_completion(self, sim: SchedulingRun, noted: Noted[notes.Completed]) -> None:
-        meters = sim.meters
-        meters.count("done")
-        meters.gauge("last completion", noted.time)
-        meters.gauge("max response", max(noted.data.response, meters.gauges.get("max response", 0)))
+        counters.DONE.add(sim)
+        counters.LAST_COMPLETION.set(sim, noted.time)
+        counters.MAX_RESPONSE.set(sim, max(noted.data.response, counters.MAX_RESPONSE.value(sim, 0)))
 
     @hears(notes.FinishedLate)
     def count_late(self, sim: SchedulingRun, noted: Noted[notes.FinishedLate]) -> None:
-        sim.meters.count("late")
+        counters.LATE.add(sim)
 
     @hears(notes.WorkerDead, notes.WorkerUnreachable, notes.WorkerSlow, notes.WorkerRestarted, notes.WorkerLeft)
     def count_rebalanced(self, sim: SchedulingRun, noted: Noted[notes.Rebalancing]) -> None:
-        sim.meters.count("rebalanced", noted.data.tasks)
+        counters.REBALANCED.add(sim, noted.data.tasks)
 
     @sees(Assign, Cancel, Result)
     def count_message(self, sim: SchedulingRun, sender: int, message: Any) -> None:
-        sim.meters.count("work messages")
+        counters.WORK_MESSAGES.add(sim)
 
-    @metric(unit="tasks", cumulative=True, counts_operations=True)
-    def done(self, sim: SchedulingRun) -> int:
-        """tasks whose result the scheduler has accepted"""
-        return sim.meters.value("done")
+    done = counter(
+        counters.DONE,
+        "tasks whose result the scheduler has accepted",
+        unit="tasks",
+        counts_operations=True,
+        row=Row("done"),
+    )
 
-    @metric(unit="tasks", theory="none for a schedulable set of periodic tasks", cumulative=True)
+    @metric(unit="tasks", theory="none for a schedulable set of periodic tasks", cumulative=True, row=Row("late tasks"))
     def missed_deadlines(self, sim: SchedulingRun) -> int:
         """tasks that were completed late, or are unfinished after their deadline"""
-        return sim.meters.value("late") + cluster.overdue(sim)
+        return counters.LATE.value(sim) + cluster.overdue(sim)
 
-    @metric(unit="s", theory="the critical path and Graham's bound, for a task file")
+    @metric(unit="s", theory="the critical path and Graham's bound, for a task file", row=Row("makespan"))
     def makespan(self, sim: SchedulingRun) -> float | None:
         """time from the start to the latest completion"""
-        return sim.meters.gauges["last completion"] / SECOND if self.done(sim) else None
+        return counters.LAST_COMPLETION.value(sim, 0) / SECOND if self.done(sim) else None
 
-    @metric(theory="Σ 1/k² on average for an optimal assignment, Σ 1/k for a greedy one", cumulative=True)
+    @metric(
+        theory="Σ 1/k² on average for an optimal assignment, Σ 1/k for a greedy one", cumulative=True, row=Row("cost")
+    )
     def cost(self, sim: SchedulingRun) -> float:
         """busy seconds times the worker's price, including lost work"""
         return history.total_cost(sim, self.fleet)
 
-    @metric(
-        theory="Σ C/T for periodic tasks",
-        is_share=True,
-        recent=Ratio(_busy_totals),
-    )
+    @metric(theory="Σ C/T for periodic tasks", is_share=True, recent=Ratio(_busy_totals), row=Row("utilization"))
     def utilisation(self, sim: SchedulingRun) -> float | None:
         """share of the workers' time spent on tasks"""
         return busy_time.utilisation(sim, self.params.workers, cluster.elapsed(sim))
 
-    rebalanced = counter("rebalanced", "tasks taken from workers that failed, left or were slow", unit="tasks")
+    rebalanced = counter(
+        counters.REBALANCED,
+        "tasks taken from workers that failed, left or were slow",
+        unit="tasks",
+        row=Row("rebalanced"),
+    )
 
-    @metric(unit="s", theory="response-time analysis for fixed priorities", cumulative=True)
+    @metric(unit="s", theory="response-time analysis for fixed priorities", cumulative=True, row=Row("max response"))
     def max_response(self, sim: SchedulingRun) -> float | None:
         """longest time from a task's arrival to its completion"""
-        longest = max(sim.meters.gauges.get("max response", 0), cluster.oldest_age(sim))
+        longest = max(counters.MAX_RESPONSE.value(sim, 0), cluster.oldest_age(sim))
         return longest / SECOND if longest or self.done(sim) else None
 
-    stolen = counter(notes.Stole, "tasks that an idle worker took from another's queue", unit="tasks")
-    work_messages = counter("work messages", "assignments, cancellations and results sent", unit="messages")
+    stolen = counter(
+        notes.Stole, "tasks that an idle worker took from another's queue", unit="tasks", row=Row("stolen")
+    )
+    work_messages = counter(
+        counters.WORK_MESSAGES, "assignments, cancellations and results sent", unit="messages", row=Row("work messages")
+    )
 
     def metric_views(self, sim: SchedulingRun) -> tuple[MetricView, ...]:
         """Return the rows of the metrics that apply to this run. With work stealing, `stolen` comes first."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from scenarios.scheduling.protocol.messages import SCHEDULER
 from scenarios.scheduling.protocol.scheduler import Scheduler
+from scenarios.scheduling.queries import counters
 from scenarios.scheduling.queries.arrivals import unadmitted
 from scenarios.scheduling.queries.run import SchedulingRun
 
@@ -17,7 +18,7 @@ def scheduler_of(sim: SchedulingRun) -> Scheduler:
 
 def elapsed(sim: SchedulingRun) -> int:
     """Return the time of the last completion if all tasks are done, and otherwise the current time."""
-    return int(sim.meters.gauges.get("last completion", 0)) if scheduler_of(sim).is_finished else sim.now
+    return int(counters.LAST_COMPLETION.value(sim, 0)) if scheduler_of(sim).is_finished else sim.now
 
 
 def unfinished(sim: SchedulingRun) -> int:

@@ -10,6 +10,7 @@ from engine.base.duration import SECOND
 from scenarios.common import busy_time
 from scenarios.scheduling.protocol.fleet import Fleet
 from scenarios.scheduling.protocol.scheduler import HISTORY
+from scenarios.scheduling.queries import counters
 from scenarios.scheduling.queries.cluster import scheduler_of
 from scenarios.scheduling.queries.run import SchedulingRun
 
@@ -45,12 +46,11 @@ def end_run(sim: SchedulingRun, worker: int, outcome: Outcome, fleet: Fleet) -> 
     if (row := busy_time.stop(sim, worker)) is None:
         return
     start, number = row
-    meters = sim.meters
-    meters.gauge("cost", meters.gauges.get("cost", 0.0) + fleet.spec(worker).price * (sim.now - start))
-    meters.count(f"busy {worker}", sim.now - start)
+    counters.COST.set(sim, counters.COST.value(sim, 0.0) + fleet.spec(worker).price * (sim.now - start))
+    counters.BUSY.per(worker).add(sim, sim.now - start)
     if worker <= CHARTED_WORKERS:
-        table = meters.tables.setdefault("runs", {})
-        table[meters.count("runs")] = (worker, number, start, sim.now, int(outcome))
+        table = sim.meters.tables.setdefault("runs", {})
+        table[counters.RUNS.add(sim)] = (worker, number, start, sim.now, int(outcome))
         if len(table) > HISTORY:
             del table[next(iter(table))]
 
@@ -63,10 +63,10 @@ def recent_runs(sim: SchedulingRun) -> list[Run]:
 def busy_time_of(sim: SchedulingRun, worker: int) -> int:
     """Return how long a worker has been busy, including its current run."""
     current = busy_time.busy_since(sim).get(worker)
-    return sim.meters.value(f"busy {worker}") + (sim.now - current[0] if current else 0)
+    return counters.BUSY.per(worker).value(sim) + (sim.now - current[0] if current else 0)
 
 
 def total_cost(sim: SchedulingRun, fleet: Fleet) -> float:
     """Return the price of all busy time so far, including work that was lost."""
     running = [fleet.spec(worker).price * (sim.now - row[0]) for worker, row in busy_time.busy_since(sim).items()]
-    return math.fsum([sim.meters.gauges.get("cost", 0.0), *running]) / SECOND
+    return math.fsum([counters.COST.value(sim, 0.0), *running]) / SECOND

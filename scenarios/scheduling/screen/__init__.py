@@ -1,1 +1,1 @@
-"""The main view, and the rows of the panes."""
+"""The Gantt chart, the status line, and the rows and labels of the panes."""
