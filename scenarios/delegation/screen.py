@@ -15,7 +15,7 @@ from scenarios.hierarchy.protocol.delegator import Delegator
 from scenarios.hierarchy.protocol.layout import ROOT
 from scenarios.hierarchy.protocol.member import Member
 from scenarios.hierarchy.protocol.worker import Worker as TeamWorker
-from scenarios.hierarchy.screen import root_of
+from scenarios.hierarchy.queries.cluster import root_of
 from scenarios.scheduling.protocol.messages import SCHEDULER
 from scenarios.scheduling.protocol.worker import Worker as CentralWorker
 from scenarios.scheduling.queries.cluster import scheduler_of

@@ -1,4 +1,4 @@
-"""The views of the hierarchy scenario: the status line, the agent rows and the tree."""
+"""The views of the hierarchy scenario: the status line, the agent rows, the tree and the labels of the panes."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from itertools import islice
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view import MatrixCell, OrgChart, OrgMessage, OrgNode, StageView, Wait
-from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.main_view import MatrixCell, MessageKind, OrgChart, OrgMessage, OrgNode, StageView, Wait
+from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.views.messages.traffic import in_flight, spacetime
@@ -25,7 +25,8 @@ from scenarios.hierarchy.protocol.member import Member
 from scenarios.hierarchy.protocol.messages import Order, Result
 from scenarios.hierarchy.protocol.root import SERIAL_PART, Root
 from scenarios.hierarchy.protocol.worker import RUN, Worker
-from scenarios.hierarchy.queries import HierarchyRun
+from scenarios.hierarchy.queries.cluster import root_of
+from scenarios.hierarchy.queries.run import HierarchyRun
 
 MAIN_VIEW_HEIGHT = (11, 14, 16, 22)  # each adds a row to every level, and the last adds the sequence diagram
 MAX_NODES = 400
@@ -46,12 +47,26 @@ ACTING_LEAD = MatrixCell("♛", "acting lead", "warn")
 WRONG_VALUE = MatrixCell("✗", "wrong", "bad")
 LEGEND_INDEX = {"order": 0, "result": 1, "progress": 2}
 
-
-def root_of(sim: HierarchyRun) -> Root:
-    """Return the root, even if it is down."""
-    root = sim.agents[ROOT]
-    assert isinstance(root, Root)
-    return root
+COLUMNS = (
+    Column(
+        "tasks",
+        "tasks",
+        align="right",
+        width=6,
+        help="finished tasks, and all tasks of its order",
+        is_pinned=True,
+        is_activity=True,
+    ),
+    Column("lead", "lead", width=7, help="the agent that it reports to"),
+    Column("team", "team", align="right", width=4, help="members that report to it", is_activity=True),
+)
+MESSAGE_KINDS = (
+    MessageKind("order", "▼", "blue"),
+    MessageKind("result", "▲", "good"),
+    MessageKind("progress", "•", "dim", quiet=True),
+    MessageKind("heartbeat", "·", "dim", quiet=True),
+    MessageKind("probe", "?", "dim", quiet=True),
+)
 
 
 def headlines(sim: HierarchyRun) -> Iterator[Headline]:

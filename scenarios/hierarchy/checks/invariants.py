@@ -19,8 +19,8 @@ from scenarios.hierarchy.protocol.jobs import value_of
 from scenarios.hierarchy.protocol.member import Member
 from scenarios.hierarchy.protocol.root import Root
 from scenarios.hierarchy.protocol.worker import Worker
-from scenarios.hierarchy.queries import HierarchyRun
-from scenarios.hierarchy.screen import root_of
+from scenarios.hierarchy.queries.cluster import root_of
+from scenarios.hierarchy.queries.run import HierarchyRun
 
 OVERDUE_JOB_TIMES = 2
 

@@ -9,7 +9,7 @@ from scenarios.common.agent_names import nth_name
 from scenarios.hierarchy.checks.theory import job_time
 from scenarios.hierarchy.commentary.stories import LeadReplaced, has_first_results
 from scenarios.hierarchy.protocol.layout import Layout
-from scenarios.hierarchy.queries import HierarchyRun
+from scenarios.hierarchy.queries.run import HierarchyRun
 
 FIRST_LEAD = 1  # agent id
 LEAD_IN_JOBS = 2  # the durations of a job for which `N` waits for the team to be at work

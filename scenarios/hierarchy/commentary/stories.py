@@ -13,7 +13,7 @@ from scenarios.hierarchy.protocol.layout import ROOT
 from scenarios.hierarchy.protocol.member import Lead, Member
 from scenarios.hierarchy.protocol.root import Root
 from scenarios.hierarchy.protocol.worker import Worker
-from scenarios.hierarchy.queries import HierarchyRun
+from scenarios.hierarchy.queries.run import HierarchyRun
 
 
 def choose(sim: HierarchyRun, trigger: Trigger) -> Story | None:

@@ -8,7 +8,8 @@ from engine.base.duration import SECOND
 from scenarios.hierarchy.protocol import notes
 from scenarios.hierarchy.protocol.jobs import value_of
 from scenarios.hierarchy.protocol.worker import Worker
-from scenarios.hierarchy.screen import org_chart, root_of
+from scenarios.hierarchy.queries.cluster import root_of
+from scenarios.hierarchy.screen import org_chart
 from tests.support.sole_crashes import SEEDS, first_story, notes_since, read
 from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
 
