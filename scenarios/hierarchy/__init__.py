@@ -1,1 +1,1 @@
-"""A tree of leads and workers that divides jobs and combines their results. Start with `delegator.py`."""
+"""A tree of leads and workers that divides jobs and combines their results. Start with `protocol/`."""

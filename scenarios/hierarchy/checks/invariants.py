@@ -19,6 +19,7 @@ from scenarios.hierarchy.protocol.jobs import value_of
 from scenarios.hierarchy.protocol.member import Member
 from scenarios.hierarchy.protocol.root import Root
 from scenarios.hierarchy.protocol.worker import Worker
+from scenarios.hierarchy.queries import counters
 from scenarios.hierarchy.queries.cluster import root_of
 from scenarios.hierarchy.queries.run import HierarchyRun
 
@@ -29,8 +30,8 @@ def measure_work(sim: HierarchyRun) -> Work:
     """Count the tasks whose result has reached the root, and the other tasks of its job."""
     root = root_of(sim)
     waiting = 0 if root.is_finished else None if root.job is None else len(root.job.tasks) - len(root.values)
-    harms = (Harm("deadline", "missed", sim.meters.value("late")),)
-    done = sim.meters.value("done")
+    harms = (Harm("deadline", "missed", counters.LATE.value(sim)),)
+    done = counters.DONE.value(sim)
     return Work("task", "returned to root", done, waiting, 3 * sim.params.work, harms, waiting_label="not returned")
 
 

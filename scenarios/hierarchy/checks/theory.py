@@ -10,9 +10,14 @@ for the same values takes 0.9 as a share of the parallel run's time. That is `pa
 
 from __future__ import annotations
 
-from engine.declarations.theory import Theory, first_false_premise
+from collections.abc import Mapping
+from typing import Any
+
+from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from scenarios.hierarchy.protocol.layout import Layout
 from scenarios.hierarchy.protocol.params import HierarchyParams
+from scenarios.hierarchy.queries import counters
+from scenarios.hierarchy.queries.run import HierarchyRun
 
 
 def amdahl_speedup(parallel_share: float, workers: int) -> float:
@@ -27,22 +32,24 @@ def job_time(params: HierarchyParams) -> float:
     return serial + overhead + params.parallel_share * params.work
 
 
-def predictions(params: HierarchyParams, jobs: int, disturbance: str, *, has_grown: bool) -> dict[str, Theory]:
-    """Return the theoretical values after `jobs` jobs, by metric. `disturbance` describes the first fault, if any."""
+def theories(sim: HierarchyRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    """Return the theoretical values by metric. In an endless run, they cover the jobs that are done."""
+    params = sim.params
     if params.tasks:
         return {}
     layout = Layout(params.span, params.depth)
+    jobs = params.jobs or max(1, counters.JOBS.value(sim))
     # Amdahl's law is an upper bound, so it also holds with delays and faults.
     amdahl = Theory(amdahl_speedup(params.parallel_share, layout.workers))
     has_equal_starts = not params.order_cost and not params.latency
-    uncounted = disturbance or first_false_premise(
+    uncounted = broken_premise(sim.disturbed) or first_false_premise(
         {"messages are lost": not params.loss, "siblings share tasks": params.subtasks == 1 or has_equal_starts}
     )
     untimed = uncounted or first_false_premise(
         {"delays vary": params.latency_model == "constant" or not params.latency}
     )
     return {
-        "speedup": Theory(withheld="workers have joined") if has_grown else amdahl,
+        "speedup": Theory(withheld="workers have joined") if len(sim.agents) > layout.size else amdahl,
         "work_messages": Theory(withheld=uncounted) if uncounted else Theory(2 * (layout.size - 1) * jobs),
         "makespan": Theory(withheld=untimed) if untimed else Theory(jobs * job_time(params)),
         "job_time": Theory(withheld=untimed) if untimed else Theory(job_time(params)),
