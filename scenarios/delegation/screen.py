@@ -11,9 +11,9 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import StageView, TableCell, TextTable
 from engine.simulation import Simulation
 from engine.views.stopped import stopped_label
+from scenarios.delegation.queries.progress import central_unreported, central_waiting, hierarchy_unreported
 from scenarios.hierarchy.protocol.delegator import Delegator
 from scenarios.hierarchy.protocol.layout import ROOT
-from scenarios.hierarchy.protocol.member import Member
 from scenarios.hierarchy.protocol.worker import Worker as TeamWorker
 from scenarios.hierarchy.queries.cluster import root_of
 from scenarios.scheduling.protocol.messages import SCHEDULER
@@ -31,31 +31,6 @@ NAME_WIDTH, WORKER_WIDTH = 11, 15
 
 Row = tuple[TableCell, ...]
 Pieces = tuple[tuple[str, Tone], ...]
-
-
-def central_unreported(sim: Simulation) -> int:
-    """Count the tasks that a worker has finished, and whose results the scheduler has not received."""
-    return len({worker.finished for worker in sim.alive(CentralWorker)} & scheduler_of(sim).tasks.keys())
-
-
-def hierarchy_unreported(sim: Simulation) -> int:
-    """Count the tasks whose results a worker or a lead holds, and the root has not received."""
-    return len({task for member in sim.alive(Member) for task in member.values} & root_of(sim).tasks.keys())
-
-
-def central_waiting(sim: Simulation) -> int:
-    """Count the tasks that are ready, and that the scheduler has not assigned."""
-    return sum([record.is_ready and record.task.status == "pending" for record in scheduler_of(sim).tasks.values()])
-
-
-def central_finished(sim: Simulation) -> int:
-    """Count the tasks that the workers have finished, whether or not the scheduler has their results."""
-    return sim.meters.value("done") + central_unreported(sim)
-
-
-def hierarchy_finished(sim: Simulation) -> int:
-    """Count the tasks that the workers have finished, whether or not the root has their results."""
-    return sim.meters.value("done") + hierarchy_unreported(sim)
 
 
 def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> StageView:

@@ -5,7 +5,8 @@ import json
 import pytest
 
 from app.runs.live.several_runs.side_by_side_frames import SidesFramer
-from scenarios.delegation.scenario import METRICS, Delegation
+from scenarios.delegation.checks import METRICS
+from scenarios.delegation.scenario import Delegation
 from scenarios.launch import launch_sides
 from tests.support.cli import command_output
 from tests.widgets.main_view.support import text_lines

@@ -1,0 +1,67 @@
+"""The status line, which compares the two sides."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from engine.base.duration import format_span
+from engine.base.plural import plural
+from engine.base.viewdata.formatting import format_decimal
+from engine.base.viewdata.panes import Headline
+from engine.declarations.stories import screen_time
+from engine.runtime.observers.story_log import ENDING_DISPLAY_TIME_S
+from engine.simulation import Simulation
+from scenarios.delegation.queries import progress
+from scenarios.delegation.queries.outages import Reading, latest_outage
+from scenarios.hierarchy.queries.cluster import root_of
+from scenarios.scheduling.queries.cluster import scheduler_of
+
+COMPARISON_RANK = 28  # among the candidates for the status line
+RECOVERED_RANK = 61  # above the key events that follow a restart, such as missed deadlines
+FINAL_RANK = 62  # above the announcement that one side is over
+
+
+def compare_sides(runs: Sequence[Simulation]) -> Iterator[Headline]:
+    """Yield the makespans at the end, the effect of an outage just after it, or else the tasks done so far."""
+    central, hierarchy = runs
+    if scheduler_of(central).is_finished and root_of(hierarchy).is_finished:
+        first, second = (run.metrics() for run in runs)
+        makespans = [format_decimal(metrics["makespan"]) for metrics in (first, second)]
+        brief = f"Makespan: central {makespans[0]}s, hierarchy {makespans[1]}s"
+        full = f"{brief}; messages at the top: {first['top_messages']:,} and {second['top_messages']:,}"
+        yield Headline((full, brief), "good", FINAL_RANK)
+    else:
+        done = progress.central_finished(central), progress.hierarchy_finished(hierarchy)
+        at_top = central.meters.value("work messages"), hierarchy.meters.value("top messages")
+        brief = "Tasks done: central {:,}, hierarchy {:,}".format(*done)
+        full = "{}; messages at the top: {:,} and {:,}".format(brief, *at_top)
+        if _has_just_recovered(runs):
+            yield Headline(_compare_outages(runs) or (full, brief), "accent", RECOVERED_RANK)
+        else:
+            yield Headline((full, brief), "dim", COMPARISON_RANK)
+
+
+def _has_just_recovered(runs: Sequence[Simulation]) -> bool:
+    """Return whether an outage of either side has just ended, and no fault is active."""
+    ends = [end.time for _, end in filter(None, map(latest_outage, runs))]
+    is_recent = bool(ends) and runs[0].now - max(ends) < screen_time(runs[0], ENDING_DISPLAY_TIME_S)
+    return is_recent and not any(run.fault_log.spans.active() for run in runs)
+
+
+def _compare_outages(runs: Sequence[Simulation]) -> tuple[str, ...]:
+    """Return the texts that compare the latest outage of the sides; none unless both had it at the same time."""
+    first, second = map(latest_outage, runs)
+    if first is None or second is None or [one.time for one in first] != [one.time for one in second]:
+        return ()
+    central, hierarchy = (
+        Reading(*[max(0, after - before) for before, after in zip(*outage, strict=True)]) for outage in (first, second)
+    )
+    full = (
+        f"In the outage of {format_span(central.time)}, the central side finished {plural(central.finished, 'task')}, "
+        f"and the hierarchy {hierarchy.finished:,}"
+    )
+    brief = f"Tasks done in the outage: central {central.finished:,}, hierarchy {hierarchy.finished:,}"
+    if not central.reassigned:  # The hierarchy also moves tasks without a fault, to share the work.
+        return full, brief
+    moved = f"; reassigned: {central.reassigned:,} and {hierarchy.reassigned:,}"
+    return full + moved, brief + moved, brief

@@ -1,0 +1,1 @@
+"""Facts about the whole run of each side, which no agent can see."""

@@ -1,0 +1,34 @@
+"""Counts the tasks of each side that wait, that are finished, and whose results have not reached the top."""
+
+from __future__ import annotations
+
+from engine.simulation import Simulation
+from scenarios.hierarchy.protocol.member import Member
+from scenarios.hierarchy.queries.cluster import root_of
+from scenarios.scheduling.protocol.worker import Worker as CentralWorker
+from scenarios.scheduling.queries.cluster import scheduler_of
+
+
+def central_unreported(sim: Simulation) -> int:
+    """Count the tasks that a worker has finished, and whose results the scheduler has not received."""
+    return len({worker.finished for worker in sim.alive(CentralWorker)} & scheduler_of(sim).tasks.keys())
+
+
+def hierarchy_unreported(sim: Simulation) -> int:
+    """Count the tasks whose results a worker or a lead holds, and the root has not received."""
+    return len({task for member in sim.alive(Member) for task in member.values} & root_of(sim).tasks.keys())
+
+
+def central_waiting(sim: Simulation) -> int:
+    """Count the tasks that are ready, and that the scheduler has not assigned."""
+    return sum([record.is_ready and record.task.status == "pending" for record in scheduler_of(sim).tasks.values()])
+
+
+def central_finished(sim: Simulation) -> int:
+    """Count the tasks that the workers have finished, whether or not the scheduler has their results."""
+    return sim.meters.value("done") + central_unreported(sim)
+
+
+def hierarchy_finished(sim: Simulation) -> int:
+    """Count the tasks that the workers have finished, whether or not the root has their results."""
+    return sim.meters.value("done") + hierarchy_unreported(sim)
