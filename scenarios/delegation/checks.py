@@ -27,7 +27,7 @@ class CentralSideMetrics(SchedulingMetrics):
         **SchedulingMetrics.metric_labels,
         "reassigned": "reassigned",
         "done": "reported",
-        "top_messages": "messages at the top",
+        "top_messages": "top messages",
     }
 
     @metric(unit="tasks", cumulative=True)
@@ -40,7 +40,7 @@ class CentralSideMetrics(SchedulingMetrics):
         reading = outages.Reading(sim.now, progress.central_finished(sim), self.reassigned(sim))
         outages.record(sim, reading, is_crash=noted.kind == "crash")
 
-    top_messages = counter("work messages", TOP_MESSAGES_HELP, unit="messages")
+    top_messages = counter(progress.CENTRAL_TOP_MESSAGES, TOP_MESSAGES_HELP, unit="messages")
 
 
 class HierarchySideMetrics(HierarchyMetrics):
@@ -50,18 +50,18 @@ class HierarchySideMetrics(HierarchyMetrics):
         **dict.fromkeys(METRICS, ""),
         **HierarchyMetrics.metric_labels,
         "done": "reported",
-        "top_messages": "messages at the top",
+        "top_messages": "top messages",
     }
 
     @sees(Order, Result)
     def count_top_message(self, sim: Simulation, sender: int, message: Any) -> None:
         agent = sim.agents[sender]
         if not isinstance(agent, Member) or (isinstance(message, Result) and agent.lead == ROOT):
-            sim.meters.count("top messages")
+            progress.HIERARCHY_TOP_MESSAGES.add(sim)
 
     @hears("crash", "restart")
     def record_outage(self, sim: Simulation, noted: Noted) -> None:
         reading = outages.Reading(sim.now, progress.hierarchy_finished(sim), self.reassigned(sim))
         outages.record(sim, reading, is_crash=noted.kind == "crash")
 
-    top_messages = counter("top messages", TOP_MESSAGES_HELP, unit="messages")
+    top_messages = counter(progress.HIERARCHY_TOP_MESSAGES, TOP_MESSAGES_HELP, unit="messages")

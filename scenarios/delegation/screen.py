@@ -18,6 +18,7 @@ from scenarios.hierarchy.protocol.worker import Worker as TeamWorker
 from scenarios.hierarchy.queries.cluster import root_of
 from scenarios.scheduling.protocol.messages import SCHEDULER
 from scenarios.scheduling.protocol.worker import Worker as CentralWorker
+from scenarios.scheduling.queries import counters
 from scenarios.scheduling.queries.cluster import scheduler_of
 
 RUNNING, WAITING, DONE, NOT_DONE = "●", "○", "█", "░"
@@ -43,7 +44,7 @@ def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> Sta
         assigned = int(record is not None and bool(record.task))
         cells.append(_worker_cell(sim, worker.id, int(worker.task is not None), assigned))
     total = max(batch_size, len(scheduler.tasks))
-    done = min(total - len(scheduler.tasks), sim.meters.value("done"))  # no task has arrived before the first event
+    done = min(total - len(scheduler.tasks), counters.DONE.value(sim))  # no task has arrived before the first event
     unreported = central_unreported(sim)
     rows = [
         _progress_row(scheduler.workload.generated, done, unreported, total),

@@ -32,7 +32,7 @@ def compare_sides(runs: Sequence[Simulation]) -> Iterator[Headline]:
         yield Headline((full, brief), "good", FINAL_RANK)
     else:
         done = progress.central_finished(central), progress.hierarchy_finished(hierarchy)
-        at_top = central.meters.value("work messages"), hierarchy.meters.value("top messages")
+        at_top = progress.CENTRAL_TOP_MESSAGES.value(central), progress.HIERARCHY_TOP_MESSAGES.value(hierarchy)
         brief = "Tasks done: central {:,}, hierarchy {:,}".format(*done)
         full = "{}; messages at the top: {:,} and {:,}".format(brief, *at_top)
         if _has_just_recovered(runs):

@@ -1,12 +1,18 @@
-"""Counts the tasks of each side that wait, that are finished, and whose results have not reached the top."""
+"""Counts the tasks of each side that wait, are finished or are not reported yet, and its messages at the top."""
 
 from __future__ import annotations
 
+from engine.declarations.counters import Count
 from engine.simulation import Simulation
 from scenarios.hierarchy.protocol.member import Member
+from scenarios.hierarchy.queries import counters as hierarchy_counters
 from scenarios.hierarchy.queries.cluster import root_of
 from scenarios.scheduling.protocol.worker import Worker as CentralWorker
+from scenarios.scheduling.queries import counters as central_counters
 from scenarios.scheduling.queries.cluster import scheduler_of
+
+CENTRAL_TOP_MESSAGES = central_counters.WORK_MESSAGES  # The scheduler sends or receives them all.
+HIERARCHY_TOP_MESSAGES = Count("top messages")
 
 
 def central_unreported(sim: Simulation) -> int:
@@ -26,9 +32,9 @@ def central_waiting(sim: Simulation) -> int:
 
 def central_finished(sim: Simulation) -> int:
     """Count the tasks that the workers have finished, whether or not the scheduler has their results."""
-    return sim.meters.value("done") + central_unreported(sim)
+    return central_counters.DONE.value(sim) + central_unreported(sim)
 
 
 def hierarchy_finished(sim: Simulation) -> int:
     """Count the tasks that the workers have finished, whether or not the root has their results."""
-    return sim.meters.value("done") + hierarchy_unreported(sim)
+    return hierarchy_counters.DONE.value(sim) + hierarchy_unreported(sim)
