@@ -10,15 +10,16 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.viewdata.formatting import format_percent
-from engine.base.viewdata.main_view import MessageKind, StageView, Words
-from engine.base.viewdata.panes import AgentRow, Column, Headline, MetricView
+from engine.base.viewdata.main_view import StageView, Words
+from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
+from scenarios.market.checks import theory
 from scenarios.market.checks.faults import MISBEHAVIOURS
 from scenarios.market.checks.invariants import MarketInvariants
-from scenarios.market.checks.metrics import SOLVER_METRICS, MarketMetrics
+from scenarios.market.checks.metrics import MarketMetrics
 from scenarios.market.commentary import stories
 from scenarios.market.commentary.guide import GUIDE, faults_to_try
 from scenarios.market.commentary.tutorials import EXPERIMENTS
@@ -29,7 +30,7 @@ from scenarios.market.protocol.spec import PROTOCOL
 from scenarios.market.protocol.trader import Buyer, Seller, Trader
 from scenarios.market.queries.cluster import aggregator_of, maker_of
 from scenarios.market.queries.run import MarketRun
-from scenarios.market.screen import solver_views, views
+from scenarios.market.screen import labels, solver_views, views
 
 MAX_QUANTITY = 1000
 TRADING_ROLES = (
@@ -59,46 +60,11 @@ class Market(MarketMetrics, MarketInvariants):
         "D. Cliff, Minimal-Intelligence Agents for Bargaining Behaviors in Market-Based Environments, HP Labs, 1997",
         "Condorcet, Essai sur l'application de l'analyse à la probabilité des décisions, 1785",
     )
-    Params = MarketParams
-    protocol_spec = PROTOCOL
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"buyers": 7, "sellers": 7, "quotes": 150, "periods": 0},
         "gode-sunder": {"book": "best", "quotes": 1000, "periods": 1},
     }
     preview_at = 6.0
-    numbered_per_role = True
-    roles = (*TRADING_ROLES, *SOLVER_ROLES)
-    size_params = ("buyers sellers", "buyers", "solvers")
-    misbehaviours = MISBEHAVIOURS
-    guide = GUIDE
-    experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
-    hunt_params: ClassVar[Mapping[str, Any]] = {
-        "values": "190,170",
-        "costs": "20,40",
-        "rate": 4.0,
-        "quotes": 8,
-        "periods": 2,
-        "call_interval": 0.3,
-        "solvers": 3,
-        "questions": 2,
-    }
-    hunt_variations = ("mode", "strategy", "book", "rounds=0,2")
-    columns = (
-        Column("limit", "limit", align="right", width=5, help="a buyer's value or a seller's cost"),
-        Column("cash", "cash", align="right", width=5, help="money received minus money paid in this period"),
-    )
-    message_kinds = (
-        MessageKind("bid", "▲", "blue"),
-        MessageKind("ask", "▼", "rose"),
-        MessageKind("trade", "◆", "good"),
-        MessageKind("cancel", "✕", "warn"),
-        MessageKind("quote", "·", "dim", quiet=True),
-        MessageKind("fetch", "·", "dim", quiet=True),
-        MessageKind("question", "◇"),
-        MessageKind("opinion", "○", "violet"),
-        MessageKind("answer", "■", "good"),
-    )
     metric_labels: ClassVar[Mapping[str, str]] = {
         "price": "price",
         "efficiency": "efficiency",
@@ -113,7 +79,36 @@ class Market(MarketMetrics, MarketInvariants):
         "decided": "questions",
     }
 
-    # Setup
+    # protocol/
+    Params = MarketParams
+    protocol_spec = PROTOCOL
+    roles = (*TRADING_ROLES, *SOLVER_ROLES)
+    numbered_per_role = True
+    size_params = ("buyers sellers", "buyers", "solvers")
+
+    # checks/ (the base classes have the metrics and invariants)
+    misbehaviours = MISBEHAVIOURS
+    hunt_params: ClassVar[Mapping[str, Any]] = {
+        "values": "190,170",
+        "costs": "20,40",
+        "rate": 4.0,
+        "quotes": 8,
+        "periods": 2,
+        "call_interval": 0.3,
+        "solvers": 3,
+        "questions": 2,
+    }
+    hunt_variations = ("mode", "strategy", "book", "rounds=0,2")
+    theories = staticmethod(theory.theories)
+
+    # commentary/
+    guide = GUIDE
+    experiments = EXPERIMENTS
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+
+    # screen/ (the methods at the end choose the views of the mode)
+    columns = labels.COLUMNS
+    message_kinds = labels.MESSAGE_KINDS
 
     def __init__(self, params: MarketParams | None = None) -> None:
         super().__init__(params)
@@ -223,8 +218,3 @@ class Market(MarketMetrics, MarketInvariants):
 
     def headlines(self, sim: MarketRun) -> Iterable[Headline]:
         return views.headlines(sim) if self.params.is_trading else solver_views.headlines(sim)
-
-    def metric_views(self, sim: MarketRun) -> tuple[MetricView, ...]:
-        """Leave out the trading metrics in `solvers` mode, where they would push its own out of the pane."""
-        rows = super().metric_views(sim)
-        return rows if self.params.is_trading else tuple([row for row in rows if row.name in SOLVER_METRICS])

@@ -1,56 +1,22 @@
-"""The metrics of the market scenario, the observers that feed them, and their theoretical values."""
+"""The metrics of the market scenario, and the observers that feed them."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from math import sqrt
-from typing import Any
 
+from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import counter, hears, metric
 from engine.declarations.scenario import Scenario
-from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from engine.runtime.trace.trace import Noted
-from engine.views.memoize import memoize
-from scenarios.common.jury import majority_accuracy
-from scenarios.market.checks.theory import Schedules, expected_efficiency, schedules, surplus_of
 from scenarios.market.protocol import notes
 from scenarios.market.protocol.messages import Trade
 from scenarios.market.protocol.params import MarketParams
-from scenarios.market.protocol.trader import Trader
 from scenarios.market.queries import history
-from scenarios.market.queries.cluster import maker_of, traders_of
+from scenarios.market.queries.cluster import maker_of
+from scenarios.market.queries.equilibrium import period_surplus, schedules_of
 from scenarios.market.queries.run import MarketRun
 
 SOLVER_METRICS = ("correct_share", "first_accuracy", "final_accuracy", "decided")
-
-
-def _membership(sim: MarketRun) -> object:
-    """Return a cache key that changes whenever the set of traders in the market may have changed."""
-    period, left = maker_of(sim).period, sim.lifecycle.left
-    return sim.restores, len(sim.agents), (len(left), period.number, len(period.accounts)) if left else None
-
-
-@memoize(_membership)
-def schedules_of(sim: MarketRun) -> Schedules:
-    """Return the demand and the supply of the latest period.
-
-    A trader that is down counts, so its absence costs efficiency. One that has left counts only if it has traded.
-    """
-    accounts = maker_of(sim).period.accounts
-    traders = [trader for trader in traders_of(sim) if trader.id not in sim.lifecycle.left or trader.id in accounts]
-    values = [trader.limit for trader in traders if trader.side == "bid"]
-    return schedules(values, [trader.limit for trader in traders if trader.side == "ask"])
-
-
-def period_surplus(sim: MarketRun) -> tuple[int, int]:
-    """Return the surplus of the latest period so far, and the largest that is possible."""
-    surplus = 0
-    for agent, account in maker_of(sim).period.accounts.items():
-        trader = sim.agents[agent]
-        assert isinstance(trader, Trader)
-        surplus += surplus_of(trader.side, trader.limit, account.goods, sim.params.max_price)
-    equilibrium = schedules_of(sim).equilibrium
-    return surplus, equilibrium.surplus if equilibrium else 0
 
 
 def _ratio(sim: MarketRun, part: str, whole: str) -> float | None:
@@ -149,29 +115,7 @@ class MarketMetrics(Scenario):
 
     decided = counter(notes.Decided, "questions that have a verdict", counts_operations=True)
 
-    # Theory
-
-    def theories(self, sim: MarketRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
-        params = self.params
-        disturbance = broken_premise(sim.disturbed) or ("messages are lost" if params.loss else "")
-        if not params.is_trading:
-            jury = majority_accuracy(params.solvers, params.accuracy)
-            correct_share = Theory(withheld=disturbance) if disturbance else Theory(jury)
-            return {"correct_share": correct_share, "first_accuracy": Theory(params.accuracy)}
-        equilibrium = schedules_of(sim).equilibrium
-        if equilibrium is None or not params.rate:
-            return {}
-        price = Theory(equilibrium.price)
-        return {"price": price, "mean_price": price, "efficiency": self._efficiency_theory(disturbance)}
-
-    def _efficiency_theory(self, disturbance: str) -> Theory:
-        params = self.params
-        premises = {
-            "the model needs mode=double-auction": params.mode == "double-auction",
-            "the model needs book=best": params.book == "best",
-            "the model needs random traders": params.strategy != "adaptive",
-        }
-        if reason := first_false_premise(premises) or disturbance:
-            return Theory(withheld=reason)
-        estimate = expected_efficiency(params)
-        return Theory(withheld="the model cannot be sampled for this market") if estimate is None else Theory(estimate)
+    def metric_views(self, sim: MarketRun) -> tuple[MetricView, ...]:
+        """Leave out the trading metrics in `solvers` mode, where they would push its own out of the pane."""
+        rows = super().metric_views(sim)
+        return rows if self.params.is_trading else tuple([row for row in rows if row.name in SOLVER_METRICS])

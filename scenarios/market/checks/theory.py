@@ -1,66 +1,26 @@
-"""The competitive equilibrium, the surplus of an allocation, and the expected efficiency of random traders.
+"""The theoretical values of the market's metrics, such as the expected efficiency of random traders.
 
 The expected efficiency is a sample of up to 60,000 quotes from the same model without a network.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Mapping
 from functools import lru_cache
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from engine.base.streams import Stream
+from engine.declarations.theory import Theory, broken_premise, first_false_premise
+from scenarios.common.jury import majority_accuracy
 from scenarios.market.protocol.messages import Side
 from scenarios.market.protocol.params import MarketParams
 from scenarios.market.protocol.strategies import price_range
+from scenarios.market.queries.equilibrium import schedules, schedules_of
+from scenarios.market.queries.run import MarketRun
 
 MODEL_QUOTES = 60_000  # in all trials of one estimate
 MIN_MODEL_TRIALS = 30
 MAX_MODEL_TRIALS = 2_000
-
-
-class Equilibrium(NamedTuple):
-    """The quantity and the range of prices at which supply meets demand, and the largest possible surplus."""
-
-    quantity: int
-    low: int
-    high: int
-    surplus: int
-
-    @property
-    def price(self) -> float:
-        """The middle of the price range."""
-        return (self.low + self.high) / 2
-
-
-class Schedules(NamedTuple):
-    """The demand and supply schedules: the buyers' values, highest first, and the sellers' costs, lowest first."""
-
-    demand: tuple[int, ...]
-    supply: tuple[int, ...]
-    equilibrium: Equilibrium | None  # None if no buyer's value reaches a seller's cost
-
-
-def schedules(values: Iterable[int], costs: Iterable[int]) -> Schedules:
-    """Return the schedules of buyers with `values` and sellers with `costs`, for one unit each."""
-    demand, supply = tuple(sorted(values, reverse=True)), tuple(sorted(costs))
-    gains = [value - cost for value, cost in zip(demand, supply, strict=False) if value >= cost]
-    quantity = len(gains)
-    if not quantity:
-        return Schedules(demand, supply, None)
-    low = max((supply[quantity - 1], *demand[quantity : quantity + 1]))
-    high = min((demand[quantity - 1], *supply[quantity : quantity + 1]))
-    return Schedules(demand, supply, Equilibrium(quantity, low, high, sum(gains)))
-
-
-def surplus_of(side: Side, limit: int, goods: int, max_price: int) -> int:
-    """Return what the net position `goods` adds to the total surplus, for a trader with the value or cost `limit`.
-
-    Units beyond the one that a buyer wants are worthless, and units sold short cost `max_price` to deliver.
-    """
-    if side == "bid":
-        return limit if goods > 0 else goods * max_price
-    return 0 if goods >= 0 else -limit + (goods + 1) * max_price
 
 
 @lru_cache(maxsize=16)
@@ -107,3 +67,30 @@ def _model_period(remaining: list[_ModelTrader], quotes: int, rng: Stream) -> in
             remaining.remove(seller)
             buyer = seller = None
     return surplus
+
+
+def theories(sim: MarketRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    """Return the equilibrium price and the expected efficiency, or in `solvers` mode the accuracy of a majority."""
+    params = sim.params
+    disturbance = broken_premise(sim.disturbed) or ("messages are lost" if params.loss else "")
+    if not params.is_trading:
+        jury = majority_accuracy(params.solvers, params.accuracy)
+        correct_share = Theory(withheld=disturbance) if disturbance else Theory(jury)
+        return {"correct_share": correct_share, "first_accuracy": Theory(params.accuracy)}
+    equilibrium = schedules_of(sim).equilibrium
+    if equilibrium is None or not params.rate:
+        return {}
+    price = Theory(equilibrium.price)
+    return {"price": price, "mean_price": price, "efficiency": _efficiency_theory(params, disturbance)}
+
+
+def _efficiency_theory(params: MarketParams, disturbance: str) -> Theory:
+    premises = {
+        "the model needs mode=double-auction": params.mode == "double-auction",
+        "the model needs book=best": params.book == "best",
+        "the model needs random traders": params.strategy != "adaptive",
+    }
+    if reason := first_false_premise(premises) or disturbance:
+        return Theory(withheld=reason)
+    estimate = expected_efficiency(params)
+    return Theory(withheld="the model cannot be sampled for this market") if estimate is None else Theory(estimate)

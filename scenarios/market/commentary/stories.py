@@ -8,11 +8,11 @@ from engine.declarations.stories import Story, StoryStop, Trigger, screen_time, 
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_fault
-from scenarios.market.checks.metrics import schedules_of
 from scenarios.market.protocol import notes
 from scenarios.market.protocol.book import RestingOrder
 from scenarios.market.protocol.messages import HOST
 from scenarios.market.queries.cluster import maker_of, traders_of
+from scenarios.market.queries.equilibrium import schedules_of
 from scenarios.market.queries.run import MarketRun
 
 OUTAGE_SHOWN_S = 2  # on the screen

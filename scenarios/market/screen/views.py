@@ -12,14 +12,13 @@ from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
-from scenarios.market.checks.metrics import period_surplus, schedules_of
-from scenarios.market.checks.theory import Equilibrium
 from scenarios.market.commentary import stories
 from scenarios.market.protocol.book import BookSide, RestingOrder
 from scenarios.market.protocol.messages import HOST, Trade
 from scenarios.market.protocol.trader import Trader
 from scenarios.market.queries import history
 from scenarios.market.queries.cluster import maker_of
+from scenarios.market.queries.equilibrium import Equilibrium, period_surplus, schedules_of
 from scenarios.market.queries.run import MarketRun
 
 MAIN_VIEW_HEIGHT = at_least(12)  # ten orders on each side

@@ -6,8 +6,7 @@ import pytest
 
 from engine.base.errors import CommandError, ParameterError
 from scenarios.launch import launch
-from scenarios.market.checks.metrics import schedules_of
-from scenarios.market.checks.theory import schedules, surplus_of
+from scenarios.market.queries.equilibrium import schedules, schedules_of, surplus_of
 from tests.scenarios.market.support import MANUAL, notes_of, resting, run_market, run_orders, tape
 from tests.support.demos import assert_safe, demo, partition_command
 
