@@ -1,1 +1,1 @@
-"""The market scenario. `maker.py` and `trader.py` have the auctions, and `solvers.py` the `solvers` mode."""
+"""Double auctions, call markets, and a majority of solvers. Start with `protocol/`."""

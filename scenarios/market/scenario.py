@@ -1,4 +1,4 @@
-"""The market scenario: its setup and its commands."""
+"""The market scenario: the list of its parts, and its agents, end condition and commands."""
 
 from __future__ import annotations
 
@@ -28,6 +28,7 @@ from scenarios.market.protocol.messages import HOST, ORDER_TOPICS, Side
 from scenarios.market.protocol.params import MarketParams
 from scenarios.market.protocol.spec import PROTOCOL
 from scenarios.market.protocol.trader import Buyer, Seller, Trader
+from scenarios.market.queries import counters
 from scenarios.market.queries.cluster import aggregator_of, maker_of
 from scenarios.market.queries.run import MarketRun
 from scenarios.market.screen import labels, solver_views, views
@@ -65,19 +66,6 @@ class Market(MarketMetrics, MarketInvariants):
         "gode-sunder": {"book": "best", "quotes": 1000, "periods": 1},
     }
     preview_at = 6.0
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "price": "price",
-        "efficiency": "efficiency",
-        "spread": "spread",
-        "trades": "trades",
-        "mean_price": "mean price",
-        "price_error": "price error",
-        "cancelled": "cancelled",
-        "correct_share": "correct",
-        "first_accuracy": "first answers",
-        "final_accuracy": "final answers",
-        "decided": "questions",
-    }
 
     # protocol/
     Params = MarketParams
@@ -153,7 +141,7 @@ class Market(MarketMetrics, MarketInvariants):
         if not host.is_finished or self.subscribers_catch_up(sim):
             return ""
         if not self.params.is_trading:
-            return f"{sim.meters.value('correct verdicts'):,} of {self.params.questions:,} verdicts are correct"
+            return f"{counters.CORRECT_VERDICTS.value(sim):,} of {self.params.questions:,} verdicts are correct"
         efficiency = self.efficiency(sim)
         return "the market has closed" + (
             "" if efficiency is None else f" with an efficiency of {format_percent(efficiency)}"

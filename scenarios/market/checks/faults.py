@@ -7,6 +7,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
 from scenarios.market.protocol.messages import OPPOSITE
 from scenarios.market.protocol.trader import Trader
+from scenarios.market.queries import counters
 from scenarios.market.queries.cluster import maker_of
 
 SPOOF_QUANTITY = 10
@@ -43,7 +44,7 @@ class Spoof(Misbehaviour):
             report_action(trader)
             step = spread // 2
             trader.submit(side, best.price + step if side == "bid" else best.price - step, SPOOF_QUANTITY)
-            world_of(trader).meters.count("fake orders")
+            counters.FAKE_ORDERS.add(world_of(trader))
             self.is_showing = True
 
     def _withdraw(self, trader: Trader) -> None:

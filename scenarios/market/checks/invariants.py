@@ -19,22 +19,23 @@ from scenarios.market.protocol.maker import IDLE_GAPS, Maker
 from scenarios.market.protocol.params import MarketParams
 from scenarios.market.protocol.solvers import Aggregator, Solver
 from scenarios.market.protocol.trader import Trader
+from scenarios.market.queries import counters
 from scenarios.market.queries.cluster import aggregator_of, maker_of
 from scenarios.market.queries.run import MarketRun
 
 
 def measure_work(sim: MarketRun) -> Work:
     """Count the trades, or the verdicts. Near the equilibrium, trading stops until the next period."""
-    params, count = sim.params, sim.meters.value
+    params = sim.params
     if not params.is_trading:
-        correct, waiting = count("correct verdicts"), 0 if aggregator_of(sim).is_finished else None
-        wrong = Harm("question", "decided wrongly", count("decided") - correct)
-        return Work("question", "decided", count("decided"), waiting, harms=(wrong,))
-    harms = (Harm("fake order", "placed", count("fake orders"), is_fraud=True),)
+        correct, waiting = counters.CORRECT_VERDICTS.value(sim), 0 if aggregator_of(sim).is_finished else None
+        wrong = Harm("question", "decided wrongly", counters.VERDICTS.value(sim) - correct)
+        return Work("question", "decided", counters.VERDICTS.value(sim), waiting, harms=(wrong,))
+    harms = (Harm("fake order", "placed", counters.FAKE_ORDERS.value(sim), is_fraud=True),)
     if maker_of(sim).is_finished or not params.rate:
-        return Work("trade", "made", count("traded"), 0, harms=harms)
+        return Work("trade", "made", counters.TRADES.value(sim), 0, harms=harms)
     period = params.quotes / (params.buyers + params.sellers) + IDLE_GAPS  # in gaps between one trader's orders
-    return Work("trade", "made", count("traded"), None, 2 * period / params.rate, harms)
+    return Work("trade", "made", counters.TRADES.value(sim), None, 2 * period / params.rate, harms)
 
 
 class MarketInvariants(Scenario):
@@ -190,7 +191,7 @@ class MarketInvariants(Scenario):
             return ""
         if not self.params.is_trading:
             aggregator = aggregator_of(sim)
-            return "" if aggregator.is_finished else f"{sim.meters.value('decided'):,} questions are decided"
+            return "" if aggregator.is_finished else f"{counters.VERDICTS.value(sim):,} questions are decided"
         maker = maker_of(sim)
         if maker.is_finished or not self.params.rate:
             return ""

@@ -5,13 +5,14 @@ from __future__ import annotations
 from math import sqrt
 
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import counter, hears, metric
+from engine.declarations.counters import Count
+from engine.declarations.decorators import Row, counter, hears, metric
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from scenarios.market.protocol import notes
 from scenarios.market.protocol.messages import Trade
 from scenarios.market.protocol.params import MarketParams
-from scenarios.market.queries import history
+from scenarios.market.queries import counters, history
 from scenarios.market.queries.cluster import maker_of
 from scenarios.market.queries.equilibrium import period_surplus, schedules_of
 from scenarios.market.queries.run import MarketRun
@@ -19,8 +20,8 @@ from scenarios.market.queries.run import MarketRun
 SOLVER_METRICS = ("correct_share", "first_accuracy", "final_accuracy", "decided")
 
 
-def _ratio(sim: MarketRun, part: str, whole: str) -> float | None:
-    return sim.meters.value(part) / total if (total := sim.meters.value(whole)) else None
+def _ratio(sim: MarketRun, part: Count, whole: Count) -> float | None:
+    return part.value(sim) / total if (total := whole.value(sim)) else None
 
 
 class MarketMetrics(Scenario):
@@ -30,62 +31,61 @@ class MarketMetrics(Scenario):
 
     # Trading
 
-    @hears(notes.Placed)
-    def count_order(self, sim: MarketRun, noted: Noted[notes.Placed]) -> None:
-        sim.meters.count("orders")
-
     @hears(notes.Traded)
     def observe_trade(self, sim: MarketRun, noted: Noted[notes.Traded]) -> None:
         traded = noted.data
-        sim.meters.gauge("price", traded.price)
-        sim.meters.count("units", traded.quantity)
-        sim.meters.count("turnover", traded.quantity * traded.price)
+        counters.PRICE.set(sim, traded.price)
+        counters.UNITS.add(sim, traded.quantity)
+        counters.TURNOVER.add(sim, traded.quantity * traded.price)
         history.record_trade(sim, maker_of(sim).period.number, traded)
 
     @hears(notes.Closed)
     def observe_close(self, sim: MarketRun, noted: Noted[notes.Closed]) -> None:
         surplus, possible = period_surplus(sim)
-        sim.meters.count("surplus", surplus)
-        sim.meters.count("possible surplus", possible)
+        counters.SURPLUS.add(sim, surplus)
+        counters.POSSIBLE_SURPLUS.add(sim, possible)
         equilibrium = schedules_of(sim).equilibrium
         trades = [record for record in maker_of(sim).trades.records if isinstance(record, Trade)]
         if equilibrium and trades:
             errors = [2 * trade.price - equilibrium.low - equilibrium.high for trade in trades]  # doubled, to be whole
             root_mean_square = sqrt(sum([error * error for error in errors]) / len(errors)) / 2
-            sim.meters.gauge("price error", root_mean_square / equilibrium.price)
+            counters.PRICE_ERROR.set(sim, root_mean_square / equilibrium.price)
 
-    trades = counter(notes.Traded, "trades in all periods", counts_operations=True)
+    trades = counter(counters.TRADES, "trades in all periods", counts_operations=True, row=Row("trades"))
 
-    @metric(theory="the competitive equilibrium")
+    @metric(theory="the competitive equilibrium", row=Row("price", place=1))
     def price(self, sim: MarketRun) -> int | None:
         """Price of the latest trade."""
-        return int(sim.meters.gauges["price"]) if "price" in sim.meters.gauges else None
+        price = counters.PRICE.value(sim, None)
+        return None if price is None else int(price)
 
-    @metric()
+    @metric(row=Row("spread", place=3))
     def spread(self, sim: MarketRun) -> int | None:
         """Best ask minus best bid; none while a side is empty or crossing orders wait for a call."""
         spread = maker_of(sim).period.book.spread if self.params.is_trading else None
         return spread if spread is not None and spread > 0 else None
 
-    @metric(is_share=True, theory="Gode and Sunder's model, with book=best", cumulative=True)
+    @metric(
+        is_share=True, theory="Gode and Sunder's model, with book=best", cumulative=True, row=Row("efficiency", place=2)
+    )
     def efficiency(self, sim: MarketRun) -> float | None:
         """Surplus as a share of the maximum, over all closed periods; during the first period, the share so far."""
-        if not self.params.is_trading or sim.meters.value("possible surplus"):
-            return _ratio(sim, "surplus", "possible surplus")
+        if not self.params.is_trading or counters.POSSIBLE_SURPLUS.value(sim):
+            return _ratio(sim, counters.SURPLUS, counters.POSSIBLE_SURPLUS)
         surplus, possible = period_surplus(sim)
         return surplus / possible if possible else None
 
-    @metric(theory="the competitive equilibrium", cumulative=True)
+    @metric(theory="the competitive equilibrium", cumulative=True, row=Row("mean price"))
     def mean_price(self, sim: MarketRun) -> float | None:
         """Mean price of all units traded."""
-        return _ratio(sim, "turnover", "units")
+        return _ratio(sim, counters.TURNOVER, counters.UNITS)
 
-    @metric(is_share=True)
+    @metric(is_share=True, row=Row("price error"))
     def price_error(self, sim: MarketRun) -> float | None:
         """Root mean square distance of the last closed period's prices from the equilibrium, relative to it."""
-        return sim.meters.gauges.get("price error")
+        return counters.PRICE_ERROR.value(sim, None)
 
-    cancelled = counter(notes.Cancelled, "orders that were cancelled while in the book")
+    cancelled = counter(notes.Cancelled, "orders that were cancelled while in the book", row=Row("cancelled"))
 
     # Solvers
 
@@ -93,27 +93,29 @@ class MarketMetrics(Scenario):
     def observe_verdict(self, sim: MarketRun, noted: Noted[notes.Decided]) -> None:
         marks = history.answer_marks(sim)
         history.record_question(sim, noted.data, marks)
-        sim.meters.count("correct verdicts", int(noted.data.is_correct))
-        for stage, row in (("first", marks[0]), ("final", marks[-1])):
-            sim.meters.count(f"{stage} answers", len(row) - row.count(history.NO_ANSWER))
-            sim.meters.count(f"correct {stage} answers", row.count(history.CORRECT))
+        counters.CORRECT_VERDICTS.add(sim, int(noted.data.is_correct))
+        first, final = marks[0], marks[-1]
+        counters.FIRST_ANSWERS.add(sim, len(first) - first.count(history.NO_ANSWER))
+        counters.CORRECT_FIRST_ANSWERS.add(sim, first.count(history.CORRECT))
+        counters.FINAL_ANSWERS.add(sim, len(final) - final.count(history.NO_ANSWER))
+        counters.CORRECT_FINAL_ANSWERS.add(sim, final.count(history.CORRECT))
 
-    @metric(is_share=True, theory="Condorcet's jury theorem", cumulative=True)
+    @metric(is_share=True, theory="Condorcet's jury theorem", cumulative=True, row=Row("correct"))
     def correct_share(self, sim: MarketRun) -> float | None:
         """Share of the questions whose verdict is correct."""
-        return _ratio(sim, "correct verdicts", "decided")
+        return _ratio(sim, counters.CORRECT_VERDICTS, counters.VERDICTS)
 
-    @metric(is_share=True, theory="the accuracy parameter", cumulative=True)
+    @metric(is_share=True, theory="the accuracy parameter", cumulative=True, row=Row("first answers"))
     def first_accuracy(self, sim: MarketRun) -> float | None:
         """Share of the solvers' answers that are correct before the exchange."""
-        return _ratio(sim, "correct first answers", "first answers")
+        return _ratio(sim, counters.CORRECT_FIRST_ANSWERS, counters.FIRST_ANSWERS)
 
-    @metric(is_share=True, cumulative=True)
+    @metric(is_share=True, cumulative=True, row=Row("final answers"))
     def final_accuracy(self, sim: MarketRun) -> float | None:
         """Share of the solvers' answers that are correct after the exchange."""
-        return _ratio(sim, "correct final answers", "final answers")
+        return _ratio(sim, counters.CORRECT_FINAL_ANSWERS, counters.FINAL_ANSWERS)
 
-    decided = counter(notes.Decided, "questions that have a verdict", counts_operations=True)
+    decided = counter(counters.VERDICTS, "questions that have a verdict", counts_operations=True, row=Row("questions"))
 
     def metric_views(self, sim: MarketRun) -> tuple[MetricView, ...]:
         """Leave out the trading metrics in `solvers` mode, where they would push its own out of the pane."""

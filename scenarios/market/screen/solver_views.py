@@ -12,7 +12,7 @@ from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
 from scenarios.market.protocol.messages import HOST
 from scenarios.market.protocol.solvers import Solver
-from scenarios.market.queries import history
+from scenarios.market.queries import counters, history
 from scenarios.market.queries.cluster import aggregator_of, solvers_of
 from scenarios.market.queries.run import MarketRun
 from scenarios.market.screen.views import OUTAGE_RANK, PROGRESS_RANK
@@ -90,6 +90,6 @@ def headlines(sim: MarketRun) -> Iterator[Headline]:
     """Yield the status line: the score so far, or why there are no verdicts."""
     if not (sim.lifecycle.is_up(HOST) or aggregator_of(sim).is_finished):
         yield Headline(("The aggregator is not running",), "warn", OUTAGE_RANK)
-    elif decided := sim.meters.value("decided"):
-        text = f"{sim.meters.value('correct verdicts'):,} of {decided:,} verdicts are correct"
+    elif decided := counters.VERDICTS.value(sim):
+        text = f"{counters.CORRECT_VERDICTS.value(sim):,} of {decided:,} verdicts are correct"
         yield Headline((text,), "accent", PROGRESS_RANK)
