@@ -10,17 +10,20 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.formatting import format_percent
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import durability, liveness, one_of, safety
+from engine.declarations.scenario import Scenario
 from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
-from scenarios.negotiation.checks.metrics import NegotiationMetrics, current_deadlocks, open_arrivals
+from scenarios.negotiation.checks.metrics import open_arrivals
 from scenarios.negotiation.protocol import notes
 from scenarios.negotiation.protocol.amounts import format_amount
 from scenarios.negotiation.protocol.banker import Banker, completion_order
 from scenarios.negotiation.protocol.bargaining import SECOND_PROPOSER, Bargainer
 from scenarios.negotiation.protocol.configuration import Configuration
+from scenarios.negotiation.protocol.params import NegotiationParams
 from scenarios.negotiation.protocol.process import Process
 from scenarios.negotiation.queries.run import NegotiationRun
+from scenarios.negotiation.queries.wait_for import current_deadlocks
 
 OVERDUE_FACTOR = 10  # an endless run reports a job that takes this many times as long as it should
 SHARE_TOLERANCE = 1e-9
@@ -39,9 +42,10 @@ def measure_work(sim: NegotiationRun) -> Work | None:
     return Work(noun, "finished", done, waiting, 10 * params.hold, harms, delay="waiting", open_arrivals=open_arrivals)
 
 
-class NegotiationInvariants(NegotiationMetrics):
+class NegotiationInvariants(Scenario):
     """The part of the scenario that checks a run."""
 
+    params: NegotiationParams
     configuration: Configuration
 
     @safety(notes.Acquired, notes.Resized)

@@ -5,44 +5,39 @@ from __future__ import annotations
 from collections.abc import Sequence
 from math import fsum
 
+from msgspec.structs import replace
+
 from engine.base.duration import seconds
 from engine.base.plural import abbreviate_list
 from engine.base.portable_math import power
+from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import counter, hears, metric, one_of, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from engine.views.memoize import memoize
 from scenarios.negotiation.protocol import notes
-from scenarios.negotiation.protocol.banker import Banker, count_safe_orders
+from scenarios.negotiation.protocol.amounts import Amounts, excess, total
+from scenarios.negotiation.protocol.banker import Banker, need
 from scenarios.negotiation.protocol.bargaining import FIRST_PROPOSER
 from scenarios.negotiation.protocol.owner import Owner
 from scenarios.negotiation.protocol.params import NegotiationParams
 from scenarios.negotiation.protocol.process import RETRY_TIMER, Process
+from scenarios.negotiation.protocol.table import Session
+from scenarios.negotiation.queries.offers import ACCEPTED, MILLION, OPEN, REJECTED
 from scenarios.negotiation.queries.run import NegotiationRun
 from scenarios.negotiation.queries.wait_for import knot_of
 
 MAX_COUNTED_PROCESSES = 10  # for `safe_orders`
 MAX_NAMED_MEMBERS = 6
 MAX_KEPT_OFFERS = 32
-MILLION = 1_000_000
-OPEN, REJECTED, ACCEPTED = range(3)  # the outcomes of an offer
+BARGAINING_METRICS = ("proposer_share", "rounds", "granted", "denied", "fairness", "waiting_p95")
+BANKER_METRICS = ("safe_orders", "deferred")
 
 
 def jain_index(values: Sequence[float]) -> float | None:
     """Return Jain's fairness index: 1 if all `values` are equal, 1/n if only one is above 0, and None if none is."""
     squares = fsum([value * value for value in values])
     return power(fsum(values), 2) / (len(values) * squares) if squares else None
-
-
-def current_deadlocks(sim: NegotiationRun) -> list[list[int]]:
-    """Return the processes of each deadlock that exists now."""
-    knots = {lowest: knot_of(sim, lowest) for lowest in sim.meters.tables.get("deadlocks", {})}
-    return [knot for lowest, knot in knots.items() if knot and min(knot) == lowest]
-
-
-def latest_offers(sim: NegotiationRun) -> list[tuple[int, ...]]:
-    """Return the deal, the round, the first proposer's share in millionths and the outcome of the latest offers."""
-    return list(sim.meters.tables.get("offers", {}).values())
 
 
 def _waiting_since(sim: NegotiationRun) -> dict[int, tuple[int, ...]]:
@@ -189,6 +184,21 @@ class NegotiationMetrics(Scenario):
         """orders in which the processes can all finish; for the banker with up to 10 demands"""
         return _safe_orders(sim) if self.params.has_demands and self.params.policy == "banker" else None
 
+    def metric_views(self, sim: NegotiationRun) -> tuple[MetricView, ...]:
+        """Return the rows of the metrics that apply to the mode and the policy."""
+        params = self.params
+        rows = {row.name: row for row in super().metric_views(sim)}
+        if params.mode == "bargaining":
+            rows["granted"] = replace(rows["granted"], label="agreements")
+            return tuple([rows[name] for name in BARGAINING_METRICS])
+        hidden = {"proposer_share", "rounds", *(() if params.policy == "banker" else BANKER_METRICS)}
+        first: tuple[str, ...] = ()
+        if params.has_demands:
+            first = BANKER_METRICS if params.policy == "banker" else ("fairness",)
+        else:
+            hidden.add("safe_orders")
+        return tuple([rows[name] for name in dict.fromkeys([*first, *rows]) if name not in hidden])
+
 
 def _banker(sim: NegotiationRun) -> Banker:
     return next(agent for agent in sim.agents if isinstance(agent, Banker))
@@ -198,4 +208,18 @@ def _banker(sim: NegotiationRun) -> Banker:
 def _safe_orders(sim: NegotiationRun) -> int | None:
     table = _banker(sim).table
     sessions = list(table.sessions.values())
-    return count_safe_orders(table.free, sessions) if 0 < len(sessions) <= MAX_COUNTED_PROCESSES else None
+    return _count_safe_orders(table.free, sessions) if 0 < len(sessions) <= MAX_COUNTED_PROCESSES else None
+
+
+def _count_safe_orders(free: Amounts, sessions: Sequence[Session]) -> int:
+    """Return the number of orders in which all `sessions` can finish. The time is exponential in their number."""
+    orders = {frozenset[int](): 1}  # finished sessions, by index → the orders in which they can have finished
+    for _ in sessions:
+        longer: dict[frozenset[int], int] = {}
+        for finished, count in orders.items():
+            available = total([free, *[sessions[index].held for index in finished]])
+            for index, session in enumerate(sessions):
+                if index not in finished and not excess(need(session), available):
+                    longer[finished | {index}] = longer.get(finished | {index}, 0) + count
+        orders = longer
+    return sum(orders.values())

@@ -6,7 +6,7 @@ needs the whole state, so one banker owns all resources.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 
 from engine.declarations.display import AgentDisplay, Field
 from scenarios.negotiation.protocol import notes
@@ -33,20 +33,6 @@ def completion_order(free: Amounts, sessions: Iterable[Session]) -> Iterator[Ses
         for resource, amount in session.held.items():
             available[resource] += amount
             candidates += short_of.pop(resource, [])
-
-
-def count_safe_orders(free: Amounts, sessions: Sequence[Session]) -> int:
-    """Return the number of orders in which all `sessions` can finish. The time is exponential in their number."""
-    orders = {frozenset[int](): 1}  # finished sessions, by index → the orders in which they can have finished
-    for _ in sessions:
-        longer: dict[frozenset[int], int] = {}
-        for finished, count in orders.items():
-            available = total([free, *[sessions[index].held for index in finished]])
-            for index, session in enumerate(sessions):
-                if index not in finished and not excess(need(session), available):
-                    longer[finished | {index}] = longer.get(finished | {index}, 0) + count
-        orders = longer
-    return sum(orders.values())
 
 
 class Banker(Owner):

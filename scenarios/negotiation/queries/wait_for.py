@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
+from engine.views.memoize import memoize
 from scenarios.negotiation.protocol.owner import Owner
 from scenarios.negotiation.protocol.process import Process
 from scenarios.negotiation.protocol.table import Session
@@ -97,3 +98,15 @@ def _postorder(graph: Graph, roots: Iterable[int], visited: set[int]) -> Iterato
             branches.pop()
             if path:
                 yield path.pop()
+
+
+def current_deadlocks(sim: NegotiationRun) -> list[list[int]]:
+    """Return the processes of each deadlock that exists now."""
+    knots = {lowest: knot_of(sim, lowest) for lowest in sim.meters.tables.get("deadlocks", {})}
+    return [knot for lowest, knot in knots.items() if knot and min(knot) == lowest]
+
+
+@memoize()
+def deadlocked(sim: NegotiationRun) -> frozenset[int]:
+    """Return the ids of the processes that are in a deadlock."""
+    return frozenset([process for knot in current_deadlocks(sim) for process in knot])

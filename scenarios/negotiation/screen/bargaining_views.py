@@ -7,9 +7,9 @@ from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import BarRow, Bars, Curve, Plot, StageView
 from engine.base.viewdata.panes import AgentRow
 from engine.views.rows import row_of
-from scenarios.negotiation.checks.metrics import ACCEPTED, MILLION, OPEN, REJECTED, latest_offers
 from scenarios.negotiation.protocol.bargaining import SECOND_PROPOSER, Bargainer
 from scenarios.negotiation.protocol.configuration import BARGAINERS
+from scenarios.negotiation.queries.offers import ACCEPTED, MILLION, OPEN, REJECTED, latest_offers
 from scenarios.negotiation.queries.run import NegotiationRun
 
 PLOTTED_ROUNDS = 10

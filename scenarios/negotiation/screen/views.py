@@ -22,21 +22,22 @@ from engine.base.viewdata.main_view import (
     Words,
 )
 from engine.base.viewdata.panes import AgentRow, Headline
+from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
-from engine.views.memoize import memoize
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
-from scenarios.negotiation.checks.metrics import current_deadlocks
 from scenarios.negotiation.commentary.stories import ExpiringLease
 from scenarios.negotiation.protocol.amounts import format_amount, format_amounts, format_vector, total
 from scenarios.negotiation.protocol.banker import Banker, completion_order, need
+from scenarios.negotiation.protocol.bargaining import Bargainer
 from scenarios.negotiation.protocol.configuration import Configuration
 from scenarios.negotiation.protocol.notes import CounterOffered
 from scenarios.negotiation.protocol.owner import Owner
 from scenarios.negotiation.protocol.process import Process
 from scenarios.negotiation.protocol.table import Session
 from scenarios.negotiation.queries.run import NegotiationRun
-from scenarios.negotiation.queries.wait_for import awaited, blocked_by, strong_components
+from scenarios.negotiation.queries.wait_for import awaited, blocked_by, current_deadlocks, deadlocked, strong_components
+from scenarios.negotiation.screen.bargaining_views import bargainer_row
 
 MAIN_VIEW_HEIGHT = range(12, 17)
 MAX_NODES = 48
@@ -54,12 +55,6 @@ def _is_queued(sim: NegotiationRun, process: int) -> bool:
     """Return whether `process` is running, and waits for an owner that is running."""
     request = one_of(Process, sim, process).pending
     return request is not None and sim.lifecycle.is_up(process) and sim.lifecycle.is_up(request.owner)
-
-
-@memoize()
-def deadlocked(sim: NegotiationRun) -> frozenset[int]:
-    """Return the ids of the processes that are in a deadlock."""
-    return frozenset([process for knot in current_deadlocks(sim) for process in knot])
 
 
 def state_of(sim: NegotiationRun, process: Process) -> tuple[str, Tone]:
@@ -82,6 +77,23 @@ def state_of(sim: NegotiationRun, process: Process) -> tuple[str, Tone]:
 
 def _shown_state(sim: NegotiationRun, process: Process) -> tuple[str, Tone]:
     return stopped_label(sim, process.id) or state_of(sim, process)
+
+
+def agent_row(sim: NegotiationRun, agent: Agent) -> AgentRow:
+    """Return the row of `agent` in the Agents pane."""
+    if isinstance(agent, Bargainer):
+        return bargainer_row(sim, agent)
+    if isinstance(agent, Owner):
+        return owner_row(sim, agent)
+    assert isinstance(agent, Process)
+    return process_row(sim, agent)
+
+
+def node_style(sim: NegotiationRun, agent: Agent) -> tuple[Tone, str]:
+    """Return the tone of `agent` in the network view, and no badge."""
+    if isinstance(agent, Process):
+        return state_of(sim, agent)[1], ""
+    return "blue" if isinstance(agent, Owner) else "plain", ""
 
 
 def process_row(sim: NegotiationRun, process: Process) -> AgentRow:
@@ -229,6 +241,14 @@ def _banker_table(sim: NegotiationRun, configuration: Configuration) -> Words:
         lines.append((f"safe order: {abbreviate_list(order, MAX_QUEUE_NAMES)}", "good"))
     title = "The banker's state" if sim.lifecycle.is_up(banker.id) else "The banker's state when it stopped"
     return Words(title, tuple(lines))
+
+
+def detail(sim: NegotiationRun, key: str) -> Words | None:
+    """Describe the running owner or process that is named `key`. Return None if there is none."""
+    agent = sim.agents[sim.ids[key]] if key in sim.ids and sim.lifecycle.is_up(sim.ids[key]) else None
+    if isinstance(agent, Owner):
+        return owner_detail(sim, agent)
+    return process_detail(sim, agent) if isinstance(agent, Process) else None
 
 
 def process_detail(sim: NegotiationRun, process: Process) -> Words:

@@ -3,9 +3,9 @@
 import pytest
 
 from engine.base.errors import CommandError
-from scenarios.negotiation.checks.metrics import current_deadlocks
 from scenarios.negotiation.commentary.tutorials import BANKER_EXAMPLE, MAX_MIN_EXAMPLE
 from scenarios.negotiation.protocol.fair_share import max_min_shares
+from scenarios.negotiation.queries.wait_for import current_deadlocks
 from tests.scenarios.negotiation.support import TABLE, authors, held, not_holding, notes_of, run
 
 IDLE = {"policy": "first-come", "capacity": "4", "demands": "0,0,0"}  # The processes do only what they are told.
