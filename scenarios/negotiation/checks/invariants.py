@@ -22,6 +22,7 @@ from scenarios.negotiation.protocol.bargaining import SECOND_PROPOSER, Bargainer
 from scenarios.negotiation.protocol.configuration import Configuration
 from scenarios.negotiation.protocol.params import NegotiationParams
 from scenarios.negotiation.protocol.process import Process
+from scenarios.negotiation.queries import counters
 from scenarios.negotiation.queries.run import NegotiationRun
 from scenarios.negotiation.queries.wait_for import current_deadlocks
 
@@ -31,15 +32,27 @@ SHARE_TOLERANCE = 1e-9
 
 def measure_work(sim: NegotiationRun) -> Work | None:
     """Count the jobs, meals or deals. Processes with fixed demands complete nothing."""
-    params, done = sim.params, sim.meters.value("finished")
+    params, done = sim.params, counters.FINISHED.value(sim)
     if params.has_demands:
         return None
     if params.mode == "bargaining":
         return Work("deal", "concluded", done, int(any(one.has_work for one in sim.alive(Bargainer))))
     waiting = sum([process.job is not None for process in sim.alive(Process)])
-    noun, count = "job" if params.mode == "resources" else "meal", sim.meters.value
-    harms = (Harm(noun, "aborted", count("victim")), Harm("lease", "expired", count("lease-expired")))
-    return Work(noun, "finished", done, waiting, 10 * params.hold, harms, delay="waiting", open_arrivals=open_arrivals)
+    noun = "job" if params.mode == "resources" else "meal"
+    harms = (
+        Harm(noun, "aborted", counters.VICTIMS.value(sim)),
+        Harm("lease", "expired", counters.EXPIRED_LEASES.value(sim)),
+    )
+    return Work(
+        noun,
+        "finished",
+        done,
+        waiting,
+        10 * params.hold,
+        harms,
+        delay=counters.WAITING.name,
+        open_arrivals=open_arrivals,
+    )
 
 
 class NegotiationInvariants(Scenario):
@@ -158,7 +171,7 @@ class NegotiationInvariants(Scenario):
             overdue = [one.name for one in sim.alive(Process) if one.job and sim.now - started_at[one.id][0] > limit]
             return f"overdue jobs at {abbreviate_list(overdue)}" if overdue else ""
         unfinished = [process.name for process in sim.alive(Process) if process.has_work]
-        done = plural(sim.meters.value("finished"), "job")
+        done = plural(counters.FINISHED.value(sim), "job")
         return f"unfinished jobs at {abbreviate_list(unfinished)}, with {done} done" if unfinished else ""
 
     @liveness

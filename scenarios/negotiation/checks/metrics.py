@@ -11,7 +11,7 @@ from engine.base.duration import seconds
 from engine.base.plural import abbreviate_list
 from engine.base.portable_math import power
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import counter, hears, metric, one_of, percentile
+from engine.declarations.decorators import Row, counter, hears, metric, one_of, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from engine.views.memoize import memoize
@@ -23,6 +23,7 @@ from scenarios.negotiation.protocol.owner import Owner
 from scenarios.negotiation.protocol.params import NegotiationParams
 from scenarios.negotiation.protocol.process import RETRY_TIMER, Process
 from scenarios.negotiation.protocol.table import Session
+from scenarios.negotiation.queries import counters
 from scenarios.negotiation.queries.offers import ACCEPTED, MILLION, OPEN, REJECTED
 from scenarios.negotiation.queries.run import NegotiationRun
 from scenarios.negotiation.queries.wait_for import knot_of
@@ -73,10 +74,9 @@ class NegotiationMetrics(Scenario):
 
     @hears(notes.Acquired)
     def count_grant(self, sim: NegotiationRun, noted: Noted[notes.Acquired]) -> None:
-        meters = sim.meters
-        meters.count("granted")
-        meters.observe("waiting", seconds(noted.time - _waiting_since(sim).pop(noted.agent)[0]))
-        received = meters.tables.setdefault("received", {})
+        counters.GRANTED.add(sim)
+        counters.WAITING.add(sim, seconds(noted.time - _waiting_since(sim).pop(noted.agent)[0]))
+        received = sim.meters.tables.setdefault("received", {})
         received[noted.agent] = (received.get(noted.agent, (0,))[0] + sum(noted.data.amounts.values()),)
 
     @hears(notes.QueueBlocked)
@@ -110,48 +110,61 @@ class NegotiationMetrics(Scenario):
     def record_offer(self, sim: NegotiationRun, noted: Noted[notes.Proposed]) -> None:
         offer = noted.data
         if offer.round == 1:
-            sim.meters.gauge("first offer at", noted.time)
+            counters.FIRST_OFFER_AT.set(sim, noted.time)
         else:
-            sim.meters.count("counter-offered")
+            counters.COUNTER_OFFERS.add(sim)
         first_share = 1 - offer.share if noted.agent == FIRST_PROPOSER else offer.share
-        number = sim.meters.count("offers")
+        number = counters.OFFERS.add(sim)
         offers = sim.meters.tables.setdefault("offers", {})
         offers[number] = (offer.deal, offer.round, round(first_share * MILLION), OPEN)
         offers.pop(number - MAX_KEPT_OFFERS, None)
 
     @hears(notes.Rejected)
     def count_rejection(self, sim: NegotiationRun, noted: Noted[notes.Rejected]) -> None:
-        sim.meters.count("denied")
+        counters.DENIED.add(sim)
         self._close_offer(sim, REJECTED)
 
     @hears(notes.Agreed)
     def count_agreement(self, sim: NegotiationRun, noted: Noted[notes.Agreed]) -> None:
-        meters, agreed = sim.meters, noted.data
-        meters.count("granted")
-        meters.count("finished")
-        meters.observe("waiting", seconds(noted.time - int(meters.gauges["first offer at"])))
-        meters.gauge("proposer share", agreed.share if noted.agent == FIRST_PROPOSER else 1 - agreed.share)
-        meters.gauge("rounds", agreed.round)
+        agreed = noted.data
+        counters.GRANTED.add(sim)
+        counters.FINISHED.add(sim)
+        counters.WAITING.add(sim, seconds(noted.time - int(counters.FIRST_OFFER_AT.value(sim, 0))))
+        counters.PROPOSER_SHARE.set(sim, agreed.share if noted.agent == FIRST_PROPOSER else 1 - agreed.share)
+        counters.ROUNDS.set(sim, agreed.round)
         self._close_offer(sim, ACCEPTED)
 
     def _close_offer(self, sim: NegotiationRun, outcome: int) -> None:
-        offers, latest = sim.meters.tables["offers"], sim.meters.value("offers")
+        offers, latest = sim.meters.tables["offers"], counters.OFFERS.value(sim)
         offers[latest] = (*offers[latest][:-1], outcome)
 
     # Metrics
 
-    granted = counter("granted", "requests granted in full or as an accepted counter-offer; in bargaining, agreements")
-    denied = counter(notes.Denied, "requests refused, not counting those that wait; in bargaining, rejected offers")
-    deadlocks = counter(notes.Deadlock, "deadlocks that have formed, whether or not a process detected them")
-    aborted = counter(notes.Victim, "jobs aborted to break a deadlock")
+    granted = counter(
+        counters.GRANTED,
+        "requests granted in full or as an accepted counter-offer; in bargaining, agreements",
+        row=Row("allocations", place=1),
+    )
+    denied = counter(
+        counters.DENIED,
+        "requests refused, not counting those that wait; in bargaining, rejected offers",
+        row=Row("denied", place=5),
+    )
+    deadlocks = counter(
+        notes.Deadlock,
+        "deadlocks that have formed, whether or not a process detected them",
+        row=Row("deadlocks", place=2),
+    )
+    aborted = counter(counters.VICTIMS, "jobs aborted to break a deadlock", row=Row("aborted", place=3))
     waiting_p95 = percentile(
-        "waiting",
+        counters.WAITING.name,
         0.95,
         "95th percentile of the time from a request to a grant, including retries",
         open_arrivals=open_arrivals,
+        row=Row("waiting p95", place=4),
     )
 
-    @metric(cumulative=True)
+    @metric(cumulative=True, row=Row("fairness", place=6))
     def fairness(self, sim: NegotiationRun) -> float | None:
         """fairness index (Jain) of the total granted to each process; with demands, of the amounts held now"""
         if self.params.mode == "bargaining":
@@ -164,22 +177,31 @@ class NegotiationMetrics(Scenario):
         received = sim.meters.tables.get("received", {})
         return jain_index([received.get(process, (0,))[0] for process in requested])
 
-    @metric(is_share=True, theory="(1 − δ₂) / (1 − δ₁δ₂)")
+    @metric(is_share=True, theory="(1 − δ₂) / (1 − δ₁δ₂)", row=Row("share of a"))
     def proposer_share(self, sim: NegotiationRun) -> float | None:
         """the first proposer's share in the latest agreement"""
-        return sim.meters.gauges.get("proposer share")
+        return counters.PROPOSER_SHARE.value(sim, None)
 
-    @metric(theory="1")
+    @metric(theory="1", row=Row("rounds"))
     def rounds(self, sim: NegotiationRun) -> int | None:
         """offers that the latest agreement took"""
-        return int(sim.meters.gauges["rounds"]) if "rounds" in sim.meters.gauges else None
+        rounds = counters.ROUNDS.value(sim, None)
+        return None if rounds is None else int(rounds)
 
-    done = counter(notes.Finished, "jobs, meals or deals completed", counts_operations=True)
-    counter_offers = counter(notes.CounterOffered, "counter-offers made")
-    deferred = counter(notes.Deferred, "requests that the banker delayed because they were available but unsafe")
-    leases_expired = counter(notes.LeaseExpired, "expired leases that freed resources")
+    done = counter(
+        counters.FINISHED, "jobs, meals or deals completed", counts_operations=True, row=Row("jobs done", place=7)
+    )
+    counter_offers = counter(counters.COUNTER_OFFERS, "counter-offers made", row=Row("counteroffers", place=8))
+    deferred = counter(
+        notes.Deferred,
+        "requests that the banker delayed because they were available but unsafe",
+        row=Row("deferred", place=10),
+    )
+    leases_expired = counter(
+        counters.EXPIRED_LEASES, "expired leases that freed resources", row=Row("expiries", place=9)
+    )
 
-    @metric()
+    @metric(row=Row("safe orders", place=11))
     def safe_orders(self, sim: NegotiationRun) -> int | None:
         """orders in which the processes can all finish; for the banker with up to 10 demands"""
         return _safe_orders(sim) if self.params.has_demands and self.params.policy == "banker" else None

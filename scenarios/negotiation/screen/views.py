@@ -35,6 +35,7 @@ from scenarios.negotiation.protocol.notes import CounterOffered
 from scenarios.negotiation.protocol.owner import Owner
 from scenarios.negotiation.protocol.process import Process
 from scenarios.negotiation.protocol.table import Session
+from scenarios.negotiation.queries import counters
 from scenarios.negotiation.queries.run import NegotiationRun
 from scenarios.negotiation.queries.wait_for import awaited, blocked_by, current_deadlocks, deadlocked, strong_components
 from scenarios.negotiation.screen.bargaining_views import bargainer_row
@@ -311,7 +312,7 @@ def _summary(sim: NegotiationRun, activity: str, job: str) -> Headline:
     processes = running(sim, Process)
     active, waiting = sum([bool(one.speed) for one in processes]), sum([bool(one.pending) for one in processes])
     counts = f"{active} {activity}, {waiting} waiting"
-    progress = f"{counts} · {plural(sim.meters.value('finished'), job)} done"
+    progress = f"{counts} · {plural(counters.FINISHED.value(sim), job)} done"
     offer = _latest_counter_offer(sim)
     return Headline((f"{progress} · {offer}", progress, counts) if offer else (progress, counts), "dim", SUMMARY_RANK)
 
