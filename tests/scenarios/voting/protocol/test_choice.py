@@ -3,29 +3,15 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
-from itertools import combinations, islice, pairwise, permutations, product
+from itertools import combinations, islice, pairwise, permutations
 
 import pytest
 
 from engine.base.streams import Stream
-from scenarios.voting.checks.manipulation import find_manipulation, is_manipulable
-from scenarios.voting.checks.theory import GUILBAUD_LIMIT, MAX_EXACT_VOTERS, paradox_probability, quorum_availability
-from scenarios.voting.protocol.ballots import parse_ballots
 from scenarios.voting.protocol.choice import cultures, rules
 from scenarios.voting.protocol.choice.delegation import resolve_delegations
-from scenarios.voting.protocol.choice.profiles import Profile, prefers, ranked_names, strict_ranking
-
-
-def profile(text: str, candidates: str = "ABC") -> Profile:
-    return Profile(candidates, parse_ballots(text).votes)
-
-
-def random_profiles(count: int, candidates: str = "ABCD") -> Iterator[Profile]:
-    rng = Stream(1, "profiles")
-    for _ in range(count):
-        rankings = islice(cultures.impartial(candidates, rng), rng.between(2, 9))
-        yield Profile(candidates, [(ranking, rng.between(1, 3)) for ranking in rankings])
+from scenarios.voting.protocol.choice.profiles import ranked_names, strict_ranking
+from tests.scenarios.voting.support import profile, random_profiles
 
 
 def test_kemeny_elects_the_top_of_the_best_order() -> None:
@@ -67,33 +53,6 @@ def test_ties_and_short_ballots_count_as_stated(rule: str, votes: str, scores: o
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("name", rules.PREFERENTIAL)
-def test_the_search_for_a_manipulation_misses_none(name: str) -> None:
-    rule = rules.RULES[name]
-    answers = set()
-    ballots = [*map(strict_ranking, permutations("ABCD"))]
-    if name == "approval":
-        ballots = [(some,) for size in range(1, 5) for some in combinations("ABCD", size)]
-    for election in random_profiles(25):
-        voters = list(election.votes.items())
-        winner = str(rule(election).winner)
-        gains = any(
-            prefers(sincere, str(rule(Profile("ABCD", [*voters, (sincere, -weight), (ballot, weight)])).winner), winner)
-            for (sincere, weight), ballot in product(voters, ballots)
-        )
-        assert is_manipulable(rule, election, voters) == gains
-        answers.add(gains)
-    assert answers == {True, False}
-
-
-def test_with_many_candidates_a_coalition_still_compromises() -> None:
-    votes = profile("A:4; B:3; C>B:2", "ABCDEF")
-    plan = find_manipulation(rules.plurality, votes, parse_ballots("C>B:2").votes)
-    assert plan is not None and ranked_names(plan.ballot)[::5] == ["B", "A"]
-    assert is_manipulable(rules.plurality, votes, votes.votes.items()) is None
-
-
-@pytest.mark.integration
 def test_mallows_halves_the_chance_of_a_ranking_with_each_swapped_pair() -> None:
     drawn = Counter(islice(cultures.mallows("ABC", Stream(1, ""), 0.5), 10_500))
     for order in permutations("ABC"):
@@ -108,19 +67,6 @@ def test_single_peaked_rankings_grow_outwards_from_their_peak() -> None:
 
 def test_the_spatial_culture_has_at_most_eighteen_orders_of_four_candidates() -> None:
     assert 7 < len(set(islice(cultures.spatial("ABCD", Stream(1, "")), 2_000))) <= 18
-
-
-@pytest.mark.parametrize("voters", [2, 3, 4])
-def test_the_chance_of_the_paradox_is_its_share_of_all_profiles(voters: int) -> None:
-    every = product([(strict_ranking(order), 1) for order in permutations("ABC")], repeat=voters)
-    without = sum(rules.condorcet_winner(Profile("ABC", votes)) is None for votes in every)
-    assert paradox_probability(voters) == without / 6**voters
-
-
-@pytest.mark.integration
-def test_the_formulas_give_the_published_values() -> None:
-    assert paradox_probability(MAX_EXACT_VOTERS) == pytest.approx(GUILBAUD_LIMIT, abs=0.001)
-    assert quorum_availability(5, 3, 0.9) == pytest.approx(0.99144)
 
 
 def test_delegations_end_at_a_voter_in_a_cycle_or_nowhere() -> None:
