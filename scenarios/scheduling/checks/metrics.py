@@ -67,7 +67,7 @@ class SchedulingMetrics(Scenario):
         row=Row("done"),
     )
 
-    @metric(unit="tasks", theory="none for a schedulable set of periodic tasks", cumulative=True, row=Row("late tasks"))
+    @metric(unit="tasks", theory="none for a schedulable set of periodic tasks", cumulative=True, row=Row("missed"))
     def missed_deadlines(self, sim: SchedulingRun) -> int:
         """tasks that were completed late, or are unfinished after their deadline"""
         return counters.LATE.value(sim) + cluster.overdue(sim)
