@@ -1,1 +1,1 @@
-"""Invariants, metrics, theory and Byzantine behaviours."""
+"""Invariants, metrics, theory, recommendations and Byzantine behaviours."""

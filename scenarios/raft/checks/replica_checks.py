@@ -18,6 +18,7 @@ from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Answered, Asked
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.cluster import current_leader, last_entry, servers
+from scenarios.raft.queries.counters import COMMITTED
 from scenarios.raft.queries.run import RaftRun
 
 # To keep long fault-free runs fast, they check all of the first entries, and then only a sample.
@@ -149,7 +150,7 @@ def record_answer(sim: RaftRun, sender: int) -> None:
 def check_response(sim: RaftRun, noted: Noted[Asked | Answered], memory: dict[Any, Any]) -> str:
     """Compare the entries behind a response with those that were committed before its request (thesis §6.4)."""
     if isinstance(noted.data, Asked):
-        memory[noted.agent] = sim.meters.value("committed")
+        memory[noted.agent] = COMMITTED.value(sim)
         return NOT_CHECKED
     delivery = sim.trace.ring.at(noted.index)
     assert delivery is not None

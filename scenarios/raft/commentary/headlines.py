@@ -24,9 +24,9 @@ from scenarios.raft.queries.cluster import (
     servers,
     slow_network_advice,
     supporters,
+    vote_counts,
 )
 from scenarios.raft.queries.run import RaftRun
-from scenarios.raft.screen.views import vote_counts
 
 TOO_MANY_CANDIDATES = 6  # With this many at once, nearly every vote is split.
 NO_QUORUM_RANK = 52

@@ -1,68 +1,25 @@
-"""The clients, commands and metrics of the replicated key-value store.
-
-`engine/checkers` checks the clients' histories for consistency.
-"""
+"""A client of the replicated key-value store, with the messages and notes of its requests (§8)."""
 
 from __future__ import annotations
 
 from collections.abc import Hashable
-from operator import methodcaller
-from typing import Annotated, Any, ClassVar
+from typing import Any, ClassVar
 
-from engine.base.duration import SECOND, seconds
-from engine.base.errors import CommandError
-from engine.base.plural import abbreviate_list
+from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
-from engine.declarations.decorators import arg, command, hears, live_metric, liveness, metric, one_of
 from engine.declarations.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
-from engine.declarations.ignored_params import Ignored
 from engine.declarations.item_roles import CreatesItem, ImpliesNote
 from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId, Note
-from engine.declarations.params import NetworkParams, param
-from engine.declarations.scenario import Scenario
-from engine.declarations.work import Harm, Work
 from engine.protocols.store import Command, Outcome
 from engine.protocols.workload import MIN_RATE_PER_S, part_of
-from engine.runtime.trace.trace import Noted
 from scenarios.raft.protocol import former_names
-from scenarios.raft.queries.run import RaftRun
+from scenarios.raft.protocol.params import RaftParams
 
 NOBODY = -1
-TIMEOUT_MESSAGE_DELAYS = 8  # the minimum request timeout, in one-way delays
-MIN_TIMEOUT_US = 1000
-STALL_TIMEOUTS = 4  # of a client; they cover an election with several split votes
-OVERDUE_TIMEOUTS = 12  # A request that is pending for this many timeouts is overdue.
 CAS_SHARE = 0.25  # of all writes
 OWN_REQUEST = "request {serial} of {who}"
-CLIENT_ARGUMENT = arg("agent", "sends one request at a time")
-
-
-class StoreParams(NetworkParams, frozen=True, kw_only=True):
-    """The client workload."""
-
-    clients: Annotated[int, param("number of clients", low=1, high=1_000)] = 2
-    requests: Annotated[
-        int, param("total client requests after which the run ends; 0: no limit", low=0, high=10_000_000)
-    ] = 0
-    rate: Annotated[
-        float,
-        param(
-            "requests per second per client, one at a time; with 0, clients send only on command",
-            low=0.0,
-            high=100_000.0,
-        ),
-    ] = 4.0
-    keys: Annotated[int, param("number of keys that clients read and write", low=1, high=100_000)] = 3
-    write_share: Annotated[float, param("share of requests that are writes", low=0.0, high=1.0)] = 0.5
-
-    ignored_params: ClassVar[tuple[Ignored, ...]] = (Ignored("keys", "write_share", when={"rate": 0.0}),)
-
-    @property
-    def request_timeout(self) -> int:
-        """The time in µs after which a client retries a request."""
-        return max(MIN_TIMEOUT_US, TIMEOUT_MESSAGE_DELAYS * round(self.latency * SECOND))
 
 
 @called("request", item="{.command.serial}")
@@ -244,7 +201,7 @@ class Client(Agent):
         formats={"agent": "leader", "time": "issued_at arrivals", "duration": "request_timeout waited"},
     )
 
-    def __init__(self, params: StoreParams) -> None:
+    def __init__(self, params: RaftParams) -> None:
         self.params = params
         self.request_timeout = params.request_timeout
         self.command: Command | None = None  # the pending command
@@ -349,139 +306,3 @@ class Client(Agent):
             self.schedule_next_request()
 
     renamed_attributes = former_names.CLIENT
-
-
-def open_arrivals(sim: RaftRun) -> list[int]:
-    """Return when each request arrived (µs) that a running client has sent or queued."""
-    return [time for client in sim.alive(Client) for time in client.arrivals]
-
-
-def measure_work(sim: RaftRun) -> Work:
-    """Count the requests that were answered, and those that running clients have sent or queued."""
-    clients = [client for client in sim.alive(Client) if client.command is not None]
-    gap = max([client.request_timeout for client in clients], default=0) * STALL_TIMEOUTS / SECOND
-    harms = (Harm("stale read", "returned", sim.meters.value("stale")),)
-    done, why_missed = sim.meters.value("answered"), "the clients sent fewer"
-    oldest = min([client.issued_at for client in clients], default=0)
-    return Work(
-        "request",
-        "answered",
-        done,
-        sum([1 + len(client.backlog) for client in clients]),
-        gap,
-        harms,
-        delay="latency",
-        open_arrivals=open_arrivals,
-        why_missed=why_missed,
-        oldest_arrival=oldest,
-    )
-
-
-class StoreScenario(Scenario):
-    """The base class of scenarios that replicate a key-value store. It declares the client commands and metrics."""
-
-    params: StoreParams
-
-    @hears(Asked)
-    def record_request(self, sim: RaftRun, noted: Noted[Asked]) -> None:
-        """Record the newest version that any client has seen. A read must not return an older one."""
-        if noted.data.call == "read":
-            newest = sim.meters.gauges.get(f"newest {noted.data.key}", 0)
-            sim.meters.gauge(f"oldest allowed {noted.agent}", newest)
-
-    @hears(Answered)
-    def record_response(self, sim: RaftRun, noted: Noted[Answered]) -> None:
-        meters = sim.meters
-        response = noted.data
-        meters.count("answered")
-        meters.tick("answered", noted.time)
-        meters.observe("latency", seconds(noted.time - one_of(Client, sim, noted.agent).arrivals[0]))
-        gauges = meters.gauges
-        if response.call == "read" and response.version < gauges.get(f"oldest allowed {noted.agent}", 0):
-            meters.count("stale")
-        newest = f"newest {response.key}"
-        if response.version > gauges.get(newest, 0):
-            gauges[newest] = response.version
-
-    @metric(unit="/s", cumulative=True)
-    def throughput(self, sim: RaftRun) -> float:
-        """requests answered per second, over the whole run"""
-        return sim.meters.value("answered") / sim.seconds if sim.now else 0.0
-
-    @live_metric(unit="/s", replaces="throughput")
-    def recent_throughput(self, sim: RaftRun) -> float:
-        """requests answered per second"""
-        return sim.meters.rate("answered", sim.now)
-
-    @metric(theory="0 if the store is linearizable", cumulative=True)
-    def reads_stale(self, sim: RaftRun) -> int:
-        """reads that returned an older version than some client had seen before they started"""
-        return sim.meters.value("stale")
-
-    @liveness(work=measure_work)
-    def every_request_is_answered(self, sim: RaftRun) -> str:
-        """every request is eventually answered, once a majority of the servers is connected"""
-        overdue = [
-            client.name
-            for client in sim.alive(Client)
-            if client.command is not None and sim.now - client.issued_at > OVERDUE_TIMEOUTS * client.request_timeout
-        ]
-        if not overdue:
-            return ""
-        problem = f"no response to {abbreviate_list(overdue)} after {OVERDUE_TIMEOUTS} timeouts"
-        cause = self.explain_overdue(sim)
-        return f"{problem}; {cause}" if cause else problem
-
-    def explain_overdue(self, sim: RaftRun) -> str:
-        """Return the likely cause of overdue requests, or an empty string if it is unknown."""
-        return ""
-
-    @property
-    def is_endless(self) -> bool:
-        return not self.params.requests and self.params.rate >= MIN_RATE_PER_S
-
-    def finished(self, sim: RaftRun) -> str:
-        requests = self.params.requests
-        if not requests or sim.meters.value("answered") < requests:
-            return ""
-        if any(client.command for client in sim.alive(Client)):
-            return ""
-        return f"all {sim.meters.value('answered'):,} requests are answered"
-
-    @command("put c-1 tea 5", client=CLIENT_ARGUMENT, key=arg("word", "the key"), value=arg("word", "the value"))
-    def put(self, sim: RaftRun, client: int, key: str, value: str) -> None:
-        """make a client write a value"""
-        _submit(sim, client, "write", key, value, f"write {value} to {key}")
-
-    @command("get c-1 tea", client=CLIENT_ARGUMENT, key=arg("word", "the key"))
-    def get(self, sim: RaftRun, client: int, key: str) -> None:
-        """make a client read a value"""
-        _submit(sim, client, "read", key, None, f"read {key}")
-
-    @command(
-        "cas c-1 tea 5 6",
-        client=CLIENT_ARGUMENT,
-        key=arg("word", "the key"),
-        old=arg("word", "the expected value"),
-        new=arg("word", "the new value"),
-    )
-    def cas(self, sim: RaftRun, client: int, key: str, old: str, new: str) -> None:
-        """make a client compare and set: write the new value only if the key has the expected one"""
-        _submit(sim, client, "cas", key, (old, new), f"change {key} from {old} to {new}")
-
-
-def requests_given(sim: RaftRun, client: Client) -> int:
-    """Count the requests of `client`, including those that wait in its backlog, or for it to thaw."""
-    return client.serial + len(client.backlog) + len(sim.lifecycle.deferred.waiting.get(client.id, ()))
-
-
-def _submit(sim: RaftRun, agent: int, call: str, key: str, argument: Any, action: str) -> None:
-    """Give a request to the client `agent`, and report it in the words of `action`.
-
-    Raise CommandError if that agent is not a client or is down.
-    """
-    client = one_of(Client, sim, agent)
-    if not sim.lifecycle.is_alive(agent):
-        raise CommandError(f"{client.name} cannot send a request: it is down; restart it first")
-    sim.note(agent, Requested(requests_given(sim, client) + 1, action, is_queued=client.command is not None))
-    sim.lifecycle.deferred.run_or_defer(client, methodcaller("submit", call, key, argument))

@@ -6,10 +6,11 @@ from typing import Annotated, Literal
 
 from engine.base.duration import SECOND, brief_duration, parse_range
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
-from engine.declarations.params import param
-from scenarios.raft.protocol.client import StoreParams
+from engine.declarations.params import NetworkParams, param
 
 TIMEOUT_ROUND_TRIPS = 5  # the minimum election timeout to recommend
+TIMEOUT_MESSAGE_DELAYS = 8  # the minimum request timeout, in one-way delays
+MIN_TIMEOUT_US = 1000
 
 
 def timeout_range(minimum: int) -> str:
@@ -21,6 +22,25 @@ def timeout_advice(round_trip: int) -> str:
     """Return the advice to set an election timeout that suits a `round_trip` in µs."""
     suggestion = timeout_range(TIMEOUT_ROUND_TRIPS * round_trip)
     return f"a round trip takes {brief_duration(round_trip)}: rerun with election_timeout={suggestion}"
+
+
+class StoreParams(NetworkParams, frozen=True, kw_only=True):
+    """The client workload."""
+
+    clients: Annotated[int, param("number of clients", low=1, high=1_000)] = 2
+    requests: Annotated[
+        int, param("total client requests after which the run ends; 0: no limit", low=0, high=10_000_000)
+    ] = 0
+    rate: Annotated[
+        float,
+        param(
+            "requests per second per client, one at a time; with 0, clients send only on command",
+            low=0.0,
+            high=100_000.0,
+        ),
+    ] = 4.0
+    keys: Annotated[int, param("number of keys that clients read and write", low=1, high=100_000)] = 3
+    write_share: Annotated[float, param("share of requests that are writes", low=0.0, high=1.0)] = 0.5
 
 
 class RaftParams(StoreParams, frozen=True, kw_only=True):
@@ -55,7 +75,7 @@ class RaftParams(StoreParams, frozen=True, kw_only=True):
     latency: Annotated[float, param("median one-way message delay", unit="s", low=0.0, high=3600.0)] = 0.01
 
     ignored_params = (
-        *StoreParams.ignored_params,
+        Ignored("keys", "write_share", when={"rate": 0.0}),
         UNUSED_TOPOLOGY,
         Ignored("reads", when={"reads": "read-index", "write_share": 1.0}, commands=("get",)),
         Ignored("reads", when={"reads": "read-index", "rate": 0.0}, commands=("get",)),
@@ -78,4 +98,5 @@ class RaftParams(StoreParams, frozen=True, kw_only=True):
     @property
     def request_timeout(self) -> int:
         """The client's retry timeout in µs, which is at least the maximum election timeout."""
-        return max(parse_range(self.election_timeout)[1], super().request_timeout)
+        delays = TIMEOUT_MESSAGE_DELAYS * round(self.latency * SECOND)
+        return max(parse_range(self.election_timeout)[1], delays, MIN_TIMEOUT_US)

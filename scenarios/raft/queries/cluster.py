@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from engine.base.commands.values import Constant, Uniform
+from engine.base.viewdata.main_view import Countdown
 from engine.runtime.topology.latency import FileLatency
 from engine.views.memoize import memoize
+from engine.views.parts.countdowns import timeout_countdown
 from scenarios.raft.protocol.client import NOBODY
+from scenarios.raft.protocol.membership import majority
 from scenarios.raft.protocol.params import timeout_advice
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.run import RaftRun
@@ -38,6 +41,20 @@ def running_candidates(sim: RaftRun) -> list[Server]:
 def leading_candidate(candidates: list[Server]) -> Server:
     """Return the candidate that has the most votes in the highest term."""
     return max(candidates, key=lambda server: (server.term, len(server.votes)))
+
+
+def election_timer(sim: RaftRun, server: Server) -> Countdown | None:
+    """Return the virtual time until `server` starts an election, unless a message resets its timer first."""
+    if not sim.lifecycle.is_alive(server.id) or not server.can_campaign:
+        return None
+    return timeout_countdown(server, "election", server.election_timer_start, server.election_timeout)
+
+
+def vote_counts(sim: RaftRun, server: Server) -> tuple[int, int, int]:
+    """Return the votes granted, rejected and needed; all 0 unless the server is a candidate or pre-candidate."""
+    if not server.raft_state.endswith("candidate") or not sim.lifecycle.is_up(server.id):
+        return 0, 0, 0
+    return len(server.votes), len(server.rejections - server.votes), majority(len(server.members.voters))
 
 
 def last_entry(server: Server) -> tuple[int, int]:

@@ -1,4 +1,4 @@
-"""The present state of a client's request, for the title of its history."""
+"""The clients' open requests, and the present state of one, for the title of its history."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from engine.base.plural import noun_for
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
 from engine.protocols.store import Command
-from scenarios.raft.protocol.client import Client, requests_given
+from scenarios.raft.protocol.client import Client
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.cluster import servers
 from scenarios.raft.queries.run import RaftRun
@@ -57,3 +57,13 @@ def _has_applied(server: Server, client: int, serial: int) -> bool:
     """Return whether `server` has applied the client's latest request, whose entry a snapshot may have replaced."""
     sessions = server.store.sessions
     return client in sessions and sessions[client][0] >= serial
+
+
+def requests_given(sim: RaftRun, client: Client) -> int:
+    """Count the requests of `client`, including those that wait in its backlog, or for it to thaw."""
+    return client.serial + len(client.backlog) + len(sim.lifecycle.deferred.waiting.get(client.id, ()))
+
+
+def open_arrivals(sim: RaftRun) -> list[int]:
+    """Return when each request arrived (µs) that a running client has sent or queued."""
+    return [time for client in sim.alive(Client) for time in client.arrivals]

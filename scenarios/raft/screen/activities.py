@@ -9,8 +9,8 @@ from scenarios.common.silence import is_silent
 from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
+from scenarios.raft.queries.cluster import election_timer, vote_counts
 from scenarios.raft.queries.run import RaftRun
-from scenarios.raft.screen.views import election_timer, vote_counts
 
 LATE_HEARTBEATS = 2  # heartbeat intervals of silence, after which a follower is shown as waiting
 

@@ -24,6 +24,4 @@ def _term(sim: RaftRun) -> int:
     return max([server.term for server in cluster.servers_ever(sim)])
 
 
-SCOREBOARD = ScoreboardSpec(
-    level="requests waiting", margin=_margin, gauges=(PresentCount(("term",), _term),), metrics=("elections",)
-)
+SCOREBOARD = ScoreboardSpec(level="requests waiting", margin=_margin, gauges=(PresentCount(("term",), _term),))

@@ -5,22 +5,21 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view import Countdown, LogRow, Logs, MessageKind, StageView, Words
-from engine.base.viewdata.panes import AgentRow
+from engine.base.viewdata.main_view import LogRow, Logs, MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Column
 from engine.declarations.agent import Agent
 from engine.protocols.store import Command
 from engine.views.faults import side_labels
 from engine.views.messages.traffic import spacetime
-from engine.views.parts.countdowns import timeout_countdown
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.common.fault_bound import bound_warning, byzantine_agents
-from scenarios.raft.checks.metrics import leaders_by_term
 from scenarios.raft.commentary.stories.subject import RaftStory
 from scenarios.raft.protocol.client import NOBODY, Client
-from scenarios.raft.protocol.membership import Membership, majority
+from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.queries.cluster import current_leader, servers
+from scenarios.raft.queries.cluster import current_leader, election_timer, servers, vote_counts
+from scenarios.raft.queries.counters import leaders_by_term
 from scenarios.raft.queries.requests import describe_request
 from scenarios.raft.queries.run import RaftRun
 
@@ -28,6 +27,20 @@ MAX_SHOWN_SERVERS = 24
 MAX_SHOWN_ENTRIES = 96
 MAX_SPACED_SERVERS = 5  # This many fit into a small terminal with two rows each.
 
+COLUMNS = (
+    Column("term", "term", align="right", width=4, help="current term"),
+    Column("log", "log", align="right", width=3, help="index of the last log entry"),
+    Column("commit", "commit", align="right", width=6, help="commit index", is_pinned=True),
+    Column("vote", "vote", width=4, help="the candidate it voted for in this term"),
+    Column("asked", "requests", align="right", width=6, help="requests that the client has issued"),
+)
+KEY_EVENTS = {
+    "elected": "leader elected",
+    "steps-down": "leader stepped down",
+    "overwrites": "entries deleted",
+    "installed": "snapshot installed",
+    "changes": "membership change",
+}
 MESSAGE_KINDS = (
     MessageKind("ask", "▸", "plain"),
     MessageKind("request-vote", "△", "warn"),
@@ -137,13 +150,6 @@ def _log_row(sim: RaftRun, server: Server, leader: Server | None, last_hidden: i
     )
 
 
-def election_timer(sim: RaftRun, server: Server) -> Countdown | None:
-    """Return the virtual time until `server` starts an election, unless a message resets its timer first."""
-    if not sim.lifecycle.is_alive(server.id) or not server.can_campaign:
-        return None
-    return timeout_countdown(server, "election", server.election_timer_start, server.election_timeout)
-
-
 def _server_status(sim: RaftRun, server: Server) -> tuple[str, Tone]:
     """Return the label beside a server's log, and its tone."""
     if stopped := stopped_label(sim, server.id):
@@ -158,13 +164,6 @@ def _server_status(sim: RaftRun, server: Server) -> tuple[str, Tone]:
         return f"term {server.term}", "dim"
     election_term = server.term + 1 if server.raft_state == "pre-candidate" else server.term
     return f"candidate {election_term}", "warn"
-
-
-def vote_counts(sim: RaftRun, server: Server) -> tuple[int, int, int]:
-    """Return the votes granted, rejected and needed; all 0 unless the server is a candidate or pre-candidate."""
-    if not server.raft_state.endswith("candidate") or not sim.lifecycle.is_up(server.id):
-        return 0, 0, 0
-    return len(server.votes), len(server.rejections - server.votes), majority(len(server.members.voters))
 
 
 def _membership_change(sim: RaftRun, leader: Server | None) -> str:

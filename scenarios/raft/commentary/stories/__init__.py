@@ -8,13 +8,13 @@ from engine.base.plural import abbreviate_list
 from engine.declarations.stories import Story, Trigger
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from scenarios.raft.checks.metrics import leaders_by_term
 from scenarios.raft.commentary.stories.elections import Election, LeaderCrash, LeaderCutOff
 from scenarios.raft.commentary.stories.followers import FollowerLoss, Rejoin
 from scenarios.raft.commentary.stories.outages import NoMajority, SlowNetwork
 from scenarios.raft.commentary.stories.subject import could_win, server_of
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
+from scenarios.raft.queries.counters import leaders_by_term
 from scenarios.raft.queries.run import RaftRun
 
 _MAJORITY_FAULTS = (FaultKind.CRASH, FaultKind.FREEZE, FaultKind.PARTITION)

@@ -8,7 +8,6 @@ from engine.base.duration import format_span
 from engine.declarations.stories import StoryStop, stage
 from engine.runtime.trace.trace import Noted
 from scenarios.common.planned_story import fitting_brief
-from scenarios.raft.checks.metrics import leaders_by_term
 from scenarios.raft.commentary.stories.subject import (
     RaftStory,
     awaits_acks,
@@ -24,6 +23,7 @@ from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
+from scenarios.raft.queries.counters import leaders_by_term
 from scenarios.raft.queries.run import RaftRun
 
 STALE_REQUEST_TIMEOUTS = 3  # election timeouts for which a story waits for a client to reach the old leader

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.declarations.stories import StoryStop, stage
-from scenarios.raft.checks.metrics import outage_start
 from scenarios.raft.commentary.stories.subject import (
     RaftStory,
     awaits_acks,
@@ -18,6 +17,7 @@ from scenarios.raft.commentary.stories.subject import (
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
+from scenarios.raft.queries.counters import COMMITTED, outage_start
 from scenarios.raft.queries.run import RaftRun
 
 OBSERVED_TIMEOUTS = 2  # election timeouts for which a story watches an outage before its last stop
@@ -39,10 +39,10 @@ class Outage(RaftStory):
 
     def follow(self, sim: RaftRun) -> None:
         if not self.is_stalled(sim):
-            self.committed, self.stalled_since = sim.meters.value("committed"), sim.now
+            self.committed, self.stalled_since = COMMITTED.value(sim), sim.now
 
     def is_stalled(self, sim: RaftRun) -> bool:
-        return sim.meters.value("committed") == self.committed
+        return COMMITTED.value(sim) == self.committed
 
     def conclude_outage(self, sim: RaftRun, reason: str) -> StoryStop:
         duration = format_span(sim.now - self.stalled_since)

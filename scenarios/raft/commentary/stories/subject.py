@@ -8,12 +8,12 @@ from engine.declarations.decorators import one_of
 from engine.declarations.stories import StoryStop
 from engine.runtime.trace.trace import Noted
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
-from scenarios.raft.checks.metrics import leaders_by_term
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.membership import majority
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
+from scenarios.raft.queries.counters import COMMITTED, leaders_by_term
 from scenarios.raft.queries.run import RaftRun
 
 
@@ -26,7 +26,7 @@ class RaftStory(PlannedStory):
         self.entry = 0
         """The index of the entry that the latest stop is about, or 0."""
         self.entry_label = ""
-        self.committed = sim.meters.value("committed")
+        self.committed = COMMITTED.value(sim)
         """The highest index that was committed at the start."""
 
     def mark_entry(self, index: int, label: str) -> None:

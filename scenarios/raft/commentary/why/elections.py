@@ -28,14 +28,13 @@ from scenarios.common.quorum_reasons import (
     with_exact_label,
 )
 from scenarios.common.reason_facts import arrival, faults_of
-from scenarios.raft.checks.metrics import leaders_by_term
 from scenarios.raft.commentary.why import replication
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
-from scenarios.raft.screen.views import election_timer
+from scenarios.raft.queries.counters import leaders_by_term
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
@@ -89,7 +88,7 @@ def last_contact(evidence: RaftEvidence, server: Server) -> MessageFate | None:
 def follower_timer(evidence: RaftEvidence, server: Server) -> Statement:
     """Give the rule for an election, and say what has last reset the timer of the running `server`."""
     _, reset = _last_reset(evidence, server)
-    timer = election_timer(evidence.sim, server)
+    timer = cluster.election_timer(evidence.sim, server)
     return by_rule(
         timeout_rule(server),
         f"{reset}, and {describe_timer(timer)}." if timer else f"{reset}.",

@@ -9,14 +9,13 @@ from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import running
 from scenarios.common.quorum_reasons import delivered, describe_absence, has, own_notes, troubled
-from scenarios.raft.checks.metrics import outage_start
 from scenarios.raft.commentary.why import elections, replication
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
-from scenarios.raft.screen.views import election_timer
+from scenarios.raft.queries.counters import outage_start
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
@@ -74,7 +73,7 @@ def no_leader(evidence: RaftEvidence, stopped: int = NOBODY) -> Points:
 
 def next_election(evidence: RaftEvidence, followers: list[Server]) -> Points:
     """Give the rule for an election, with the one of the `followers` whose timer has the least time left."""
-    timers = [(timer.remaining, one.id) for one in followers if (timer := election_timer(evidence.sim, one))]
+    timers = [(timer.remaining, one.id) for one in followers if (timer := cluster.election_timer(evidence.sim, one))]
     if timers:
         yield elections.follower_timer(evidence, one_of(Server, evidence.sim, min(timers)[1]))
 

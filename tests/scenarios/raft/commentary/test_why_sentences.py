@@ -19,7 +19,6 @@ from scenarios.raft.commentary.why.hooks import REASONS
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import Answered, Asked
 from scenarios.raft.queries import cluster
-from scenarios.raft.screen.views import election_timer
 from tests.scenarios.raft.why_rules_support import about_agent
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, moment_when, notes_of
@@ -208,7 +207,7 @@ def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
 
 def test_the_followers_of_a_crashed_leader_have_their_last_contact_and_their_timers():
     moment = moment_at("leader down", After(Asked, plus=0.15, count=2))
-    left = {one.name: election_timer(moment.sim, one).remaining for one in cluster.servers(moment.sim)[1:]}
+    left = {one.name: cluster.election_timer(moment.sim, one).remaining for one in cluster.servers(moment.sim)[1:]}
     for name, point in (("s2", moment.agent("s2").points[0]), (min(left, key=left.get), moment.agent("s1").points[1])):
         timer = format_remaining(left[name])
         assert point == f"{TIMEOUT_RULE} {name} last heard from s1 at t=0.48s, and its timer has {timer} left."
