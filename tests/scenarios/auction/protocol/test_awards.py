@@ -8,6 +8,8 @@ from engine.base.duration import SECOND
 from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.manager.contract_net import LEASE_TIMER
 from scenarios.auction.protocol.messages import ROUNDS_PER_TERM
+from swarmscope import simulate
+from tests.scenarios.auction.small_market import MARKET
 from tests.scenarios.auction.support import TASK, announced_task, awarded_task
 from tests.support.handlers import expire, notes_of, receive, set_time, timer_delay, types_of
 
@@ -241,3 +243,40 @@ def test_a_returned_task_is_announced_at_once_without_the_weights_of_its_last_ro
     record.next_round_at, record.trust = 10 * SECOND, {winner: 0.5}
     assert types_of(receive(manager, winner, messages.Result("x", 0, record.round, "it failed"))) == [messages.Call] * 2
     assert not record.trust
+
+
+def renew_leadership(manager) -> list:
+    """Deliver the ack of a heartbeat that `manager` has just sent, and return its replies."""
+    return receive(manager, manager.leadership.partner, messages.HeartbeatAck(0, 1, manager.ctx.steady))
+
+
+def test_an_award_is_resent_when_a_lapsed_leadership_lease_returns() -> None:
+    manager, record, (winner, _) = awarded_task()
+    manager.leadership.lease_expiry = 0
+    assert expire(manager, ("send award", "x")) == []
+    assert types_of(renew_leadership(manager)) == [messages.Award]
+    assert types_of(expire(manager, ("send award", "x"))) == [messages.Award]
+    receive(manager, winner, report(record))
+    manager.leadership.lease_expiry = 0
+    assert renew_leadership(manager) == []
+
+
+def test_a_lapse_between_two_resends_adds_none() -> None:
+    manager, _, _ = awarded_task()
+    manager.leadership.lease_expiry = 0
+    assert renew_leadership(manager) == []
+
+
+@pytest.mark.integration
+def test_a_winner_keeps_its_task_and_its_trust_if_the_lease_lapses_while_its_award_is_lost() -> None:
+    script = (
+        "at 1s partition m-1 | s-1,w-1",  # the lease of the last acked heartbeat ends at 2.5 s
+        "at 2.1s announce m-1 1 weld",
+        "at 2.17s partition m-1 > c-01",  # after the announcement, and before the award
+        "at 2.49s heal",
+    )
+    params = {**MARKET, "latency": 0.05, "window": 0.35}
+    sim = simulate("auction", params=params, script="\n".join(script), seed=1, until=12)
+    manager = sim.agents[sim.ids["m-1"]]
+    assert [sim.names[record.winner] for record in manager.tasks.values()] == ["c-01"]
+    assert [sim.metrics()[name] for name in ("tasks_done", "leases_lost", "takeovers")] == [1, 0, 0]
