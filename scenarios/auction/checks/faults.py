@@ -9,6 +9,7 @@ from engine.declarations.misbehaviour import Misbehaviour, report_action, world_
 from scenarios.auction.protocol import messages
 from scenarios.auction.protocol.contractor import Job
 from scenarios.auction.protocol.params import CAPABILITIES
+from scenarios.auction.protocol.pricing import PRICE_RULES
 from scenarios.auction.protocol.trader import TASKS_PER_SLOT
 from scenarios.auction.queries import counters
 
@@ -151,7 +152,7 @@ class Shill(Misbehaviour):
         if not isinstance(message, messages.Award):
             return message
         record = agent.tasks[message.task]
-        if record.rule != "second-price":
+        if not record.rule or not PRICE_RULES[record.rule].hides_price_source:
             return message
         if difference := abs(record.price - record.bids[to].amount):
             counters.SHILLED_AWARDS.add(world_of(agent))

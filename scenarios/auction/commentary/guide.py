@@ -14,6 +14,7 @@ from scenarios.auction.commentary.stories.managers import Failover
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.reputation import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST
 from scenarios.auction.protocol.params import AuctionParams
+from scenarios.auction.protocol.ranking import PROCUREMENT
 from scenarios.auction.queries.run import AuctionRun
 from scenarios.common.agent_names import names_of
 
@@ -37,7 +38,8 @@ GUIDE = Guide(
         "After a crash or a cheat, the timeline follows the task that the status line speaks of. That task has its "
         "own colour, and the bids on the right are those of its latest round.\n\n"
         f"Each failed award multiplies the manager's trust in the contractor by {FAILURE_TRUST_FACTOR:g}. The manager "
-        f"divides each bid by that trust, so at 50% a bid of 1.27 counts as 2.54. Below {MIN_TRUST:.0%}, the "
+        f"{PROCUREMENT.weight_verb} each bid by that trust, so at 50% a bid of 1.27 counts as "
+        f"{PROCUREMENT.weighted(1.27, 0.5):.2f}. Below {MIN_TRUST:.0%}, the "
         f"contractor is `barred`: the manager ignores its bids for {BAR_LEASES} lease periods. Under second price, a "
         "lone bidder gets the ceiling, which is the most that the manager pays for the task."
     ),

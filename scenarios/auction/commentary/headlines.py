@@ -13,6 +13,7 @@ from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
 from scenarios.auction.commentary.why import attacks, leadership, status
 from scenarios.auction.protocol.contractor import Contractor
+from scenarios.auction.protocol.leases import MAJORITY, VOTERS
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.queries import counters, waiting
 from scenarios.auction.queries.run import AuctionRun
@@ -75,7 +76,7 @@ def _no_leader_texts(sim: AuctionRun, managers: list[Manager]) -> tuple[str, ...
         brief = f"Leader {holder.name} cannot renew its lease"
     running = [one for one in managers if sim.lifecycle.is_up(one.id)]
     if not any(waiting.has_majority(sim, one) for one in running):
-        return f"{brief}: no manager can get 2 of the 3 votes", brief
+        return f"{brief}: no manager can get {MAJORITY} of the {VOTERS} votes", brief
     if late := waiting.renewing_manager(sim, managers):
         return f"{brief}: {late.name} got no ack in time to renew its lease", brief
     return status_texts(brief, waiting.failover_wait(sim, managers))

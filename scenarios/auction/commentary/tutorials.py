@@ -1,9 +1,15 @@
 """Tutorials for the auction scenario."""
 
+from engine.base.duration import seconds
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
-from scenarios.auction.protocol.manager.contract_net import OVERDUE_FACTOR
+from scenarios.auction.protocol.leases import OVERDUE_FACTOR
 from scenarios.auction.protocol.manager.reputation import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST
+from scenarios.auction.protocol.params import AuctionParams
+from scenarios.auction.protocol.ranking import PROCUREMENT
+
+TASK_LEASE_S = seconds(AuctionParams().task_lease.length)
+LEADERSHIP_LEASE = AuctionParams().leadership_lease
 
 WINNERS_CRASH = Experiment(
     name="winners-crash",
@@ -22,11 +28,11 @@ WINNERS_CRASH = Experiment(
     steps=(
         Step(
             goal="award a task",
-            text="The manager m-1 announces task t-01, and the contractors bid their cost. The lowest bid wins.",
+            text=f"The manager m-1 announces task t-01, and the contractors bid their cost. {PROCUREMENT.describe()}.",
             when="began",
             seen=(
-                "{who} has started work. It holds a lease: the task is its own for 3 s, and each progress report "
-                "renews that."
+                f"{{who}} has started work. It holds a lease: the task is its own for {TASK_LEASE_S:g} s, and each "
+                "progress report renews that."
             ),
         ),
         Step(
@@ -67,8 +73,9 @@ STANDBY = Experiment(
     name="standby",
     title="The manager crashes",
     watch=(
-        "The manager crashes at 4 s. Its standby misses the heartbeats, checks with the witness, and takes over 2 s "
-        "later. It asks the contractors which tasks they hold and renews those leases. Other old tasks wait until "
+        "The manager crashes at 4 s. Its standby misses the heartbeats, checks with the witness, and takes over "
+        f"{seconds(LEADERSHIP_LEASE.silence_before_vote):g} s later. It asks the contractors which tasks they hold and "
+        "renews those leases. Other old tasks wait until "
         "every earlier lease must have expired, while new tasks are awarded at once. When the old manager restarts at "
         "14 s, it becomes the standby."
     ),
@@ -79,7 +86,10 @@ STANDBY = Experiment(
     steps=(
         Step(
             goal="the manager awards tasks",
-            text="The manager m-1 awards each task to the lowest bidder. The standby s-1 keeps a copy of its state.",
+            text=(
+                f"The manager m-1 awards each task to the {PROCUREMENT.best} bidder. The standby s-1 keeps a copy of "
+                "its state."
+            ),
             when="awarded 3 times",
             seen="m-1 has awarded 3 tasks. Twice a second, it sends a heartbeat to s-1 and to the witness w-1.",
         ),
@@ -140,7 +150,10 @@ TWO_MANAGERS = Experiment(
             goal="the manager awards tasks",
             text="m-1 may award tasks only while the standby s-1 or the witness w-1 acknowledges its heartbeats.",
             when="awarded 3 times",
-            seen="They answer twice a second. Each answer gives m-1 a lease, the right to act as manager for 2 s.",
+            seen=(
+                "They answer twice a second. Each answer gives m-1 a lease, the right to act as manager for "
+                f"{seconds(LEADERSHIP_LEASE.length):g} s."
+            ),
             look="messages",
         ),
         Step(
@@ -435,7 +448,7 @@ DEFAULTER = Experiment(
         ),
         Step(
             goal="it wins a task",
-            text="The lowest bid wins the task.",
+            text=f"{PROCUREMENT.describe()} the task.",
             when="c-01 began",
             seen="{who} won {task} with the lowest bid.",
         ),

@@ -12,10 +12,11 @@ from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory, unfinished_award
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.contractor import Contractor
+from scenarios.auction.protocol.leases import OVERDUE_FACTOR
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.award_text import RoundReasons, format_trust
-from scenarios.auction.protocol.manager.contract_net import OVERDUE_FACTOR
+from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR, MIN_TRUST
+from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
 
@@ -167,27 +168,31 @@ class Cheat(TaskStory):
         manager = one_of(Manager, sim, award.agent)
         record = manager.tasks[award.data.task]
         bid, reasons = record.bids.get(self.cheat), RoundReasons(record, sim.params, sim.name_of)
-        if bid is None or not reasons.has_winner or record.winner == self.cheat or bid.amount > award.data.best:
+        ranking = sim.params.ranking
+        if bid is None or not reasons.has_winner or record.winner == self.cheat:
+            return None
+        if ranking.prefers(award.data.best, bid.amount):
             return None
         task, winner = record.task.id, sim.names[record.winner]
-        lowest = f"{self.name} bids lowest for {task}, {bid.amount:.2f}"
+        best = f"{self.name} bids {ranking.best} for {task}, {bid.amount:.2f}"
         win = f"{winner} wins with {reasons.amount(record.winner):.2f}."
         if self.cheat in manager.reputation.barred and reasons.is_ignored(self.cheat):
             trust = format_trust(manager.reputation.trust[self.cheat])
             return StoryStop(
-                f"{lowest}. But failed awards have cut its trust to {trust}, and below {MIN_TRUST:.0%} "
+                f"{best}. But failed awards have cut its trust to {trust}, and below {MIN_TRUST:.0%} "
                 f"{manager.name} ignores its bids. {win}",
-                f"{self.name} bids lowest for {task}, but is barred at {trust} trust. {winner} wins.",
+                f"{self.name} bids {ranking.best} for {task}, but is barred at {trust} trust. {winner} wins.",
                 award,
             )
         if self.cheat not in record.trust:
             return None
         trust = format_trust(record.trust[self.cheat])
-        counted = f"{bid.amount / record.trust[self.cheat]:.2f}"
+        counted = f"{ranking.weighted(bid.amount, record.trust[self.cheat]):.2f}"
         return StoryStop(
-            f"{lowest}. But {manager.name} divides the bid by its trust in {self.name}, {trust}, "
+            f"{best}. But {manager.name} {ranking.weight_verb} the bid by its trust in {self.name}, {trust}, "
             f"so it counts as {counted}. {win}",
-            f"{self.name} bids lowest, but {bid.amount:.2f} ÷ {trust} trust = {counted}. {winner} wins {task}.",
+            f"{self.name} bids {ranking.best}, but {bid.amount:.2f} {ranking.weight_sign} {trust} trust = {counted}. "
+            f"{winner} wins {task}.",
             award,
         )
 

@@ -10,6 +10,7 @@ from scenarios.auction.commentary.stories.contractors import ContractorRestart, 
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, unfinished_award
 from scenarios.auction.commentary.stories.managers import Failover, NoMajority, VoterCrash, VoterRestart
 from scenarios.auction.protocol.contractor import Contractor
+from scenarios.auction.protocol.leases import MAJORITY
 from scenarios.auction.protocol.witness import WITNESS_NAME
 from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
@@ -67,7 +68,7 @@ def _voter_story(sim: AuctionRun, agents: list[int], *, is_repair: bool) -> Stor
     if len(managers) != 2 or not set(agents) <= set(voters) or sim.fault_log.spans.active(*_UNTOLD_CAUSES):
         return None
     running = [voter for voter in voters if sim.lifecycle.is_up(voter)]
-    if len(running) < NoMajority.MAJORITY:
+    if len(running) < MAJORITY:
         return NoMajority(sim, len(running), len(voters))
     leader = waiting.renewing_manager(sim, managers)
     if leader is None:

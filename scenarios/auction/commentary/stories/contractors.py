@@ -9,8 +9,8 @@ from engine.declarations.stories import Stage, Story, StoryStop, stage
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory
 from scenarios.auction.protocol import notes
-from scenarios.auction.protocol.manager.award_text import format_trust
 from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR
+from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
 

@@ -13,8 +13,9 @@ from engine.runtime.trace.trace import Noted
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory
 from scenarios.auction.protocol import notes
+from scenarios.auction.protocol.leases import MAJORITY, VOTERS
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.award_text import format_trust
+from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
 
@@ -87,10 +88,11 @@ class Failover(TaskStory):
             return None
         self.leader, voter = sim.names[takeover.agent], cluster.voter(sim, grant[SOURCE])
         self._uncopied_trust = _uncopied_trust(sim, self.voter)  # a copy may have been in flight at the crash
-        lease = format_span(voter.leadership_lease)
+        lease = format_span(voter.voter.leadership_lease(voter.ctx).silence_before_vote)
         return StoryStop(
             f"{self.leader} hears no heartbeat, and asks for votes. {_describe_role(sim, voter.id)} has heard none for "
-            f"{lease}, so it votes yes. With that vote and its own, 2 of 3, {self.leader} takes over.",
+            f"{lease}, so it votes yes. With that vote and its own, {MAJORITY} of {VOTERS}, "
+            f"{self.leader} takes over.",
             f"No heartbeat for {lease}: {self.leader} takes over, with its own vote and {voter.name}'s.",
             takeover,
         )
@@ -189,9 +191,10 @@ class VoterCrash(Story):
         other = next(sim.names[voter] for voter in leader.leadership.voters if voter != self.voter)
         crash = f"{_describe_role(sim, self.voter)} crashes."
         return StoryStop(
-            f"{crash} {leader.name} and {other} are still 2 of the 3 voters, so the acks of {other} renew the "
+            f"{crash} {leader.name} and {other} are still {MAJORITY} of the {VOTERS} voters, "
+            f"so the acks of {other} renew the "
             f"leadership lease. If {leader.name} fails too, no manager can take over.",
-            f"{crash} {leader.name} still has 2 of 3 votes, with {other}.",
+            f"{crash} {leader.name} still has {MAJORITY} of {VOTERS} votes, with {other}.",
         )
 
     @stage("Wait for a payment", "The manager paid for no task")
@@ -250,14 +253,12 @@ class VoterRestart(Story):
 class NoMajority(Story):
     """Too few voters of a market run to elect a leader, or to renew its lease."""
 
-    MAJORITY = 2
-
     def __init__(self, sim: AuctionRun, running: int, voters: int) -> None:
         super().__init__(sim)
         self._count = f"Only {running} of {voters} voters runs" if running else f"None of the {voters} voters runs"
 
     def open(self, sim: AuctionRun) -> StoryStop:
-        rule = f"{self._count}. A leader needs {self.MAJORITY} votes"
+        rule = f"{self._count}. A leader needs {MAJORITY} votes"
         return StoryStop(
             f"{rule} to win or renew its lease, and no task is awarded without that lease.",
             f"{rule} to award tasks.",

@@ -7,9 +7,11 @@ from engine.base.plural import join_with_and
 from engine.declarations.stories import StoryStop
 from scenarios.auction.commentary.stories.followed_task import FollowedTask
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.award_text import RoundReasons, format_trust
+from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.records import TaskRecord
 from scenarios.auction.protocol.manager.reputation import MIN_TRUST
+from scenarios.auction.protocol.pricing import PRICE_RULES
+from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
 from scenarios.auction.queries.tally import TaskTally
@@ -30,7 +32,8 @@ def how_won(sim: AuctionRun, record: TaskRecord) -> str:
         price = f"No rival sets the price, so it is the ceiling, {record.price:.2f}."
         return f"{winner} has the only valid bid, {bid}. {price}"
     win = f"has the only valid bid, {bid}" if count == 1 else f"wins with {bid}, the best of {count} bids"
-    article = "the " * (record.price == sim.params.max_price(record.task) and record.rule != "first-price")
+    is_at_limit = record.price == sim.params.price_limit(record.task)
+    article = "the " * (is_at_limit and not PRICE_RULES[record.rule].pays_own_bid)
     return f"{winner} {win}. The price is {article}{reasons.price_source()}."
 
 
@@ -45,9 +48,9 @@ def trust_effect(sim: AuctionRun, manager: Manager, contractor: int) -> tuple[st
         return text, f"{name} ignores its bids: its trust is {percent}."
     if trust >= 1:
         return f"{name} trusts it fully, so its bids count in full.", "Its bids count in full."
-    if sim.current_params.rule == "english":
+    if not PRICE_RULES[sim.current_params.rule].weights_bids:
         return f"Its trust is {percent}, but an English auction does not weight bids.", f"Its trust is {percent}."
-    counted = f"a bid of 1.00 counts as {1 / trust:.2f}"
+    counted = f"a bid of 1.00 counts as {sim.params.ranking.weighted(1.0, trust):.2f}"
     return (
         f"{name}'s trust in {bidder} is {percent}, so {counted}. Each completed task raises the trust, up to 100%.",
         f"At {percent} trust, {counted}.",

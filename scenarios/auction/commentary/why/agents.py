@@ -15,6 +15,8 @@ from scenarios.auction.commentary.why import leadership, leases, rounds, status,
 from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.contractor import Contractor, Job
 from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.pricing import PRICE_RULES
+from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.protocol.trader import Trader
 from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster, waiting
@@ -201,10 +203,10 @@ def _trust(evidence: AuctionEvidence, contractor: Contractor) -> Points:
             yield by_rule(leases.bar_rule(manager), f"{manager.name} bars {contractor.name} until {end}.")
             yield from failures[-1:]
             return
-        if trust < 1 and evidence.sim.current_params.rule != "english":
+        if trust < 1 and PRICE_RULES[evidence.sim.current_params.rule].weights_bids:
             failed = f", after the failed award of {failures[-1].data.task}" if failures else ""
-            facts = f"{manager.name} has a trust of {round(100 * trust, 1):g}% in {contractor.name}{failed}."
-            yield by_rule(rounds.trust_rule(manager.params), facts)
+            facts = f"{manager.name} has a trust of {format_trust(trust)} in {contractor.name}{failed}."
+            yield by_rule(manager.params.ranking.describe_trust(), facts)
             return
 
 
@@ -232,7 +234,7 @@ def _idle(evidence: AuctionEvidence, contractor: Contractor) -> Points:
     step = latest_note(evidence, (notes.GaveUp, notes.Began), lambda one: one.agent == contractor.id)
     if step and isinstance(step.data, notes.GaveUp) and step.time > sim.now - sim.meters.window:
         yield step
-    if fault := own_fault(evidence, contractor.id, sim.now - leases.lease_length(sim.params), *DOWN_KINDS):
+    if fault := own_fault(evidence, contractor.id, sim.now - sim.params.task_lease.length, *DOWN_KINDS):
         yield f"{fault}, and a crash loses the running tasks and open bids."
     if not any(waiting.working_leader(sim, managers) for managers in waiting.managers_by_market(sim)):
         yield by_rule("Only a leader announces tasks.", "No manager can renew its leadership lease now.")

@@ -6,9 +6,10 @@ from typing import TYPE_CHECKING
 
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.auction.checks.faults import UNDERCUT_RATIO
-from scenarios.auction.commentary.why import leases, rounds, trading
+from scenarios.auction.commentary.why import rounds, trading
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.pricing import PRICE_RULES
 from scenarios.auction.protocol.trader import Trader
 
 if TYPE_CHECKING:
@@ -22,7 +23,8 @@ def attack(evidence: AuctionEvidence, agent: Agent) -> Points:
     yield describe_mode(agent, agent.mode)
     if isinstance(agent, Manager) and agent.mode == "shill":
         yield rounds.fake_bid(agent)
-        if (rule := evidence.sim.current_params.rule) != "second-price":
+        rule = evidence.sim.current_params.rule
+        if not PRICE_RULES[rule].hides_price_source:
             yield f"Under rule={rule}, no sealed second bid sets the price, so the fake bid has no effect."
         elif not agent.leadership.acting:
             yield f"{agent.name} is the standby now, so it makes no awards."
@@ -46,7 +48,8 @@ def _contractor_attack(agent: Contractor, mode: str) -> Statement | str:
             return by_rule(unconfirmed, f"{cheat} {underbids} to win, and then ignores the award.")
         case "defaulter":
             return by_rule(
-                leases.overdue_rule(), f"{cheat} {underbids} to win, and reports progress without finishing."
+                params.task_lease.describe_overdue(),
+                f"{cheat} {underbids} to win, and reports progress without finishing.",
             )
         case "overbidder" if params.is_sale:
             return by_rule("A manager cannot check a bidder's value.", f"{cheat} {underbids} for every item.")

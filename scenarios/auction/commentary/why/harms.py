@@ -152,7 +152,9 @@ def _lapsed_leadership(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield the longest time in `period` for which a leader that kept its role could not act."""
     sim = evidence.sim
     lease = sim.params.leadership_lease
-    acks = evidence.fates(messages.HeartbeatAck, since=max(0, period.start - lease), where=lambda ack: not ack.is_probe)
+    acks = evidence.fates(
+        messages.HeartbeatAck, since=max(0, period.start - lease.length), where=lambda ack: not ack.is_probe
+    )
     lapses = []
     for manager in cluster.managers(sim):
         own = sorted([one for one in acks.with_outcome(*DELIVERED) if one.receiver == manager.id], key=arrival)
@@ -161,14 +163,14 @@ def _lapsed_leadership(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
             return
         expiry = 0
         for ack in own:
-            end = true_time(evidence, manager, ack.message.sent + lease + ack.message.extension)
+            end = true_time(evidence, manager, lease.extended(ack.message.extension).expiry(ack.message.sent))
             if 0 < expiry < arrival(ack) < end and expiry < period.end:
                 lapses.append((arrival(ack) - expiry, expiry, manager.id))
             expiry = max(expiry, end) if arrival(ack) < end else expiry
     if lapses:
         duration, start, lapsed = max(lapses)
         yield by_rule(
-            leadership.lease_rule(lease),
+            lease.describe(),
             f"{sim.names[lapsed]} had no lease from {format_moment(start)} to {format_moment(start + duration)}, so it "
             "could announce and award nothing.",
         )
@@ -225,7 +227,7 @@ def _window_rule(evidence: AuctionEvidence) -> str:
 
 def _window_growth(evidence: AuctionEvidence) -> str:
     limits = [manager.leadership_lease for manager in cluster.acting_managers(evidence.sim)]
-    limit = max(limits, default=evidence.sim.params.leadership_lease)
+    limit = max(limits, default=evidence.sim.params.leadership_lease.length)
     return f"That time doubles if all replies are late, up to {brief_duration(limit)}."
 
 
@@ -253,7 +255,7 @@ def _effect(evidence: AuctionEvidence, span: FaultSpan) -> Points:
     elif kind is FaultKind.SLOWDOWN and isinstance(sim.agents[span.target], Contractor):
         yield by_rule(SPEED_RULE, leadership.slowdown(evidence, span.target, sim.now, "progress reports"))
     elif kind is FaultKind.SLOWDOWN:
-        yield by_rule(leadership.lease_rule(sim.params.leadership_lease), "A slowdown delays heartbeats and acks.")
+        yield by_rule(sim.params.leadership_lease.describe(), "A slowdown delays heartbeats and acks.")
     elif kind is FaultKind.PARTITION:
         yield from _partition(evidence)
     elif kind is FaultKind.LOSS:

@@ -13,8 +13,8 @@ from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction.protocol import messages, notes
+from scenarios.auction.protocol.leases import HEARTBEATS_PER_LEASE, MAJORITY, VOTERS
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.voter import HEARTBEATS_PER_LEASE
 from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster, waiting
 from scenarios.common.reason_facts import (
@@ -37,14 +37,9 @@ if TYPE_CHECKING:
 ACK_RULE = "A leader needs the acks of only its standby or the witness."
 
 
-def lease_rule(lease: int) -> str:
-    """State what the leadership lease, of `lease` µs, allows."""
-    return f"A manager leads for {brief_duration(lease)} from each heartbeat that its standby or the witness acks."
-
-
 def silence_start(evidence: AuctionEvidence, agent: Manager | Witness, market: int) -> int:
     """Return the time (µs) from which `agent` counts the silence of the leader of `market`."""
-    return true_time(evidence, agent, agent.voter.last_heartbeat.get(market, agent.voter.started))
+    return true_time(evidence, agent, agent.voter.silent_since(market))
 
 
 def describe_silence(evidence: AuctionEvidence, agent: Manager | Witness, market: int) -> str:
@@ -58,7 +53,7 @@ def describe_silence(evidence: AuctionEvidence, agent: Manager | Witness, market
 
 def witness_vote(evidence: AuctionEvidence, witness: Witness, market: int) -> Statement:
     """State when `witness` votes for the standby of `market`."""
-    rule = f"The witness votes for a standby only after {brief_duration(witness.leadership_lease)} without a heartbeat."
+    rule = witness.voter.leadership_lease(witness.ctx).describe_vote()
     return by_rule(rule, describe_silence(evidence, witness, market))
 
 
@@ -101,7 +96,8 @@ def _earlier_stops(evidence: AuctionEvidence, manager: Manager) -> Points:
     ended = [span for span in stops if span.end and span.end_time - span.start.time > now - span.end_time]
     if ended and len(stops) > 1:
         yield by_rule(
-            "A leader needs 2 of the 3 votes of the managers and the witness.", describe_spans(evidence, stops)
+            f"A leader needs {MAJORITY} of the {VOTERS} votes of the managers and the witness.",
+            describe_spans(evidence, stops),
         )
 
 
@@ -124,8 +120,7 @@ def _deaf_leader(evidence: AuctionEvidence, running: list[Manager]) -> Manager |
 
 
 def _renew_deadline_rule(manager: Manager) -> str:
-    deadline = brief_duration(manager.leadership.renew_deadline(manager.ctx))
-    return f"Heartbeats prevent an election, so a leader stops renewing its lease after {deadline} without an ack."
+    return manager.leadership.lease(manager.ctx).describe_renew_deadline()
 
 
 def unrenewed_leadership(evidence: AuctionEvidence, manager: Manager) -> Points:
@@ -140,8 +135,7 @@ def unrenewed_leadership(evidence: AuctionEvidence, manager: Manager) -> Points:
 
 def _lease_start(evidence: AuctionEvidence, manager: Manager) -> int:
     """Return when `manager` sent the heartbeat or claim from which its latest leadership lease counts (µs)."""
-    lease = manager.params.leadership_lease + manager.leadership.granted_extension
-    return true_time(evidence, manager, manager.leadership.lease_expiry - lease)
+    return true_time(evidence, manager, manager.leadership.granted_lease.start(manager.leadership.lease_expiry))
 
 
 def missing_acks(evidence: AuctionEvidence, manager: Manager) -> Points:
@@ -176,7 +170,7 @@ def standby(evidence: AuctionEvidence, manager: Manager) -> Points:
     )
     if manager.leadership.claimed_term and true_time(evidence, manager, manager.leadership.claimed_at) > since:
         yield from _failed_claims(evidence, manager, since)
-    is_missed = evidence.sim.now - since > 2 * manager.params.leadership_lease // HEARTBEATS_PER_LEASE
+    is_missed = evidence.sim.now - since > 2 * manager.params.leadership_lease.heartbeat_interval
     if is_missed or not can_exchange(evidence.sim, manager.id, manager.leadership.partner):
         yield from _missing_heartbeats(evidence, manager, since)
 
@@ -191,7 +185,7 @@ def _failed_claims(evidence: AuctionEvidence, manager: Manager, since: int) -> P
         return
     for witness in {one.receiver for one in claims.with_outcome(*DELIVERED)} - {manager.leadership.partner}:
         voter = one_of(Witness, sim, witness)
-        if not votes.messages and voter.voter.time_since_heartbeat(voter.ctx, manager.market) < voter.leadership_lease:
+        if not votes.messages and not voter.voter.may_elect(voter.ctx, manager.market):
             yield witness_vote(evidence, voter, manager.market)
             return
     yield to_disturbed_receivers(claims)
@@ -214,7 +208,7 @@ def leadership_lease(evidence: AuctionEvidence, manager: Manager) -> Statement:
         return by_rule("A manager without a standby leads without a lease.")
     end = "lasts until" if manager.is_leader else "expired at"
     return by_rule(
-        lease_rule(manager.params.leadership_lease + manager.leadership.granted_extension),
+        manager.leadership.granted_lease.describe(),
         f"The lease of {manager.name} {end} {clock_moment(evidence, manager, manager.leadership.lease_expiry)}.",
     )
 
@@ -245,8 +239,7 @@ def takeover(evidence: AuctionEvidence, note: Noted[notes.TookOver]) -> Points:
     since = silence_start(evidence, manager, manager.market)
     start = "" if manager.market in manager.voter.last_heartbeat else "its start at "
     yield by_rule(
-        f"A standby can take over after {brief_duration(manager.leadership_lease)} without a heartbeat, with the vote "
-        "of the witness or the other manager.",
+        manager.leadership.lease(manager.ctx).describe_takeover(),
         f"{manager.name} had no heartbeat after {start}{format_moment(since)}, and won the vote at "
         f"{format_moment(note.time)}.",
     )

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import islice
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import join_with_and
 from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE, SOURCE
@@ -19,9 +19,7 @@ from scenarios.auction.commentary.why.rounds import FAILED_AWARDS, failed_winner
 from scenarios.auction.protocol import contractor, messages, notes
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.contract_net import OVERDUE_FACTOR
 from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR, MIN_TRUST
-from scenarios.auction.protocol.participant import bid_validity
 from scenarios.auction.queries import cluster
 from scenarios.common.reason_facts import (
     arrival,
@@ -42,7 +40,6 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.auction.protocol.manager.records import TaskRecord
-    from scenarios.auction.protocol.params import AuctionParams
     from scenarios.auction.queries.run import AuctionEvidence
 
 MAX_LISTED_FAILURES = 2
@@ -69,16 +66,6 @@ class TaskAward(NamedTuple):
         return evidence.fates(kinds, since=since, where=is_about_award, about=f"for {self.task}", **route)
 
 
-def lease_length(params: AuctionParams) -> int:
-    """Return how long a renewal lasts, in µs."""
-    return round(params.lease * SECOND)
-
-
-def overdue_rule() -> str:
-    """State when a manager stops renewing a lease although the reports arrive."""
-    return f"A manager stops renewing a lease after {OVERDUE_FACTOR} times the promised time, plus one lease."
-
-
 def bar_rule(manager: Manager) -> str:
     """State how failed awards lead to a bar."""
     return (
@@ -97,26 +84,25 @@ def unrenewed_lease(
     if record.overdue:
         yield from _overdue_work(evidence, manager, record, award, end)
         return
-    holder, length = one_of(Contractor, evidence.sim, award.holder), manager.contract_net.leases.length
+    holder, lease = one_of(Contractor, evidence.sim, award.holder), manager.params.task_lease
+    extension = manager.leadership.current_extension(manager.ctx)
     takeover = latest_note(evidence, notes.TookOver, lambda one: one.agent == manager.id)
     is_inherited = award.round // messages.ROUNDS_PER_TERM < manager.leadership.term
     start = max(true_time(evidence, manager, record.awarded), takeover.time if takeover else 0)
     renewals = award.fates(evidence, messages.Renewed, senders=[manager.id]).messages
-    if renewals and renewals[-1].sent >= start + manager.contract_net.first_lease_margin(manager.ctx):
+    if renewals and renewals[-1].sent >= start + lease.first_margin(extension):
         yield by_rule(
-            f"A lease ends {brief_duration(length)} after the last progress report.",
+            lease.describe_at_manager(),
             f"{manager.name} last renewed {award.task} for {holder.name} at {format_moment(renewals[-1].sent)}, and "
             f"{end}.",
         )
     else:
-        reply = "confirms the purchase" if manager.params.is_sale else "keeps reporting progress"
         action = (
             f"inherited {holder.name}'s award of {award.task}"
             if is_inherited
             else f"awarded {award.task} to {holder.name}"
         )
-        limit = brief_duration(length + manager.contract_net.first_lease_margin(manager.ctx))
-        rule = f"A lease ends {limit} after the award unless the winner {reply}."
+        rule = lease.describe_first_at_manager(extension, is_sale=manager.params.is_sale)
         yield by_rule(rule, f"{manager.name} {action} at {format_moment(start)}, and {end}.")
     if not record.accepted:
         awards = award.fates(evidence, messages.Award, to=holder.id)
@@ -138,7 +124,7 @@ def _overdue_work(
         facts = f"{holder.name} won {award.task} at {format_moment(start)} with a promise of {promised}"
     else:
         facts = f"{manager.name} inherited {award.task} and counted that time from {format_moment(start)}"
-    yield by_rule(overdue_rule(), f"{facts}, and {end}.")
+    yield by_rule(manager.params.task_lease.describe_overdue(), f"{facts}, and {end}.")
     yield from delayed_work(evidence, award.holder, start)
 
 
@@ -198,9 +184,7 @@ def lost_lease(evidence: AuctionEvidence, note: Noted[notes.LeaseLost]) -> Point
     freezes = faults_of(evidence, manager.id, note.time, FaultKind.FREEZE)
     if freezes and freezes[-1].start.time < note.time:
         frozen = own_fault(evidence, manager.id, note.time, FaultKind.FREEZE)
-        rule = (
-            f"A manager ends a lease that it has not renewed for {brief_duration(manager.contract_net.leases.length)}."
-        )
+        rule = manager.params.task_lease.describe_unrenewed()
         yield by_rule(rule, f"{frozen}, and its timer for {name} fired at the thaw.")
     elif not manager.is_leader and not record.overdue and not faults_of(evidence, award.holder, note.time, *STOP_KINDS):
         expiry = clock_moment(evidence, manager, manager.leadership.lease_expiry)
@@ -270,7 +254,7 @@ def _expired_bid(evidence: AuctionEvidence, manager: Manager, award: TaskAward) 
             rule, f"A bid rejection had closed its bid for {award.task} at {format_moment(arrival(rejection))}."
         )
     else:
-        validity = brief_duration(bid_validity(manager) + delivered.message.extension)
+        validity = brief_duration(manager.params.task_lease.first_length(delivered.message.extension))
         yield by_rule(
             f"A bid is binding for {validity}, and a later award is returned.",
             f"{evidence.names([award.holder])} bid for {award.task} at {format_moment(bids[-1].sent)}, and got the "
@@ -356,18 +340,18 @@ def _cancelled_award(evidence: AuctionEvidence, note: Noted[notes.GaveUp], began
 def _expired_at_contractor(evidence: AuctionEvidence, note: Noted[notes.GaveUp], began: Noted[notes.Began]) -> Points:
     """Yield why the lease on the work that `began` has expired by the contractor's own clock."""
     worker, name = one_of(Contractor, evidence.sim, note.agent), note.data.task
-    award, length = TaskAward(name, worker.id, began.data.round), lease_length(worker.params)
+    award, lease = TaskAward(name, worker.id, began.data.round), worker.params.task_lease
     confirmed = last_confirmed_report(evidence, award)
     steps = [f"sent that report on {name} at {format_moment(confirmed)}"] if confirmed else []
-    rule = f"A contractor stops {brief_duration(length)} after its last confirmed progress report"
+    rule = lease.describe_at_contractor()
     if delivered := last_delivered(award.fates(evidence, messages.Award, to=worker.id)):
         bid = true_time(evidence, worker, delivered.message.sent)
-        validity = bid_validity(worker) + delivered.message.extension
-        if confirmed is None or confirmed + length < bid + validity:
-            rule = f"A contractor stops {brief_duration(validity)} after its bid, unless a renewal extends its lease"
+        extension = delivered.message.extension
+        if confirmed is None or lease.expiry(confirmed) < bid + lease.first_length(extension):
+            rule = lease.describe_first_at_contractor(extension)
             steps = [f"bid for {name} at {format_moment(bid)}"]
     steps.append(f"stopped at {format_moment(note.time)}")
-    yield by_rule(f"{rule}.", f"{worker.name} {', and '.join(steps)}.")
+    yield by_rule(rule, f"{worker.name} {', and '.join(steps)}.")
     yield from missing_renewals(evidence, award, began.time if confirmed is None else confirmed + 1)
 
 

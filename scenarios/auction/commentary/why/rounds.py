@@ -16,7 +16,7 @@ from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.contract_net import KEPT_BIDS
-from scenarios.auction.protocol.participant import bid_validity
+from scenarios.auction.protocol.pricing import ENGLISH, PRICE_RULES, SECOND_PRICE
 from scenarios.common.reason_facts import (
     arrival,
     clock_moment,
@@ -33,7 +33,6 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.fates import Fates
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.auction.protocol.manager.records import TaskRecord
-    from scenarios.auction.protocol.params import AuctionParams
     from scenarios.auction.queries.run import AuctionEvidence
 
 REPLIES = (messages.Bid, messages.Refusal)
@@ -63,12 +62,6 @@ def _latest_window(evidence: AuctionEvidence, manager: Manager, record: TaskReco
     return _window_from(evidence, manager, record.task.id, start)
 
 
-def trust_rule(params: AuctionParams) -> str:
-    """State how trust weights a bid."""
-    verb = "multiplies" if params.is_sale else "divides"
-    return f"A manager {verb} each bid by its trust in the bidder. A failed award lowers that trust."
-
-
 def fake_bid(manager: Manager, *, is_past: bool = False) -> Statement:
     """State how `manager` profits as a shill, or how it did in an award that `is_past`."""
     fakes, keeps = ("faked", "kept") if is_past else ("fakes", "keeps")
@@ -80,21 +73,18 @@ def fake_bid(manager: Manager, *, is_past: bool = False) -> Statement:
 
 def _price(manager: Manager, record: TaskRecord, reasons: RoundReasons) -> Statement:
     """State the rule that has set the price of `record`, with its calculation."""
-    is_sale = manager.params.is_sale
-    best, worst = ("highest", "lowest") if is_sale else ("lowest", "highest")
-    if record.rule == "english":
-        rule = f"The price {'rises' if is_sale else 'falls'} in steps until at most one bidder remains."
-        return by_rule(rule, f"For {record.task.id}, that took {plural(record.step, 'step')}.")
-    if record.rule == "first-price":
-        return by_rule(f"The {best} bid wins, and sets the price.")
-    if record.rule != "second-price":
+    ranking, rule = manager.params.ranking, PRICE_RULES.get(record.rule)
+    if rule is None:
         return Statement(f"The price of {record.task.id} was {record.price:.2f}.")
-    if manager.mode == "shill":
+    if rule is ENGLISH:
+        return by_rule(rule.describe(ranking), f"For {record.task.id}, that took {plural(record.step, 'step')}.")
+    if rule.pays_own_bid:
+        return by_rule(rule.describe(ranking))
+    if rule.hides_price_source and manager.mode == "shill":
         return fake_bid(manager, is_past=True)
-    if record.price == manager.bidding.price_at_step(record.task, 0):
-        return by_rule(f"A winner without a close rival gets the {worst} price that the manager accepts.")
-    rule = f"The {best} bid wins, and the price is the {worst} bid with which it would still have won."
-    return by_rule(rule, f"Here that is {reasons.price_source()}.")
+    if rule is SECOND_PRICE and record.price == manager.params.price_limit(record.task):
+        return by_rule(SECOND_PRICE.describe_without_rival(ranking))
+    return by_rule(rule.describe(ranking), f"Here that is {reasons.price_source()}.")
 
 
 def _describe_replies(evidence: AuctionEvidence, record: TaskRecord) -> str:
@@ -149,7 +139,7 @@ def missing_replies(evidence: AuctionEvidence, manager: Manager, record: TaskRec
 
 def _slots_held_by_lost_bids(evidence: AuctionEvidence, manager: Manager, bidders: set[int], time: int) -> Points:
     """Yield why the `bidders` had no free slot at `time` (µs), if their earlier bids had been lost."""
-    validity = bid_validity(manager)
+    validity = manager.params.task_lease.first_length()
     bids = evidence.fates(messages.Bid, since=max(0, time - validity), senders=bidders, to=manager.id)
     if lost := {one.sender for one in bids.with_outcome(*MISSED) if one.sent < time}:
         rule = f"A bid holds a slot until it is answered, or for {brief_duration(validity)}."
@@ -177,22 +167,17 @@ def open_round(evidence: AuctionEvidence, manager: Manager, record: TaskRecord) 
         yield from _missing_in_latest_round(evidence, manager, record)
 
 
-def _is_beyond_limit(manager: Manager, record: TaskRecord, amount: float) -> bool:
-    """Return whether `amount` is worse than the worst price that `manager` accepts for the task of `record`."""
-    limit = manager.bidding.price_at_step(record.task, 0)
-    return amount < limit if manager.params.is_sale else amount > limit
-
-
 def round_without_award(evidence: AuctionEvidence, manager: Manager, record: TaskRecord) -> Points:
     """Yield why the latest round of `record`, which has closed, had no winner."""
     round = f"the round for {record.task.id} at {clock_moment(evidence, manager, record.announced_at)}"
     if record.valid_bids:
         yield by_rule("Only a leader awards tasks.", f"The lease of {manager.name} expired during {round}.")
         return
+    ranking, limit = manager.params.ranking, manager.params.price_limit(record.task)
     if barred := record.bids.keys() & manager.reputation.barred.keys():
         rule = f"A manager ignores the bids of barred contractors, here {evidence.names(barred)}."
-    elif any(_is_beyond_limit(manager, record, bid.amount) for bid in record.bids.values()):
-        rule = f"A manager ignores bids {'below its reserve' if manager.params.is_sale else 'above its highest'} price."
+    elif not all(ranking.meets(bid.amount, limit) for bid in record.bids.values()):
+        rule = ranking.describe_limit()
     elif any(refusal.busy for refusal in record.refusals.values()):
         slots = "only slot" if manager.params.capacity == 1 else f"{manager.params.capacity} slots"
         rule = f"A contractor refuses while its tasks and open bids fill its {slots}."
@@ -228,7 +213,7 @@ def award(evidence: AuctionEvidence, note: Noted[notes.Awarded]) -> Points:
     yield _price(manager, record, reasons)
     for bidder in [one for one in (*reasons.ranking[1::-1], *reasons.passed_over()) if one in record.trust][:1]:
         yield by_rule(
-            trust_rule(manager.params),
+            manager.params.ranking.describe_trust(),
             f"{evidence.names([bidder])}'s bid counted as {reasons.amount(bidder):.2f} {reasons.adjustment(bidder)}.",
         )
     if not record.step and (record.awaiting or len(record.bids) == 1 < record.called):

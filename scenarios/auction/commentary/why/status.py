@@ -51,7 +51,10 @@ def obstacles(evidence: AuctionEvidence, leader: Manager) -> Points:
     if record := _slowest_award(evidence, leader):
         start = true_time(evidence, leader, record.awarded)
         holder = evidence.names([record.winner])
-        yield by_rule(leases.overdue_rule(), f"{holder} has held {record.task.id} since {format_moment(start)}.")
+        yield by_rule(
+            leader.params.task_lease.describe_overdue(),
+            f"{holder} has held {record.task.id} since {format_moment(start)}.",
+        )
         yield from leases.delayed_work(evidence, record.winner, start)
 
 

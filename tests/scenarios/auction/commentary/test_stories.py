@@ -7,7 +7,8 @@ import pytest
 from engine.base.duration import SECOND, format_span
 from scenarios.auction.commentary.stories import cheat, contractors, managers
 from scenarios.auction.protocol import notes
-from scenarios.auction.protocol.manager import contract_net, reputation
+from scenarios.auction.protocol.leases import OVERDUE_FACTOR
+from scenarios.auction.protocol.manager import reputation
 from scenarios.auction.protocol.messages import Grant
 from scenarios.auction.queries import cluster
 from scenarios.auction.screen.activities import activities
@@ -134,7 +135,7 @@ def check_cheat(seed):
 
     assert f"in {format_span(bid.lasts)}" in next(stops) and sim.now > awarded + bid.lasts and not record.overdue
     assert "stops renewing" in next(stops) and record.overdue
-    assert sim.now - awarded > contract_net.OVERDUE_FACTOR * bid.lasts + sim.params.lease * SECOND
+    assert sim.now - awarded > OVERDUE_FACTOR * bid.lasts + sim.params.lease * SECOND
 
     text = next(stops)
     [lowered] = noted(sim, notes.TrustLowered, task=task)

@@ -7,8 +7,8 @@ import pytest
 from engine.base.duration import MILLISECOND, SECOND
 from engine.declarations.misbehaviour import world_of
 from scenarios.auction.protocol import messages, notes
-from scenarios.auction.protocol.bids import equilibrium_bid, winner_and_price, with_margin
-from tests.scenarios.auction.support import TASK, announced_task, awarded_task, idle_agent
+from scenarios.auction.protocol.bids import equilibrium_bid, with_margin
+from tests.scenarios.auction.support import TASK, announced_task, awarded_task, idle_agent, winner_and_price
 from tests.support.handlers import expire, notes_of, receive, sent_during, set_time, timer_delay, types_of
 
 
@@ -276,7 +276,7 @@ def test_the_best_exit_price_wins_if_all_bidders_drop_out_at_once(mode: str, exi
     for bidder, exit in enumerate(exits):
         receive(manager, bidder, refusal_in(record, exit=exit))
     assert (record.winner, record.price) == (2, exits[1])
-    assert record.ranking(rising=manager.params.is_sale) == [2, 1, 0]
+    assert record.ranked_bids(manager.params).bidders == [2, 1, 0]
 
 
 def test_a_falling_price_stops_at_zero_and_the_lower_id_wins() -> None:

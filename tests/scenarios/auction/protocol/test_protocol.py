@@ -14,7 +14,7 @@ from engine.runtime.events import Kind
 from engine.runtime.topology.topology import TOPOLOGIES
 from engine.simulation import Simulation
 from scenarios.auction.protocol import workload
-from scenarios.auction.protocol.bids import equilibrium_bid, winner_and_price, with_margin
+from scenarios.auction.protocol.bids import equilibrium_bid, with_margin
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.messages import Price
@@ -22,6 +22,7 @@ from scenarios.auction.protocol.params import AuctionParams
 from scenarios.auction.scenario import Auction
 from scenarios.launch import launch
 from swarmscope import simulate
+from tests.scenarios.auction.support import winner_and_price
 from tests.support.invariants import violations
 
 
