@@ -30,7 +30,7 @@ from scenarios.interop.protocol.profiles import SKILLS, offered_skills
 from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.protocol.spec import PROTOCOL
 from scenarios.interop.protocol.tool_server import ToolServer
-from scenarios.interop.queries import InteropRun
+from scenarios.interop.queries.run import InteropRun
 from scenarios.interop.screen import views
 
 HORIZON_TIMEOUTS = 200  # per call of a task; the time that a run has after its last arrival

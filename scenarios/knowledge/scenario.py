@@ -24,7 +24,7 @@ from scenarios.knowledge.checks.metrics import KnowledgeMetrics
 from scenarios.knowledge.commentary import stories
 from scenarios.knowledge.commentary.guide import GUIDE, faults_to_try
 from scenarios.knowledge.commentary.tutorials import EXPERIMENTS
-from scenarios.knowledge.protocol import notes, queries
+from scenarios.knowledge.protocol import notes, questions
 from scenarios.knowledge.protocol.datasets import initial_facts
 from scenarios.knowledge.protocol.facts import Fact, fact_text
 from scenarios.knowledge.protocol.params import KnowledgeParams
@@ -160,8 +160,8 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     )
     def query(self, sim: KnowledgeRun, agent: int, pattern: str) -> None:
         """List the facts in an agent's graph that match a pattern."""
-        peer, terms = _running_peer(sim, agent), queries.parse_pattern(pattern)
-        _report(sim, peer, fact_text(terms), [fact_text(fact) for fact in queries.match(peer.graph, terms)])
+        peer, terms = _running_peer(sim, agent), questions.parse_pattern(pattern)
+        _report(sim, peer, fact_text(terms), [fact_text(fact) for fact in questions.match(peer.graph, terms)])
 
     @command(
         "impact a1 a3", agent=arg("agent", "whose graph is searched"), failing=arg("word", "an agent or another term")
@@ -174,7 +174,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
             raise CommandError(
                 f"{peer.name} has no fact about {abbreviate(failing)!r}{suggest(failing, sorted(terms))}"
             )
-        _report(sim, peer, f"impact of {failing}", queries.impact(peer.graph, [failing]))
+        _report(sim, peer, f"impact of {failing}", questions.impact(peer.graph, [failing]))
 
     # Views
 
@@ -198,9 +198,9 @@ def _running_peer(sim: KnowledgeRun, agent: int) -> Peer:
 
 def _fact(*terms: str) -> Fact:
     """Return the fact that a command names. Raises CommandError."""
-    for term in filter(queries.is_variable, terms):
+    for term in filter(questions.is_variable, terms):
         raise CommandError(f"a fact cannot contain the variable {abbreviate(term)!r}; only query takes variables")
-    return queries.normalize(terms)
+    return questions.normalize(terms)
 
 
 def _why_not_stated(peers: Sequence[Peer], peer: Peer, fact: Fact) -> str:
@@ -212,5 +212,5 @@ def _why_not_stated(peers: Sequence[Peer], peer: Peer, fact: Fact) -> str:
 
 
 def _report(sim: KnowledgeRun, peer: Peer, question: str, answers: Sequence[str]) -> None:
-    peer.results.append(queries.QueryResult(len(sim.commands), sim.now, peer.id, question, tuple(answers)))
+    peer.results.append(questions.QueryResult(len(sim.commands), sim.now, peer.id, question, tuple(answers)))
     sim.note(peer.id, notes.Answered(question, len(answers), abbreviate_list(answers) or "none"))

@@ -21,7 +21,7 @@ from scenarios.knowledge.commentary.stories import LostProvider, Recovery
 from scenarios.knowledge.protocol.beliefs import trust_in
 from scenarios.knowledge.protocol.facts import DEPENDS_ON, Fact, Statement, fact_text
 from scenarios.knowledge.protocol.peer import Peer
-from scenarios.knowledge.protocol.queries import impact
+from scenarios.knowledge.protocol.questions import impact
 from scenarios.knowledge.protocol.reasoner import Proof
 from scenarios.knowledge.queries.cluster import census, groups, knowledge_key, matches, query_results, stopped_agents
 from scenarios.knowledge.queries.run import KnowledgeRun

@@ -18,7 +18,6 @@ from scenarios.common.outcomes import with_failures
 from scenarios.security import screen
 from scenarios.security.checks import compliance
 from scenarios.security.checks.adversary import CompromisedBroker
-from scenarios.security.checks.evidence import Score, evidence_of
 from scenarios.security.checks.faults import MISBEHAVIOURS, rewrite_entry
 from scenarios.security.checks.invariants import SecurityInvariants
 from scenarios.security.checks.metrics import LAST_ACTIVITY, LAST_AUDIT, SecurityMetrics
@@ -36,6 +35,7 @@ from scenarios.security.protocol.principal import Principal
 from scenarios.security.protocol.spec import PROTOCOL
 from scenarios.security.protocol.worker import Worker
 from scenarios.security.queries.cluster import adversary_of, auditor_of, authority_of, computed_totals
+from scenarios.security.queries.evidence import Score, evidence_of
 from scenarios.security.queries.run import SecurityRun
 
 HORIZON_MARGIN_S = 600.0  # for faults and late commands; a run with a limited load normally ends by itself

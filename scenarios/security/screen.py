@@ -14,7 +14,6 @@ from engine.declarations.decorators import one_of
 from engine.views.rows import row_of
 from scenarios.common.fault_bound import bound_warning, byzantine_agents
 from scenarios.security.checks.adversary import CompromisedBroker
-from scenarios.security.checks.evidence import Case, evidence_of, known_shares, learned_inputs
 from scenarios.security.commentary.stories import AttackStory
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.authority import Authority
@@ -24,6 +23,7 @@ from scenarios.security.protocol.party import Party, x_of
 from scenarios.security.protocol.principal import Principal
 from scenarios.security.protocol.worker import Worker
 from scenarios.security.queries.cluster import adversary_of, auditor_of, computed_totals, parties_of
+from scenarios.security.queries.evidence import Case, evidence_of, known_shares, learned_inputs
 from scenarios.security.queries.run import SecurityRun
 
 MAIN_VIEW_HEIGHT = at_least(12)  # the summary of the attack

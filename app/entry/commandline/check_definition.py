@@ -23,12 +23,12 @@ from engine.declarations.params import read_params
 from engine.runtime.observers.evidence import Evidence, RepeatableRun
 from scenarios.definition_files import SCENARIO, definition_params
 from scenarios.inputs.parameters import input_files
-from scenarios.workflow.protocol import stacks
 from scenarios.workflow.protocol.asl.errors import DocumentError, Problem
 from scenarios.workflow.protocol.data import RunData
 from scenarios.workflow.protocol.generation.mock_file import mock_file_of
 from scenarios.workflow.protocol.generation.review import Review, review
-from scenarios.workflow.protocol.inputs import load_definition, read_definition
+from scenarios.workflow.protocol.inputs import stacks
+from scenarios.workflow.protocol.inputs.loading import load_definition, read_definition
 from scenarios.workflow.scenario import Workflow
 
 MAX_PRINTED_ERRORS = 20

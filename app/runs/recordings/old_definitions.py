@@ -10,6 +10,6 @@ def migrate_definition(recording: Recording) -> Recording:
     """Return `recording`, whose input files are restored, with a definition that this release accepts."""
     if recording.scenario != SCENARIO:
         return recording
-    from scenarios.workflow.protocol.older_recordings import with_accepted_definition
+    from scenarios.workflow.protocol.inputs.older_recordings import with_accepted_definition
 
     return recording._replace(params=with_accepted_definition(recording.params))

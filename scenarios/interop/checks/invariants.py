@@ -18,7 +18,7 @@ from scenarios.interop.protocol.client import Client
 from scenarios.interop.protocol.profiles import profile_of
 from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.protocol.tool_server import ToolServer
-from scenarios.interop.queries import InteropRun
+from scenarios.interop.queries.run import InteropRun
 
 OVERDUE_TIMEOUTS = 20  # per call of a task; an endless run reports an order that has been open for longer
 

@@ -10,7 +10,7 @@ from scenarios.interop.protocol import notes
 from scenarios.interop.protocol.a2a_server import RETAINED
 from scenarios.interop.protocol.client import Client
 from scenarios.interop.protocol.params import MAX_CALLS, InteropParams
-from scenarios.interop.queries import InteropRun
+from scenarios.interop.queries.run import InteropRun
 
 TRACKED_PER_AGENT = 2 * RETAINED  # orders whose executions are counted; more than the servers remember
 MAX_FIRST_RESULTS = 8  # agents whose first result is a key event

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from scenarios.interop.protocol.params import InteropParams
-from scenarios.interop.queries import InteropRun
+from scenarios.interop.queries.run import InteropRun
 
 LOAD_COMMANDS = ("submit", "rediscover", "join")
 MILLION = 1_000_000

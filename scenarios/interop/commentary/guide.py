@@ -9,7 +9,7 @@ from scenarios.common.agent_names import names_of
 from scenarios.interop.commentary.stories import LostResult
 from scenarios.interop.protocol.messages.mcp import WITH_SESSION
 from scenarios.interop.protocol.profiles import profile_of
-from scenarios.interop.queries import InteropRun
+from scenarios.interop.queries.run import InteropRun
 
 GUIDE = Guide(
     summary=(

@@ -18,7 +18,7 @@ from scenarios.interop.protocol.messages.envelopes import request_id
 from scenarios.interop.protocol.messages.mcp import ToolResult
 from scenarios.interop.protocol.profiles import TOOLS
 from scenarios.interop.protocol.remote_agent import RemoteAgent
-from scenarios.interop.queries import InteropRun
+from scenarios.interop.queries.run import InteropRun
 
 
 def choose(sim: InteropRun, trigger: Trigger) -> Story | None:

@@ -19,7 +19,7 @@ from scenarios.interop.protocol.legacy_agent import LegacyAgent
 from scenarios.interop.protocol.profiles import TOOLS
 from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.protocol.tool_server import ToolServer
-from scenarios.interop.queries import InteropRun
+from scenarios.interop.queries.run import InteropRun
 
 MAX_ROUTES = 16  # of remote agents
 ROWS_PER_ROUTE = 2

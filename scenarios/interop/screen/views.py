@@ -25,7 +25,7 @@ from scenarios.interop.protocol.legacy_agent import LegacyAgent
 from scenarios.interop.protocol.messages.envelopes import HttpRequest, body_of, summarize
 from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.protocol.tool_server import ToolServer
-from scenarios.interop.queries import InteropRun
+from scenarios.interop.queries.run import InteropRun
 from scenarios.interop.screen.routes import routes
 
 MAX_REMOTE_LANES = 16

@@ -10,7 +10,7 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.knowledge.protocol.facts import CAN, NEEDS, Fact, fact_text
 from scenarios.knowledge.protocol.peer import Peer
-from scenarios.knowledge.protocol.queries import impact
+from scenarios.knowledge.protocol.questions import impact
 from scenarios.knowledge.queries.cluster import disagreement, groups, matches
 from scenarios.knowledge.queries.run import KnowledgeRun
 

@@ -13,7 +13,7 @@ from scenarios.knowledge.protocol.datasets import random_fact
 from scenarios.knowledge.protocol.facts import Fact, Statement, fact_text
 from scenarios.knowledge.protocol.messages import Deltas, Digest
 from scenarios.knowledge.protocol.params import KnowledgeParams
-from scenarios.knowledge.protocol.queries import QueryResult
+from scenarios.knowledge.protocol.questions import QueryResult
 from scenarios.knowledge.protocol.reasoner import Change, Reasoner
 from scenarios.knowledge.protocol.replica import Replica
 

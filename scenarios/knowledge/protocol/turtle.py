@@ -27,7 +27,7 @@ from scenarios.knowledge.protocol.facts import (
     TYPE,
     Fact,
 )
-from scenarios.knowledge.protocol.queries import is_variable
+from scenarios.knowledge.protocol.questions import is_variable
 
 MAX_TRIPLES = 10_000
 BASE_IRI = "file:///dataset/"  # fixed, so that relative IRIs do not depend on where the file is

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from engine.views.memoize import memoize
 from scenarios.knowledge.protocol.facts import Fact, Statement
 from scenarios.knowledge.protocol.peer import Peer
-from scenarios.knowledge.protocol.queries import QueryResult, providers
+from scenarios.knowledge.protocol.questions import QueryResult, providers
 from scenarios.knowledge.queries.run import KnowledgeRun
 
 REVISIONS = "revisions"  # the counter of changes to any agent's graph

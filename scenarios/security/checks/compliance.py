@@ -6,11 +6,11 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from engine.base.duration import MILLISECOND, seconds
-from scenarios.security.checks.evidence import Breach, Case, evidence_of
 from scenarios.security.protocol import access
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.params import SecurityParams
 from scenarios.security.protocol.worker import Worker
+from scenarios.security.queries.evidence import Breach, Case, evidence_of
 from scenarios.security.queries.run import SecurityRun
 
 NOTICE = (

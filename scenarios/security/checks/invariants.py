@@ -12,7 +12,6 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
 from engine.runtime.trace.trace import Noted
-from scenarios.security.checks.evidence import evidence_of, learned_inputs
 from scenarios.security.checks.faults import CURIOUS
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol import notes
@@ -23,6 +22,7 @@ from scenarios.security.protocol.party import Party
 from scenarios.security.protocol.principal import Principal
 from scenarios.security.protocol.worker import Worker
 from scenarios.security.queries.cluster import adversary_of, auditor_of, authority_of, parties_of, true_totals
+from scenarios.security.queries.evidence import evidence_of, learned_inputs
 from scenarios.security.queries.run import SecurityRun
 
 

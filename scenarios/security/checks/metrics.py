@@ -12,13 +12,13 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
 from scenarios.security.checks import compliance
-from scenarios.security.checks.evidence import MAX_REQUESTS, Case, evidence_of, learned_inputs
 from scenarios.security.protocol import access, notes
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.params import SecurityParams
 from scenarios.security.protocol.party import x_of
 from scenarios.security.protocol.principal import Principal
 from scenarios.security.queries.cluster import adversary_of, authority_of, computed_totals, true_totals
+from scenarios.security.queries.evidence import MAX_REQUESTS, Case, evidence_of, learned_inputs
 from scenarios.security.queries.run import SecurityRun
 
 LAST_ACTIVITY = "last activity"

@@ -10,12 +10,12 @@ from engine.declarations.theory import Theory, broken_premise, first_false_premi
 from engine.views.memoize import memoize
 from scenarios.workflow.protocol.asl import history
 from scenarios.workflow.protocol.asl.compiler import Definition
+from scenarios.workflow.protocol.asl.dry_run import DryRun
 from scenarios.workflow.protocol.asl.errors import TASK_FAILED, StatesError
 from scenarios.workflow.protocol.asl.execution import RUNNING, Execution, TaskRequest
 from scenarios.workflow.protocol.asl.resources import APPROVE, REJECTED
 from scenarios.workflow.protocol.data import RunData
-from scenarios.workflow.protocol.dry_run import DryRun
-from scenarios.workflow.protocol.mocks import Outcome
+from scenarios.workflow.protocol.inputs.mocks import Outcome
 from scenarios.workflow.protocol.params import WorkflowParams
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.run import WorkflowRun

@@ -10,9 +10,9 @@ from msgspec.structs import replace
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import NetworkParams, param
 from scenarios.workflow.protocol.asl.documents import is_inline_object
-from scenarios.workflow.protocol.excerpts import excerpts_of
-from scenarios.workflow.protocol.inputs import BUILT_IN, GENERATED, is_inline, referenced_file
-from scenarios.workflow.protocol.setup import Setup, load_setup
+from scenarios.workflow.protocol.inputs.excerpts import excerpts_of
+from scenarios.workflow.protocol.inputs.loading import BUILT_IN, GENERATED, is_inline, referenced_file
+from scenarios.workflow.protocol.inputs.setup import Setup, load_setup
 
 
 class WorkflowParams(NetworkParams, frozen=True, kw_only=True):

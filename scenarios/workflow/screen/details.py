@@ -11,6 +11,7 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
 from engine.declarations.decorators import one_of
+from scenarios.workflow.checks.report import duration_of
 from scenarios.workflow.protocol.asl import history, model
 from scenarios.workflow.protocol.asl.execution import SUCCEEDED, Execution, Thread
 from scenarios.workflow.protocol.asl.values import to_text
@@ -22,7 +23,6 @@ from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.coverage import unreached, was_taken
 from scenarios.workflow.queries.run import WorkflowRun
 from scenarios.workflow.screen.graph import active_threads, critical_path, outline_of, stopped_agent
-from scenarios.workflow.screen.report import duration_of
 
 MAX_LINES = 12
 LIST_WIDTH = 56  # the title is padded to it, so that the history beside the list does not move

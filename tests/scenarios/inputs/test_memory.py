@@ -14,7 +14,7 @@ from app.runs.recordings.replay import start_replay
 from scenarios.common import traces
 from scenarios.voting.protocol.preflib import read_preflib
 from scenarios.workflow.protocol.asl.documents import read_document
-from scenarios.workflow.protocol.mocks import MOCK_FILE
+from scenarios.workflow.protocol.inputs.mocks import MOCK_FILE
 from tests.support.paths import RELEASES, ROOT
 
 pytestmark = pytest.mark.integration

@@ -15,7 +15,7 @@ from scenarios.workflow.protocol.asl.scope import MISSING
 from scenarios.workflow.protocol.generation.cases import Case
 from scenarios.workflow.protocol.generation.search import search
 from scenarios.workflow.protocol.generation.trials import Feature, Trial, run_trial
-from scenarios.workflow.protocol.mocks import Mocks
+from scenarios.workflow.protocol.inputs.mocks import Mocks
 
 SHUFFLED_CASES = 20  # the most useful cases come first, in an order that depends on the seed
 

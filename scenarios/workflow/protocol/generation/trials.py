@@ -10,15 +10,15 @@ from engine.base.duration import SECOND
 from scenarios.workflow.protocol.asl import history, model
 from scenarios.workflow.protocol.asl.analysis.slots import INPUT, Source
 from scenarios.workflow.protocol.asl.compiler import Definition
+from scenarios.workflow.protocol.asl.dry_run import DryRun
 from scenarios.workflow.protocol.asl.errors import DATA_LIMIT_EXCEEDED, NO_CHOICE_MATCHED, RUNTIME, StatesError
 from scenarios.workflow.protocol.asl.execution import RUNNING, SUCCEEDED, TIMED_OUT, Execution, TaskRequest
 from scenarios.workflow.protocol.asl.model import Transition
 from scenarios.workflow.protocol.asl.rewriting import without_comments
 from scenarios.workflow.protocol.asl.values import to_text
-from scenarios.workflow.protocol.dry_run import DryRun
 from scenarios.workflow.protocol.generation.cases import Case
 from scenarios.workflow.protocol.generation.samples import TRIAL_TAG
-from scenarios.workflow.protocol.mocks import Mocks, Outcome
+from scenarios.workflow.protocol.inputs.mocks import Mocks, Outcome
 
 TASK_TIME = 6 * SECOND // 5  # with the default parameters, including the messages
 CHARACTERS_PER_WORK = 200  # of generated data

@@ -2,7 +2,7 @@
 
 import pytest
 
-from scenarios.security.checks.evidence import evidence_of
+from scenarios.security.queries.evidence import evidence_of
 from scenarios.security.screen import main_view
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 

@@ -5,7 +5,7 @@ import pickle
 
 import pytest
 
-from scenarios.security.checks.evidence import MAX_REPORTED, evidence_of
+from scenarios.security.queries.evidence import MAX_REPORTED, evidence_of
 from tests.scenarios.security import planted
 from tests.scenarios.security.support import UNDEFENDED, run
 from tests.support.cli import command_output

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from app.entry.commandline.cli import main
-from scenarios.workflow.protocol.inputs import load_definition
+from scenarios.workflow.protocol.inputs.loading import load_definition
 from tests.scenarios.workflow.support import machine, save, state
 from tests.support.cli import command_error, command_output
 

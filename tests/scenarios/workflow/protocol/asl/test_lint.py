@@ -3,7 +3,7 @@
 import pytest
 
 from app.entry.commandline.cli import main
-from scenarios.workflow.protocol.inputs import BUILT_IN, load_definition
+from scenarios.workflow.protocol.inputs.loading import BUILT_IN, load_definition
 from tests.scenarios.workflow.support import machine, run, save, state
 
 JSONATA = {"QueryLanguage": "JSONata"}

@@ -8,7 +8,7 @@ from engine.base.duration import seconds
 from scenarios.workflow.protocol.asl.analysis.advice import filter_hint
 from scenarios.workflow.protocol.asl.execution import ABORTED, RUNNING, SUCCEEDED
 from scenarios.workflow.protocol.data import plan_of
-from scenarios.workflow.protocol.inputs import BUILT_IN
+from scenarios.workflow.protocol.inputs.loading import BUILT_IN
 from scenarios.workflow.protocol.results import Summary, summarize
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.coverage import unreached

@@ -11,7 +11,6 @@ from typing import Any
 from engine.base.commands.selection import suggest
 from engine.base.errors import FileError
 from scenarios.inputs.text import MEGABYTE, FileType, user_path
-from scenarios.workflow.protocol import stacks
 from scenarios.workflow.protocol.asl.compiler import Definition, definition_from_text
 from scenarios.workflow.protocol.asl.documents import (
     is_inline_object,
@@ -23,6 +22,7 @@ from scenarios.workflow.protocol.asl.errors import DocumentError, StatesError, U
 from scenarios.workflow.protocol.asl.json_reader import parse_json
 from scenarios.workflow.protocol.asl.source import Document
 from scenarios.workflow.protocol.asl.values import check_payload
+from scenarios.workflow.protocol.inputs import stacks
 
 BUILT_IN = ("order", "order-v2", "map-reduce", "approval", "incident")
 INLINE_NAME = "workflow"  # of a definition that is not in a file

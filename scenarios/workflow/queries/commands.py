@@ -15,9 +15,9 @@ from scenarios.workflow.protocol.asl.execution import Execution, TaskRequest, ex
 from scenarios.workflow.protocol.asl.json_reader import parse_json
 from scenarios.workflow.protocol.asl.model import Task
 from scenarios.workflow.protocol.asl.resources import CALLBACK_SUFFIX
-from scenarios.workflow.protocol.inputs import BUILT_IN, load_definition, machine_name
+from scenarios.workflow.protocol.inputs.loading import BUILT_IN, load_definition, machine_name
+from scenarios.workflow.protocol.inputs.mocks import Outcome
 from scenarios.workflow.protocol.messages import ORCHESTRATOR
-from scenarios.workflow.protocol.mocks import Outcome
 from scenarios.workflow.protocol.orchestrator import Orchestrator
 from scenarios.workflow.protocol.params import WorkflowParams
 from scenarios.workflow.queries.cluster import orchestrator_of, service_of

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from engine.base.errors import FileError
-from scenarios.workflow.protocol.inputs import load_definition
+from scenarios.workflow.protocol.inputs.loading import load_definition
 from tests.scenarios.workflow.support import machine, save, state
 
 SAM = """\

@@ -15,8 +15,8 @@ from scenarios.workflow.protocol.asl.resources import APPROVE
 from scenarios.workflow.protocol.asl.scope import MISSING
 from scenarios.workflow.protocol.capabilities import Capabilities, parse_capabilities
 from scenarios.workflow.protocol.data import RunData
-from scenarios.workflow.protocol.inputs import GENERATED, load_definition, load_input
-from scenarios.workflow.protocol.mocks import Mocks, load_mocks
+from scenarios.workflow.protocol.inputs.loading import GENERATED, load_definition, load_input
+from scenarios.workflow.protocol.inputs.mocks import Mocks, load_mocks
 
 if TYPE_CHECKING:
     from scenarios.workflow.protocol.params import WorkflowParams

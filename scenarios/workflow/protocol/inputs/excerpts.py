@@ -5,11 +5,11 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
-from scenarios.workflow.protocol import stacks
 from scenarios.workflow.protocol.asl.documents import is_inline_object
 from scenarios.workflow.protocol.asl.rewriting import without_comments
-from scenarios.workflow.protocol.inputs import BUILT_IN, DEFINITION_FILE, INPUT_FILE, read_definition
-from scenarios.workflow.protocol.mocks import MOCK_FILE, mocks_excerpt
+from scenarios.workflow.protocol.inputs import stacks
+from scenarios.workflow.protocol.inputs.loading import BUILT_IN, DEFINITION_FILE, INPUT_FILE, read_definition
+from scenarios.workflow.protocol.inputs.mocks import MOCK_FILE, mocks_excerpt
 
 if TYPE_CHECKING:
     from scenarios.workflow.protocol.params import WorkflowParams

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from engine.base.errors import FileError
-from scenarios.workflow.protocol.inputs import load_definition, load_input
+from scenarios.workflow.protocol.inputs.loading import load_definition, load_input
 from tests.scenarios.workflow.support import first, machine, run, save, state
 
 TEMPLATE = """\

@@ -16,7 +16,7 @@ from scenarios.workflow.protocol.asl.json_reader import parse_json
 from scenarios.workflow.protocol.asl.rewriting import with_typed_settings
 from scenarios.workflow.protocol.asl.source import Document
 from scenarios.workflow.protocol.asl.values import to_text
-from scenarios.workflow.protocol.cloudformation import ResolutionError, Resolver, as_object
+from scenarios.workflow.protocol.inputs.cloudformation import ResolutionError, Resolver, as_object
 
 STATE_MACHINE_TYPES = ("AWS::Serverless::StateMachine", "AWS::StepFunctions::StateMachine")
 

@@ -1,0 +1,1 @@
+"""Facts about a whole run, which no agent can see."""
