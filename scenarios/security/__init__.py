@@ -1,2 +1,1 @@
-"""The security scenario. `principal.py` has what all honest agents share, `crypto/` the cryptographic constructions,
-`adversary.py` the attacks, and `evidence.py` the record from which metrics and the compliance report are computed."""
+"""Defences against an adversary on the network. `scenario.py` lists the parts, and `protocol/` has the agents."""

@@ -1,4 +1,4 @@
-"""The security scenario: its setup and its commands."""
+"""The security scenario: the list of its parts, and its agents, end condition and commands."""
 
 from __future__ import annotations
 
@@ -8,20 +8,18 @@ from typing import Any, ClassVar
 
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
-from engine.base.viewdata.main_view import MessageKind
-from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
 from scenarios.common.outcomes import with_failures
 from scenarios.security import screen
-from scenarios.security.checks import compliance
-from scenarios.security.checks.adversary import CompromisedBroker
+from scenarios.security.checks import compliance, theory
+from scenarios.security.checks.adversary import CompromisedBroker, adversary_of
 from scenarios.security.checks.faults import MISBEHAVIOURS, rewrite_entry
 from scenarios.security.checks.invariants import SecurityInvariants
-from scenarios.security.checks.metrics import LAST_ACTIVITY, LAST_AUDIT, SecurityMetrics
-from scenarios.security.commentary import stories
+from scenarios.security.checks.metrics import SecurityMetrics
+from scenarios.security.commentary import headlines, stories
 from scenarios.security.commentary.guide import GUIDE, faults_to_try
 from scenarios.security.commentary.tutorials import EXPERIMENTS
 from scenarios.security.protocol import messages as m
@@ -34,7 +32,8 @@ from scenarios.security.protocol.party import Party
 from scenarios.security.protocol.principal import Principal
 from scenarios.security.protocol.spec import PROTOCOL
 from scenarios.security.protocol.worker import Worker
-from scenarios.security.queries.cluster import adversary_of, auditor_of, authority_of, computed_totals
+from scenarios.security.queries import counters
+from scenarios.security.queries.cluster import auditor_of, authority_of, computed_totals
 from scenarios.security.queries.evidence import Score, evidence_of
 from scenarios.security.queries.run import SecurityRun
 
@@ -60,13 +59,16 @@ class Security(SecurityMetrics, SecurityInvariants):
         "M. Ben-Or, S. Goldwasser and A. Wigderson, Completeness Theorems for Non-Cryptographic Fault-Tolerant "
         "Distributed Computation, STOC 1988",
     )
-    Params = SecurityParams
-    protocol_spec = PROTOCOL
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"attack": "replay", "tasks": 0},
         "undefended": {"signatures": False, "encryption": False, "replay_protection": False, "access_control": False},
     }
     preview_at = 5.0
+
+    # protocol/
+    Params = SecurityParams
+    protocol_spec = PROTOCOL
+    phases = "handshake", "call", "response"
     roles = (
         Role("broker", Broker, count=1),
         Role("authority", Authority, count=1),
@@ -75,39 +77,29 @@ class Security(SecurityMetrics, SecurityInvariants):
         Role("c-{}", Client, count="clients"),
         Role("p-{}", Party, count="parties"),
     )
+
+    # checks/ (the base classes have the metrics and invariants; `create` gives the broker to the adversary)
     misbehaviours = MISBEHAVIOURS
-    guide = GUIDE
-    experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     max_byzantine: ClassVar[Mapping[str, int | str]] = {"broker": 1, "client": 1, "worker": 1, "party": "threshold"}
     hunt_params: ClassVar[Mapping[str, Any]] = {"clients": 2, "workers": 1, "tasks": 2, "rate": 2.0, "parties": 3}
     hunt_variations = ("attack", "mode", "revoke_after=1")
-    columns = (Column("log", "log", align="right", width=4, help="entries in the agent's audit log"),)
-    message_kinds = (
-        MessageKind("handshake", "◇", "blue"),
-        MessageKind("call", "▶", "accent"),
-        MessageKind("response", "■", "good"),
-        MessageKind("revocation-list", "⊘", "warn", quiet=True),
-        MessageKind("audit-request", "·", "dim", quiet=True),
-        MessageKind("audit-reply", "·", "dim", quiet=True),
-    )
-    phases = "handshake", "call", "response"
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "attacks": "attacks",
-        "read_by_adversary": "secrets read",
-        "forged_accepted": "forgeries accepted",
-        "replays_accepted": "replays accepted",
-        "denied": "denied",
-        "audit_gaps": "audit gaps",
-        "audit_alarms": "audit alarms",
-        "answered": "answered",
-        "breaches": "breaches",
-        "sum": "sum",
-        "yes_votes": "yes votes",
-        "inputs_learned": "inputs known",
-    }
+    theories = staticmethod(theory.theories)
+    result_tables = staticmethod(compliance.report)
+    result_rows = staticmethod(compliance.report_rows)
 
-    # Setup
+    # commentary/
+    guide = GUIDE
+    experiments = EXPERIMENTS
+    headlines = staticmethod(headlines.headlines)
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+
+    # screen.py
+    stage = staticmethod(screen.main_view)
+    detail = staticmethod(screen.detail)
+    item_event = staticmethod(screen.item_event)
+    agent_row = staticmethod(screen.agent_row)
+    columns = screen.COLUMNS
+    message_kinds = screen.MESSAGE_KINDS
 
     def __init__(self, params: SecurityParams | None = None) -> None:
         super().__init__(params)
@@ -117,6 +109,8 @@ class Security(SecurityMetrics, SecurityInvariants):
         if not self.is_endless:
             task_s = TIMEOUTS_PER_TASK * params.timeout_us / SECOND + (1.5 / params.rate if params.rate else 0)
             self.horizon = min(MAX_HORIZON_S, HORIZON_MARGIN_S + params.tasks * task_s + params.revoke_after)
+
+    # Agents
 
     def population(self) -> Sequence[tuple[str, str]]:
         absent = ("worker", "client") if self.params.mode == "mpc" else ("party",)
@@ -140,7 +134,7 @@ class Security(SecurityMetrics, SecurityInvariants):
 
     def finished(self, sim: SecurityRun) -> str:
         """End the run when all work is done and audited, and the adversary has had time for its last move."""
-        quiet_us = sim.meters.gauges.get(LAST_AUDIT, 0) - sim.meters.gauges.get(LAST_ACTIVITY, 0)
+        quiet_us = counters.LAST_AUDIT.value(sim, 0) - counters.LAST_ACTIVITY.value(sim, 0)
         if quiet_us < self.params.timeout_us or self.is_endless:
             return ""
         if self.work_completes(sim) or self.revocations_spread(sim) or self.logs_audited(sim):
@@ -155,23 +149,17 @@ class Security(SecurityMetrics, SecurityInvariants):
         clients = [agent for agent in sim.agents if isinstance(agent, Client)]
         unsent = sum([self.params.tasks - client.generated for client in clients if client.generates])
         unanswered = unsent + sum([len(client.queue) + (client.task is not None) for client in clients])
-        denied = sim.meters.value("denied tasks")
+        denied = counters.DENIED_TASKS.value(sim)
         sentence = "clients have left" if unanswered else "all tasks are answered and audited"
         failures = {"denied": denied, "unanswered": unanswered}
         return with_failures(sentence, failures, {"done": self.answered(sim) - denied})
+
+    # Commands
 
     def default_partition(self, sim: SecurityRun) -> ProposedPartition:
         """Cut off the first worker or party."""
         side = [agent for agent in sim.present() if agent >= m.FIRST_MEMBER][:1] or sim.present()[:1]
         return ProposedPartition(side, f"{sim.names[side[0]]} gets no requests, revocations or audits")
-
-    def result_tables(self, sim: SecurityRun) -> Mapping[str, compliance.Records]:
-        return compliance.report(sim)
-
-    def result_rows(self, sim: SecurityRun) -> Mapping[str, Sequence[Sequence[str]]]:
-        return compliance.report_rows(sim)
-
-    # Commands
 
     @command("attack replay", kind=arg("word", "the attack", *ATTACKS))
     def attack(self, sim: SecurityRun, kind: Attack) -> None:
@@ -236,14 +224,6 @@ class Security(SecurityMetrics, SecurityInvariants):
         if not rewrite_entry(owner, index):
             raise CommandError(f"entry {index} of {owner.name} is already rewritten; give the number of another one")
         sim.start_fault("tamper", 0)
-
-    # Views
-
-    stage = staticmethod(screen.main_view)
-    detail = staticmethod(screen.detail)
-    item_event = staticmethod(screen.item_event)
-    agent_row = staticmethod(screen.agent_row)
-    headlines = staticmethod(screen.headlines)
 
 
 def _require_running(sim: SecurityRun, agent: int) -> None:

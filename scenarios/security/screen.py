@@ -1,19 +1,17 @@
-"""The main view, the agent rows and the status line of the security scenario."""
+"""The main view and the agent rows of the security scenario."""
 
 from __future__ import annotations
-
-from collections.abc import Iterator
 
 from engine.base.duration import seconds
 from engine.base.plural import noun_for, plural
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view import Matrix, MatrixCell, StageView, Tree, TreeNode, Words, at_least
-from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.main_view import Matrix, MatrixCell, MessageKind, StageView, Tree, TreeNode, Words, at_least
+from engine.base.viewdata.panes import AgentRow, Column
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.views.rows import row_of
 from scenarios.common.fault_bound import bound_warning, byzantine_agents
-from scenarios.security.checks.adversary import CompromisedBroker
+from scenarios.security.checks.adversary import CompromisedBroker, adversary_of
 from scenarios.security.commentary.stories import AttackStory
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.authority import Authority
@@ -22,15 +20,14 @@ from scenarios.security.protocol.params import DEFENCES
 from scenarios.security.protocol.party import Party, x_of
 from scenarios.security.protocol.principal import Principal
 from scenarios.security.protocol.worker import Worker
-from scenarios.security.queries.cluster import adversary_of, auditor_of, computed_totals, parties_of
+from scenarios.security.queries import counters
+from scenarios.security.queries.cluster import auditor_of, computed_totals, parties_of
 from scenarios.security.queries.evidence import Case, evidence_of, known_shares, learned_inputs
 from scenarios.security.queries.run import SecurityRun
 
 MAIN_VIEW_HEIGHT = at_least(12)  # the summary of the attack
 Lines = list[tuple[str, Tone]]
 
-STATUS_RANK = 15  # below the headlines about recent key events and partitions
-OUTAGE_RANK = 45
 MAX_LISTED = 6  # logs, and learned inputs
 CHECK_NAMES = ("encryption", "signature", "replay", "access")  # in the order of `DEFENCES`
 
@@ -53,6 +50,17 @@ SHARE_LEGEND = (
     MatrixCell("·", "missing", "dim"),
     MatrixCell("■", "held", "good"),
     MatrixCell("◉", "known to adversary", "bad"),
+)
+
+COLUMNS = (Column("log", "log", align="right", width=4, help="entries in the agent's audit log"),)
+
+MESSAGE_KINDS = (
+    MessageKind("handshake", "◇", "blue"),
+    MessageKind("call", "▶", "accent"),
+    MessageKind("response", "■", "good"),
+    MessageKind("revocation-list", "⊘", "warn", quiet=True),
+    MessageKind("audit-request", "·", "dim", quiet=True),
+    MessageKind("audit-reply", "·", "dim", quiet=True),
 )
 
 
@@ -139,7 +147,7 @@ def _summary(sim: SecurityRun) -> Words:
 
 
 def _audit_status(sim: SecurityRun, owner: Principal) -> tuple[str, Tone]:
-    if sim.meters.value(f"alarms about {owner.id}"):
+    if counters.ALARMS_ABOUT.per(owner.id).value(sim):
         return "✗ tampered", "bad"
     return f"✓ {auditor_of(sim).head_of(owner.id).size} audited", "plain"
 
@@ -232,18 +240,3 @@ def _state(agent: Agent) -> tuple[str, str]:
         case CompromisedBroker():
             return "relaying", ""
     return "auditing", ""
-
-
-def headlines(sim: SecurityRun) -> Iterator[Headline]:
-    """Yield the status line: how the attack fares, or why no request arrives."""
-    if not sim.lifecycle.is_up(m.BROKER):
-        brief = "The broker is not running"
-        yield Headline((f"{brief}: no request or response is relayed", brief), "warn", OUTAGE_RANK)
-    attack = adversary_of(sim).attack
-    if attack == "none":
-        return
-    score = evidence_of(sim).score
-    brief = f"{plural(score.attempts, 'attempt')}, {score.accepted:,} accepted, {score.read:,} read"
-    yield Headline(
-        (f"Attack {attack}: {brief}", brief), "warn" if score.read or score.accepted else "good", STATUS_RANK
-    )

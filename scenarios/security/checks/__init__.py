@@ -1,1 +1,1 @@
-"""Invariants, metrics, theory and Byzantine behaviours."""
+"""Invariants, metrics, theory, the compliance report, the adversary and Byzantine insiders."""

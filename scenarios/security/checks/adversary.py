@@ -15,6 +15,7 @@ from msgspec import msgpack
 from msgspec.structs import replace
 
 from engine.base.duration import MILLISECOND, SECOND
+from engine.declarations.decorators import one_of
 from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.timers import unknown_timer
 from scenarios.security.protocol import access, identity, notes
@@ -25,6 +26,7 @@ from scenarios.security.protocol.client import MAX_VALUE, RECORDS_PER_WORKER, wo
 from scenarios.security.protocol.crypto.macaroons import Macaroon
 from scenarios.security.protocol.decisions import DeniedError
 from scenarios.security.protocol.params import Attack, SecurityParams
+from scenarios.security.queries.run import SecurityRun
 
 REACTION_US = 300 * MILLISECOND  # from a request to its replay or to a forgery
 FORGED_VALUE = MAX_VALUE + 1
@@ -229,3 +231,7 @@ def _altered(body: m.Body) -> m.Body:
 
 def _flip_bit(data: bytes) -> bytes:
     return bytes([byte ^ 1 for byte in data[:1]]) + data[1:]
+
+
+def adversary_of(sim: SecurityRun) -> CompromisedBroker:
+    return one_of(CompromisedBroker, sim, m.BROKER)

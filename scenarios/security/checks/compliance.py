@@ -6,10 +6,12 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from engine.base.duration import MILLISECOND, seconds
+from engine.declarations.counters import Count
 from scenarios.security.protocol import access
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.params import SecurityParams
 from scenarios.security.protocol.worker import Worker
+from scenarios.security.queries import counters
 from scenarios.security.queries.evidence import Breach, Case, evidence_of
 from scenarios.security.queries.run import SecurityRun
 
@@ -52,19 +54,20 @@ RULES = {
         "CC7.2 monitoring of system components",
     ),
 }
+BREACHES = {rule: Count(f"{rule} breaches") for rule in RULES}
 
 
 # Finding breaches
 
 
 def record_breach(sim: SecurityRun, rule: str, agent: int, detail: str) -> None:
-    sim.meters.count(f"{rule} breaches")
+    BREACHES[rule].add(sim)
     evidence_of(sim).breaches.append(Breach(sim.now, rule, agent, detail))
 
 
 def review_access(sim: SecurityRun, case: Case, body: m.Body) -> None:
     """Record an accepted request, and any breach that it is."""
-    sim.meters.count("accesses")
+    counters.ACCESSES.add(sim)
     evidence_of(sim).accesses.append(case)
     client = sim.name_of(case.decision.subject)
     if problem := _access_problem(case, client):
@@ -101,7 +104,7 @@ def _overdue_records(sim: SecurityRun) -> Iterator[Breach]:
 
 def breach_counts(sim: SecurityRun) -> dict[str, int]:
     """Return the number of breaches of each rule."""
-    counts = {rule: sim.meters.value(f"{rule} breaches") for rule in RULES}
+    counts = {rule: breaches.value(sim) for rule, breaches in BREACHES.items()}
     counts["retention"] += len(list(_overdue_records(sim)))
     return counts
 
@@ -126,9 +129,9 @@ def report(sim: SecurityRun) -> dict[str, Records]:
     breaches = [*evidence.breaches, *_overdue_records(sim)]
     summary = {
         "notice": NOTICE,
-        "accesses": sim.meters.value("accesses"),
+        "accesses": counters.ACCESSES.value(sim),
         "breaches": sum(counts.values()),
-        "accesses_omitted": sim.meters.value("accesses") - len(evidence.accesses),
+        "accesses_omitted": counters.ACCESSES.value(sim) - len(evidence.accesses),
         "breaches_omitted": sum(counts.values()) - len(breaches),
     }
     return {

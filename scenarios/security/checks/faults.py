@@ -15,8 +15,7 @@ from scenarios.security.protocol.crypto.shamir import PRIME
 from scenarios.security.protocol.decisions import Decision
 from scenarios.security.protocol.principal import Principal
 from scenarios.security.protocol.worker import Worker
-
-CURIOUS = "curious"
+from scenarios.security.queries.cluster import CURIOUS
 
 
 def rewrite_entry(agent: Principal, index: int) -> bool:

@@ -12,7 +12,8 @@ from engine.declarations.scenario import Scenario
 from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
 from engine.runtime.trace.trace import Noted
-from scenarios.security.checks.faults import CURIOUS
+from scenarios.security.checks.adversary import adversary_of
+from scenarios.security.checks.compliance import BREACHES
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol import notes
 from scenarios.security.protocol.auditor import Auditor
@@ -21,30 +22,32 @@ from scenarios.security.protocol.params import SecurityParams
 from scenarios.security.protocol.party import Party
 from scenarios.security.protocol.principal import Principal
 from scenarios.security.protocol.worker import Worker
-from scenarios.security.queries.cluster import adversary_of, auditor_of, authority_of, parties_of, true_totals
+from scenarios.security.queries import counters
+from scenarios.security.queries.cluster import CURIOUS, auditor_of, authority_of, parties_of, true_totals
 from scenarios.security.queries.evidence import evidence_of, learned_inputs
 from scenarios.security.queries.run import SecurityRun
 
 
 def measure_work(sim: SecurityRun) -> Work:
     """Count the tasks that were not denied or, in a joint computation, the parties that have finished."""
-    count = sim.meters.value
     frauds = (
-        Harm("forged request", "accepted", count("forged accepted"), is_fraud=True),
-        Harm("replayed request", "accepted", count("replays accepted"), is_fraud=True),
-        Harm("message", "read by the adversary", count("overheard"), is_fraud=True),
-        Harm("audit record", "rewritten or missing", count("audit breaches"), is_fraud=True),
+        Harm("forged request", "accepted", counters.FORGERIES_ACCEPTED.value(sim), is_fraud=True),
+        Harm("replayed request", "accepted", counters.REPLAYS_ACCEPTED.value(sim), is_fraud=True),
+        Harm("message", "read by the adversary", counters.OVERHEARD.value(sim), is_fraud=True),
+        Harm("audit record", "rewritten or missing", BREACHES["audit"].value(sim), is_fraud=True),
     )
     if sim.params.mode == "mpc":
         parties = parties_of(sim)
         done = sum([party.is_done for party in parties])
         return Work("party", "finished", done, len(parties) - done, harms=frauds)
-    clients, denied = sim.alive(Client), count("denied tasks")
+    clients, denied = sim.alive(Client), counters.DENIED_TASKS.value(sim)
     waiting = sum([(client.task is not None) + len(client.queue) for client in clients])
     has_load = any(client.generates for client in clients)
     gap = LONGEST_EXPONENTIAL / sim.params.rate if has_load else 0
     harms = (*frauds, Harm("task", "denied", denied))
-    return Work("task", "completed", count("answered") - denied, waiting or (None if has_load else 0), gap, harms)
+    return Work(
+        "task", "completed", counters.ANSWERED.value(sim) - denied, waiting or (None if has_load else 0), gap, harms
+    )
 
 
 class SecurityInvariants(Scenario):
@@ -99,7 +102,10 @@ class SecurityInvariants(Scenario):
         self, sim: SecurityRun, noted: Noted[notes.Allowed | notes.Denied | notes.Revoked], memory: dict[Any, Any]
     ) -> str:
         """An agent's audit log has one entry for each of its decisions."""
-        decisions, size = sim.meters.value(f"decisions by {noted.agent}"), one_of(Principal, sim, noted.agent).log.size
+        decisions, size = (
+            counters.DECISIONS_BY.per(noted.agent).value(sim),
+            one_of(Principal, sim, noted.agent).log.size,
+        )
         if size == decisions:
             return ""
         return f"{sim.names[noted.agent]} has made {plural(decisions, 'decision')}, but its log has {size}"
@@ -108,7 +114,7 @@ class SecurityInvariants(Scenario):
     def no_false_alarm(self, sim: SecurityRun, noted: Noted[notes.Alarm], memory: dict[Any, Any]) -> str:
         """A log fails an audit only if its owner has tampered with it or is Byzantine."""
         owner = noted.data.owner
-        if owner in sim.lifecycle.misbehaved or sim.meters.value(f"tampered by {owner}"):
+        if owner in sim.lifecycle.misbehaved or counters.TAMPERED_BY.per(owner).value(sim):
             return ""
         return f"the log of {sim.names[owner]} {noted.data.problem}, although nobody tampered with it"
 

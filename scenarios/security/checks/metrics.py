@@ -2,29 +2,22 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
-
 from engine.base.bounded import Recent
 from engine.base.duration import SECOND
-from engine.declarations.decorators import counter, hears, metric, one_of, sees
+from engine.declarations.decorators import Row, counter, hears, metric, one_of, sees
 from engine.declarations.scenario import Scenario
-from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
 from scenarios.security.checks import compliance
+from scenarios.security.checks.adversary import adversary_of
 from scenarios.security.protocol import access, notes
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.params import SecurityParams
 from scenarios.security.protocol.party import x_of
 from scenarios.security.protocol.principal import Principal
-from scenarios.security.queries.cluster import adversary_of, authority_of, computed_totals, true_totals
+from scenarios.security.queries import counters
+from scenarios.security.queries.cluster import authority_of, computed_totals
 from scenarios.security.queries.evidence import MAX_REQUESTS, Case, evidence_of, learned_inputs
 from scenarios.security.queries.run import SecurityRun
-
-LAST_ACTIVITY = "last activity"
-"""The gauge with the time in µs of the latest request, decision or attack."""
-LAST_AUDIT = "last audit"
-"""The gauge with the time in µs of the latest audit."""
 
 
 class SecurityMetrics(Scenario):
@@ -35,17 +28,17 @@ class SecurityMetrics(Scenario):
     @hears(notes.Answered)
     def count_denied_task(self, sim: SecurityRun, noted: Noted[notes.Answered]) -> None:
         if noted.data.denial:
-            sim.meters.count("denied tasks")
+            counters.DENIED_TASKS.add(sim)
 
     @hears(notes.Sent, notes.Decided, notes.Attacked, notes.Answered)
     def observe_activity(
         self, sim: SecurityRun, noted: Noted[notes.Sent | notes.Decided | notes.Attacked | notes.Answered]
     ) -> None:
-        sim.meters.gauge(LAST_ACTIVITY, sim.now)
+        counters.LAST_ACTIVITY.set(sim, sim.now)
 
     @sees(m.AuditRequest)
     def observe_audit(self, sim: SecurityRun, sender: int, request: m.AuditRequest) -> None:
-        sim.meters.gauge(LAST_AUDIT, sim.now)
+        counters.LAST_AUDIT.set(sim, sim.now)
 
     @hears(notes.Sent)
     def observe_request(self, sim: SecurityRun, noted: Noted[notes.Sent]) -> None:
@@ -66,9 +59,9 @@ class SecurityMetrics(Scenario):
                 is_repeat, requests[key] = requests[key], True
             role = access.access_role(sim.name_of(decision.subject))
             exceeds_role = isinstance(body, m.Task) and body.operation not in access.PERMISSIONS[role]
-        sim.meters.count("forged accepted", is_forged)
-        sim.meters.count("replays accepted", is_repeat)
-        entry = sim.meters.count(f"decisions by {noted.agent}") - 1
+        counters.FORGERIES_ACCEPTED.add(sim, is_forged)
+        counters.REPLAYS_ACCEPTED.add(sim, is_repeat)
+        entry = counters.DECISIONS_BY.per(noted.agent).add(sim) - 1
         packet = noted.data.packet
         interference = None if packet is None else evidence.interference.get(packet)
         if (is_forged or is_repeat) and adversary_of(sim).attack_includes(interference):
@@ -85,12 +78,12 @@ class SecurityMetrics(Scenario):
 
     @hears(notes.Tampered)
     def observe_tampering(self, sim: SecurityRun, noted: Noted[notes.Tampered]) -> None:
-        sim.meters.count(f"tampered by {noted.agent}")
+        counters.TAMPERED_BY.per(noted.agent).add(sim)
         compliance.record_breach(sim, "audit", noted.agent, f"rewrote entry {noted.data.entry} of its log")
 
     @hears(notes.Alarm)
     def observe_alarm(self, sim: SecurityRun, noted: Noted[notes.Alarm]) -> None:
-        sim.meters.count(f"alarms about {noted.data.owner}")
+        counters.ALARMS_ABOUT.per(noted.data.owner).add(sim)
 
     @hears(notes.Disposed)
     def observe_disposal(self, sim: SecurityRun, noted: Noted[notes.Disposed]) -> None:
@@ -124,49 +117,52 @@ class SecurityMetrics(Scenario):
             discovered = sim.now + round(self.params.revoke_after * SECOND)
             authority_of(sim).reports.append((discovered, noted.data.victim, noted.data.serial))
 
-    attacks = counter(notes.Attacked, "attempts to read, replay, alter, forge or intercept a message")
-    read_by_adversary = counter(notes.Overheard, "tasks, values and shares that the adversary has decoded")
-    forged_accepted = counter(
-        "forged accepted", "accepted requests that their claimed sender did not send in that form"
+    attacks = counter(
+        notes.Attacked, "attempts to read, replay, alter, forge or intercept a message", row=Row("attacks")
     )
-    replays_accepted = counter("replays accepted", "requests accepted again, after a replay or a retransmission")
-    denied = counter(notes.Denied, "requests, responses and handshakes that were refused")
-    audit_gaps = counter("audit breaches", "decisions that are missing from an audit log, or were rewritten there")
-    audit_alarms = counter(notes.Alarm, "times that a log has failed the auditor's proofs")
-    answered = counter(notes.Answered, "tasks for which the client has a result or a denial", counts_operations=True)
+    read_by_adversary = counter(
+        counters.OVERHEARD, "tasks, values and shares that the adversary has decoded", row=Row("secrets read")
+    )
+    forged_accepted = counter(
+        counters.FORGERIES_ACCEPTED,
+        "accepted requests that their claimed sender did not send in that form",
+        row=Row("forgeries run"),
+    )
+    replays_accepted = counter(
+        counters.REPLAYS_ACCEPTED, "requests accepted again, after a replay or a retransmission", row=Row("replays run")
+    )
+    denied = counter(notes.Denied, "requests, responses and handshakes that were refused", row=Row("denied"))
+    audit_gaps = counter(
+        compliance.BREACHES["audit"],
+        "decisions that are missing from an audit log, or were rewritten there",
+        row=Row("audit gaps"),
+    )
+    audit_alarms = counter(notes.Alarm, "times that a log has failed the auditor's proofs", row=Row("audit alarms"))
+    answered = counter(
+        counters.ANSWERED,
+        "tasks for which the client has a result or a denial",
+        counts_operations=True,
+        row=Row("answered"),
+    )
 
-    @metric(cumulative=True)
+    @metric(cumulative=True, row=Row("breaches"))
     def breaches(self, sim: SecurityRun) -> int:
         """Breaches of the access, encryption, retention and audit rules."""
         return sum(compliance.breach_counts(sim).values())
 
-    @metric(theory="the sum of the inputs")
+    @metric(theory="the sum of the inputs", row=Row("sum"))
     def sum(self, sim: SecurityRun) -> int | None:
         """Sum that the parties have computed."""
         totals = computed_totals(sim)
         return None if totals is None else totals[0]
 
-    @metric(theory="the number of votes for yes")
+    @metric(theory="the number of votes for yes", row=Row("yes votes"))
     def yes_votes(self, sim: SecurityRun) -> int | None:
         """Votes for yes that the parties have counted."""
         totals = computed_totals(sim)
         return None if totals is None else totals[1]
 
-    @metric()
+    @metric(row=Row("inputs known"))
     def inputs_learned(self, sim: SecurityRun) -> int | None:
         """Secret numbers of other parties that the adversary and the curious parties can reconstruct."""
         return len(learned_inputs(sim)) if self.params.mode == "mpc" else None
-
-    def theories(self, sim: SecurityRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
-        """Return 0 for each attack that the enabled defences rule out, and the true totals."""
-        params = self.params
-        is_authentic = params.signatures and adversary_of(sim).stolen_serial is None
-        ruled_out = {
-            "read_by_adversary": params.encryption and is_authentic,
-            "forged_accepted": is_authentic,
-            "replays_accepted": params.replay_protection,
-        }
-        theories = {name: Theory(0) for name, is_ruled_out in ruled_out.items() if is_ruled_out}
-        if totals := true_totals(sim):
-            theories |= {"sum": Theory(totals[0]), "yes_votes": Theory(totals[1])}
-        return theories

@@ -7,9 +7,9 @@ from engine.declarations.decorators import one_of
 from engine.declarations.stories import Story, StoryStop, Trigger, stage
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.planned_story import fitting_brief, violation_stop
+from scenarios.security.checks.adversary import adversary_of
 from scenarios.security.protocol import notes
 from scenarios.security.protocol.worker import Worker
-from scenarios.security.queries.cluster import adversary_of
 from scenarios.security.queries.evidence import Case, evidence_of
 from scenarios.security.queries.run import SecurityRun
 

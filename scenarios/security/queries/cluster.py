@@ -3,17 +3,13 @@
 from __future__ import annotations
 
 from engine.declarations.decorators import one_of
-from scenarios.security.checks.adversary import CompromisedBroker
-from scenarios.security.checks.faults import CURIOUS
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.auditor import Auditor
 from scenarios.security.protocol.authority import Authority
 from scenarios.security.protocol.party import Party
 from scenarios.security.queries.run import SecurityRun
 
-
-def adversary_of(sim: SecurityRun) -> CompromisedBroker:
-    return one_of(CompromisedBroker, sim, m.BROKER)
+CURIOUS = "curious"  # the mode of a party that follows the protocol, but shows the adversary its shares
 
 
 def authority_of(sim: SecurityRun) -> Authority:

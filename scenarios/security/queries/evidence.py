@@ -7,13 +7,12 @@ from collections import deque
 from msgspec import Struct
 
 from engine.base.bounded import Recent
-from scenarios.security.checks.faults import CURIOUS
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.crypto import shamir
 from scenarios.security.protocol.decisions import Decision
 from scenarios.security.protocol.notes import Interference
 from scenarios.security.protocol.party import x_of
-from scenarios.security.queries.cluster import parties_of
+from scenarios.security.queries.cluster import CURIOUS, parties_of
 from scenarios.security.queries.run import SecurityRun
 
 MAX_REPORTED = 1_000  # the newest accesses, and the newest breaches, that the compliance report lists
@@ -37,7 +36,7 @@ class Case(Struct, frozen=True):
 
 
 class Breach(Struct, frozen=True):
-    """A breach of one of the rules in `compliance.py`."""
+    """A breach of one of the rules in `checks/compliance.py`."""
 
     time: int
     rule: str

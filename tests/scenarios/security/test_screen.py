@@ -3,7 +3,7 @@
 import pytest
 
 from engine.views.framing import Framer
-from scenarios.security.screen import headlines
+from scenarios.security.commentary.headlines import headlines
 from tests.scenarios.security.support import run
 
 
