@@ -1,4 +1,4 @@
-"""The streams scenario: its roles, presets and commands.
+"""The streams scenario: the list of its parts, and its agents, end condition and commands.
 
 - `orchestrator` produces commands to the input topics `t0`, `t1` and so on, and reads the results. A key goes to
   partition `(murmur2(key) & 0x7fffffff) mod partitions`.
@@ -18,13 +18,13 @@ from typing import Any, ClassVar, TypeVar
 from engine.base.commands.selection import suggest
 from engine.base.duration import seconds
 from engine.base.errors import CommandError, abbreviate
-from engine.base.viewdata.panes import Column
 from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, Title, arg, command
 from engine.declarations.partitions import ProposedPartition
 from scenarios.common.outcomes import with_failures
 from scenarios.streams import screen
+from scenarios.streams.checks import theory
 from scenarios.streams.checks.faults import MISBEHAVIOURS
 from scenarios.streams.checks.invariants import StreamsInvariants
 from scenarios.streams.checks.metrics import StreamsMetrics
@@ -54,10 +54,6 @@ CONSUMERS = Role("c-{}", Consumer, count="consumers", digits=2)
 MAX_KEY_CHARS = 200
 
 
-def _leads_first_partition(sim: StreamsRun, agent: Agent) -> bool:
-    return cluster.controller(sim).metadata.partitions["t0-0"].leader == agent.id
-
-
 class Streams(StreamsMetrics, StreamsInvariants):
     """An orchestrator writes keyed commands to a partitioned log, which brokers replicate. Workers form a consumer
     group that divides the partitions, processes the commands and writes results to a second topic. Add or crash a
@@ -72,15 +68,18 @@ class Streams(StreamsMetrics, StreamsInvariants):
         "Apache Kafka documentation, and KIP-54, KIP-62, KIP-98, KIP-101, KIP-320 and KIP-429",
         "Apache Avro specification, Schema Resolution",
     )
-    Params = StreamsParams
-    protocol_spec = PROTOCOL
-    params: StreamsParams
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"assignor": "cooperative-sticky", "rate": 8.0, "process_time": 0.25, "retention": 100},
         "unequal": {"partition_counts": "1,2,3", "subscriptions": "t0;t0,t1;t0,t1,t2"},
     }
     default_speed = 0.5
     preview_at = 8.0
+
+    # protocol/
+    Params = StreamsParams
+    params: StreamsParams
+    protocol_spec = PROTOCOL
+    phases = "produce", "fetch-response", "produce-response"
     numbered_per_role = True
     # Consumers come last, so that those that join have adjacent ids, and therefore distinct colours.
     size_params = ("consumers", "brokers")
@@ -92,33 +91,9 @@ class Streams(StreamsMetrics, StreamsInvariants):
         Role("registry", Registry, count=1),
         CONSUMERS,
     )
-    titles = (Title("leader", "the broker that leads partition t0-0", _leads_first_partition),)
-    columns = (
-        Column(
-            "partitions",
-            "partitions",
-            align="right",
-            width=5,
-            help="partitions that a broker leads or a consumer holds",
-            is_activity=True,
-        ),
-        Column(
-            "lag",
-            "lag",
-            align="right",
-            width=5,
-            help="uncommitted records in the consumer's partitions",
-            is_pinned=True,
-            is_activity=True,
-        ),
-        Column(
-            "schema",
-            "schema",
-            align="right",
-            width=6,
-            help="version of the schema that it writes, reads or last registered",
-        ),
-    )
+
+    # checks/ (the base classes have the metrics and invariants)
+    titles = (Title("leader", "the broker that leads partition t0-0", cluster.leads_first_partition),)
     misbehaviours = MISBEHAVIOURS
     hunt_params: ClassVar[Mapping[str, Any]] = {
         "brokers": 2,
@@ -131,9 +106,22 @@ class Streams(StreamsMetrics, StreamsInvariants):
         "session_timeout": 1.5,
     }
     hunt_variations = ("assignor", "idempotent", "brokers=2,3", "topics=1,2", "retention=2,500")
+    theories = staticmethod(theory.theories)
+
+    # commentary/
     guide = GUIDE
     experiments = EXPERIMENTS
+    headlines = staticmethod(headlines.headlines)
     commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+
+    # screen.py
+    stage = staticmethod(screen.main_view)
+    detail = staticmethod(screen.detail)
+    states = staticmethod(screen.states)
+    agent_row = staticmethod(screen.agent_row)
+    node_style = staticmethod(screen.node_style)
+    columns = screen.COLUMNS
+    message_kinds = screen.MESSAGE_KINDS
 
     def __init__(self, params: StreamsParams | None = None) -> None:
         super().__init__(params)
@@ -143,6 +131,8 @@ class Streams(StreamsMetrics, StreamsInvariants):
         if params.records and params.rate:  # The horizon must not cut a finite run short.
             time_per_record = self.config.command_interval + 2 * self.config.process_time
             self.horizon += seconds(params.records * time_per_record + 10 * self.config.session_timeout)
+
+    # Agents
 
     def create(self, name: str, role: str) -> Agent:
         config = self.config
@@ -178,14 +168,14 @@ class Streams(StreamsMetrics, StreamsInvariants):
         }
         return with_failures("all commands are produced, and the lag is 0", failures, {"consumed": self.consumed(sim)})
 
+    # Commands
+
     def default_partition(self, sim: StreamsRun) -> ProposedPartition:
         """Cut off the leader of the first partition, or else the first broker, together with the first consumer."""
         brokers = [broker for broker in sim.agents if isinstance(broker, Broker) and broker.id in sim.present()]
-        brokers.sort(key=lambda broker: not _leads_first_partition(sim, broker))
+        brokers.sort(key=lambda broker: not cluster.leads_first_partition(sim, broker))
         side = [agent.id for agent in (*brokers[:1], *cluster.consumers(sim)[:1])]
         return ProposedPartition(side, "a leader and a consumer are cut off")
-
-    # Commands
 
     @command("produce foobar", key=arg("word", "the command's key"), topic=arg("word", "an input topic; default t0"))
     def produce(self, sim: StreamsRun, key: str, topic: str = "t0") -> None:
@@ -259,17 +249,6 @@ class Streams(StreamsMetrics, StreamsInvariants):
         registry = cluster.registry(sim)
         for consumer in selected:
             consumer.upgrade(registry.latest, registry.versions[registry.latest])
-
-    # Views
-
-    agent_row = staticmethod(screen.agent_row)
-    node_style = staticmethod(screen.node_style)
-    message_kinds = screen.MESSAGE_KINDS
-    phases = "produce", "fetch-response", "produce-response"
-    stage = staticmethod(screen.main_view)
-    states = staticmethod(screen.states)
-    detail = staticmethod(screen.detail)
-    headlines = staticmethod(headlines.headlines)
 
 
 def _require_running(sim: StreamsRun, agent: A) -> A:

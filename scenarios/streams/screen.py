@@ -20,13 +20,13 @@ from engine.base.viewdata.main_view import (
     StripReplica,
     Words,
 )
-from engine.base.viewdata.panes import AgentRow
+from engine.base.viewdata.panes import AgentRow, Column
 from engine.declarations.agent import Agent
 from engine.views.parts.lifelines import lifelines
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
-from scenarios.streams.checks.metrics import latest_owner_change
 from scenarios.streams.commentary import stories
+from scenarios.streams.commentary.headlines import group_status
 from scenarios.streams.protocol.broker import Broker
 from scenarios.streams.protocol.consumer import Consumer
 from scenarios.streams.protocol.controller import Controller
@@ -34,7 +34,8 @@ from scenarios.streams.protocol.coordinator import Coordinator
 from scenarios.streams.protocol.log import PartitionLog
 from scenarios.streams.protocol.orchestrator import Orchestrator
 from scenarios.streams.protocol.schema_registry import FIRST_VERSION, Registry
-from scenarios.streams.queries import cluster
+from scenarios.streams.queries import cluster, counters
+from scenarios.streams.queries.ownership import latest_owner_change
 from scenarios.streams.queries.run import StreamsRun
 
 MAX_SHOWN_PARTITIONS = 200
@@ -66,6 +67,33 @@ CONSUMER_STATES = (
     LifeState("◐", "frozen", "warn", once=True),
 )
 BUSY, IDLE, REBALANCING, EVICTED, DOWN, FROZEN = range(1, 1 + len(CONSUMER_STATES))
+
+COLUMNS = (
+    Column(
+        "partitions",
+        "partitions",
+        align="right",
+        width=5,
+        help="partitions that a broker leads or a consumer holds",
+        is_activity=True,
+    ),
+    Column(
+        "lag",
+        "lag",
+        align="right",
+        width=5,
+        help="uncommitted records in the consumer's partitions",
+        is_pinned=True,
+        is_activity=True,
+    ),
+    Column(
+        "schema",
+        "schema",
+        align="right",
+        width=6,
+        help="version of the schema that it writes, reads or last registered",
+    ),
+)
 
 
 # Agents
@@ -158,20 +186,6 @@ def partitions(sim: StreamsRun) -> Partitions:
     )
 
 
-def group_status(sim: StreamsRun) -> tuple[str, Tone]:
-    """Describe the state of the consumer group in a few words."""
-    coordinator = cluster.coordinator(sim)
-    if stopped := stopped_label(sim, coordinator.id):
-        return f"the coordinator is {stopped.text}", stopped.tone
-    group = coordinator.group
-    if group.is_rebalancing:
-        joined = sum([member.has_joined for member in group.members.values()])
-        return f"rebalancing: {joined} of {len(group.members)} joined", "warn"
-    if not group.members:
-        return "the group is empty", "warn"
-    return f"consumer group: generation {group.generation}", "dim"
-
-
 def _input_strip(sim: StreamsRun, partition: str, owners: Mapping[str, Consumer]) -> PartitionStrip:
     log = cluster.leader_log(sim, partition)
     committed = cluster.first_uncommitted(sim, partition, log)
@@ -224,7 +238,7 @@ def _strip(sim: StreamsRun, partition: str, log: PartitionLog, committed: int) -
         high_watermark=log.high_watermark,
         end=log.end.offset,
         replicas=tuple(replicas),
-        lost=sim.meters.value(f"lost in {partition}"),
+        lost=counters.LOST_IN.per(partition).value(sim),
     )
 
 

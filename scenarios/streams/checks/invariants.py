@@ -32,7 +32,7 @@ from scenarios.streams.protocol.orchestrator import Orchestrator
 from scenarios.streams.protocol.params import StreamsParams
 from scenarios.streams.protocol.records import Record
 from scenarios.streams.protocol.schema_registry import Registry
-from scenarios.streams.queries import accounting, cluster
+from scenarios.streams.queries import accounting, cluster, counters
 from scenarios.streams.queries.run import StreamsRun
 
 OVERDUE_TICKS = 4  # in an endless run, a command that is older than this and not committed is overdue
@@ -46,24 +46,24 @@ def _is_fully_replicated(sim: StreamsRun, noted: Noted) -> bool:
 
 def measure_work(sim: StreamsRun) -> Work:
     """Count the commands that were consumed and not dead-lettered, and those that were produced and still can be."""
-    count = sim.meters.value
-    waiting = max(0, cluster.orchestrator(sim).produced - count("consumed") - count("lost") - count("expired"))
-    dead_letters = count("dead-lettered")
+    consumed, lost, expired = counters.CONSUMED.value(sim), counters.LOST.value(sim), counters.EXPIRED.value(sim)
+    waiting = max(0, cluster.orchestrator(sim).produced - consumed - lost - expired)
+    dead_letters = counters.DEAD_LETTERS.value(sim)
     harms = (
-        Harm("record", "lost", count("lost")),
-        Harm("record", "expired", count("expired")),
+        Harm("record", "lost", lost),
+        Harm("record", "expired", expired),
         Harm("record", "dead-lettered", dead_letters),
-        Harm("command", "processed again", count("duplicates")),
+        Harm("command", "processed again", counters.DUPLICATES.value(sim)),
     )
     gap = LONGEST_EXPONENTIAL * sim.params.process_time
     return Work(
         "command",
         "processed",
-        count("consumed") - dead_letters,
+        consumed - dead_letters,
         waiting,
         gap,
         harms,
-        delay="latency",
+        delay=counters.LATENCY.name,
         open_arrivals=accounting.open_arrivals,
     )
 
@@ -79,7 +79,7 @@ class StreamsInvariants(Scenario):
         """an acknowledged record stays in its partition until retention deletes it; acks=1 and unclean elections give
         this up"""
         memory[noted.data.partition] = None  # The keys are the partitions that have lost records.
-        text = f"{abbreviate_list(list(memory))} lost {plural(sim.meters.value('lost'), 'record')}"
+        text = f"{abbreviate_list(list(memory))} lost {plural(counters.LOST.value(sim), 'record')}"
         if self.params.acks == "0":
             return Unpromised(f"{text}; with acks=0 no broker acknowledges them")
         return f"{text} that a leader had acknowledged"
@@ -211,10 +211,10 @@ class StreamsInvariants(Scenario):
     @liveness
     def all_commands_answered(self, sim: StreamsRun) -> str:
         """in a finite run without lost, expired or skipped records, every command gets a result or a dead letter"""
-        params, count = self.params, sim.meters.value
+        params = self.params
         if not params.records or params.acks != "all" or params.unclean_election:
             return ""
-        if count("lost") or count("expired") or "seek" in sim.disturbed:
+        if counters.LOST.value(sim) or counters.EXPIRED.value(sim) or "seek" in sim.disturbed:
             return ""
         command = accounting.first_unfinished(sim, "answered")
         return f"command {command} has no result" if command < cluster.orchestrator(sim).produced else ""

@@ -2,38 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import ClassVar, NamedTuple
-
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import counter, hears, live_metric, metric, percentile
+from engine.declarations.decorators import Row, counter, hears, live_metric, metric, percentile
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
 from scenarios.streams.checks import theory
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.config import Config
-from scenarios.streams.queries import accounting, cluster
+from scenarios.streams.queries import accounting, cluster, counters
+from scenarios.streams.queries.ownership import OwnerChange, latest_owner_change, owner_changes
 from scenarios.streams.queries.run import StreamsRun
-
-
-class OwnerChange(NamedTuple):
-    """The latest change of a partition's owner. At the first assignment, the owner is also the previous owner."""
-
-    owner: int
-    previous_owner: int
-    time: int  # µs
-
-
-def latest_owner_change(sim: StreamsRun, partition: str) -> OwnerChange | None:
-    """Return the latest change of the owner of `partition`, or None if it has never been assigned."""
-    row = _owner_changes(sim).get(cluster.config_of(sim).partition_index[partition])
-    return None if row is None else OwnerChange(*row)
-
-
-def _owner_changes(sim: StreamsRun) -> dict[int, tuple[int, ...]]:
-    """Return the table with the fields of each `OwnerChange`, by the index of its partition."""
-    return sim.meters.tables.setdefault("ownership", {})
 
 
 class StreamsMetrics(Scenario):
@@ -41,26 +20,6 @@ class StreamsMetrics(Scenario):
 
     config: Config
     rate_window = 5.0
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "lag": "lag",
-        "throughput": "throughput",
-        "partitions_moved": "partitions moved",
-        "lost": "records lost",
-        "duplicates": "duplicates",
-        "rebalances": "rebalances",
-        "latency_p95": "latency p95",
-        "produced": "produced",
-        "consumed": "consumed",
-        "partitions_revoked": "revoked",
-        "evictions": "evictions",
-        "dead_letters": "dead letters",
-        "expired": "expired",
-        "results": "results",
-        "lost_results": "lost results",
-        "under_replicated": "ISR too small",
-        "schema_version": "schema",
-        "schemas_rejected": "rejected",
-    }
 
     # Observers
 
@@ -97,31 +56,30 @@ class StreamsMetrics(Scenario):
 
     @hears(notes.Consumed)
     def count_consumed(self, sim: StreamsRun, noted: Noted[notes.Consumed]) -> None:
-        meters = sim.meters
         if not accounting.mark_reached(sim, noted.data.record, "consumed"):
-            meters.count("duplicates")
+            counters.DUPLICATES.add(sim)
             return
-        meters.count("consumed")
-        meters.tick("consumed", noted.time)
-        meters.observe("latency", (noted.time - noted.data.created) / SECOND)
+        counters.CONSUMED.add(sim)
+        counters.CONSUMED_RATE.tick(sim)
+        counters.LATENCY.add(sim, (noted.time - noted.data.created) / SECOND)
 
     @hears(notes.ResultsRead)
     def count_results(self, sim: StreamsRun, noted: Noted[notes.ResultsRead]) -> None:
-        sim.meters.count("results", noted.data.count)
+        counters.RESULTS_READ.add(sim, noted.data.count)
 
     @hears(notes.Skipped, notes.OffsetReset)
     def count_expired(self, sim: StreamsRun, noted: Noted[notes.Skipped | notes.OffsetReset]) -> None:
         """Count each skipped offset once, and not at all if the group had passed it before a seek."""
         note = noted.data
-        gauge = f"furthest offset in {note.partition}"
-        furthest = max(note.old, int(sim.meters.gauges.get(gauge, 0)))
+        gauge = counters.FURTHEST_OFFSET_IN.per(note.partition)
+        furthest = max(note.old, int(gauge.value(sim, 0)))
         if isinstance(note, notes.Skipped):
-            sim.meters.count("expired", max(0, note.new - furthest))
-        sim.meters.gauge(gauge, max(furthest, note.new))
+            counters.EXPIRED.add(sim, max(0, note.new - furthest))
+        gauge.set(sim, max(furthest, note.new))
 
     @hears(notes.Revoked)
     def count_revoked(self, sim: StreamsRun, noted: Noted[notes.Revoked]) -> None:
-        sim.meters.count("revoked", len(noted.data.partitions))
+        counters.REVOKED.add(sim, len(noted.data.partitions))
 
     @hears(notes.Rebalanced)
     def count_moves(self, sim: StreamsRun, noted: Noted[notes.Rebalanced]) -> None:
@@ -132,83 +90,107 @@ class StreamsMetrics(Scenario):
                     continue
                 previous_owner = consumer if latest is None else latest.owner
                 change = OwnerChange(owner=consumer, previous_owner=previous_owner, time=noted.time)
-                _owner_changes(sim)[self.config.partition_index[partition]] = tuple(change)
+                owner_changes(sim)[self.config.partition_index[partition]] = tuple(change)
                 if latest is not None:
-                    sim.meters.count("moved")
+                    counters.MOVED.add(sim)
         theory.record_group_size(sim, noted.data.members)
 
     # Metrics
 
-    @metric(cumulative=True)
+    @metric(cumulative=True, row=Row("produced"))
     def produced(self, sim: StreamsRun) -> int:
         """commands that the orchestrator has created"""
         return cluster.orchestrator(sim).produced
 
-    consumed = counter("consumed", "distinct commands that were processed or dead-lettered", counts_operations=True)
-    duplicates = counter("duplicates", "times that a command was consumed again, after a retry, a failure or a seek")
+    consumed = counter(
+        counters.CONSUMED,
+        "distinct commands that were processed or dead-lettered",
+        counts_operations=True,
+        row=Row("consumed"),
+    )
+    duplicates = counter(
+        counters.DUPLICATES,
+        "times that a command was consumed again, after a retry, a failure or a seek",
+        row=Row("duplicates", place=5),
+    )
 
-    @metric(theory="0 with acks=all and clean elections", cumulative=True)
+    @metric(theory="0 with acks=all and clean elections", cumulative=True, row=Row("records lost", place=4))
     def lost(self, sim: StreamsRun) -> int:
         """commands, results and dead letters that were acknowledged, or sent with acks=0, and are not stored"""
         return accounting.lost_records(sim)
 
-    @metric(unit="records")
+    @metric(unit="records", row=Row("lag", place=1))
     def lag(self, sim: StreamsRun) -> int:
         """records in the input topics after the group's committed offsets"""
         return sum([cluster.lag_of(sim, partition) for partition in self.config.input_partitions])
 
-    rebalances = counter(notes.Rebalanced, "completed rebalances, including the first assignment")
-    partitions_moved = counter("moved", "changes of a partition's owner after the first full assignment")
+    rebalances = counter(
+        notes.Rebalanced, "completed rebalances, including the first assignment", row=Row("rebalances", place=6)
+    )
+    partitions_moved = counter(
+        counters.MOVED,
+        "changes of a partition's owner after the first full assignment",
+        row=Row("owner changes", place=3),
+    )
 
-    @metric(unit="/s", cumulative=True)
+    @metric(unit="/s", cumulative=True, row=Row("throughput", place=2))
     def throughput(self, sim: StreamsRun) -> float:
         """distinct commands consumed per second, over the whole run"""
-        return sim.meters.value("consumed") / sim.seconds if sim.now else 0.0
+        return counters.CONSUMED.value(sim) / sim.seconds if sim.now else 0.0
 
     @live_metric(unit="/s", replaces="throughput")
     def current_throughput(self, sim: StreamsRun) -> float:
         """distinct commands consumed per second"""
-        return sim.meters.rate("consumed", sim.now)
+        return counters.CONSUMED_RATE.value(sim)
 
     latency_p95 = percentile(
-        "latency",
+        counters.LATENCY.name,
         0.95,
         "95th percentile of the time from creating a command to consuming it",
         open_arrivals=accounting.open_arrivals,
+        row=Row("latency p95", place=7),
     )
-    partitions_revoked = counter("revoked", "partitions that consumers gave up in rebalances")
-    evictions = counter(notes.Evicted, "consumers removed from the group because they were silent or slow")
-    dead_letters = counter(notes.DeadLettered, "records sent to the dead-letter topic")
+    partitions_revoked = counter(
+        counters.REVOKED, "partitions that consumers gave up in rebalances", row=Row("revoked")
+    )
+    evictions = counter(
+        notes.Evicted, "consumers removed from the group because they were silent or slow", row=Row("evictions")
+    )
+    dead_letters = counter(counters.DEAD_LETTERS, "records sent to the dead-letter topic", row=Row("dead letters"))
     expired = counter(
-        "expired", "records that the group or the orchestrator skipped because retention had deleted them"
+        counters.EXPIRED,
+        "records that the group or the orchestrator skipped because retention had deleted them",
+        row=Row("expired"),
     )
-    results = counter("results", "results that the orchestrator has read, including duplicates")
+    results = counter(
+        counters.RESULTS_READ, "results that the orchestrator has read, including duplicates", row=Row("results")
+    )
 
-    @metric(cumulative=True)
+    @metric(cumulative=True, row=Row("lost results"))
     def lost_results(self, sim: StreamsRun) -> int:
         """results and dead letters among the lost records"""
         return accounting.lost_results(sim)
 
-    @metric()
+    @metric(row=Row("ISR too small"))
     def under_replicated(self, sim: StreamsRun) -> int:
         """partitions of all topics that have a replica outside the ISR"""
         states = cluster.controller(sim).metadata.partitions.values()
         return sum([len(state.isr) < len(state.replicas) for state in states])
 
-    @metric()
+    @metric(row=Row("schema"))
     def schema_version(self, sim: StreamsRun) -> int:
         """latest version in the schema registry"""
         return cluster.registry(sim).latest
 
-    schemas_rejected = counter(notes.SchemaRejected, "schemas that the registry rejected as incompatible")
+    schemas_rejected = counter(
+        notes.SchemaRejected, "schemas that the registry rejected as incompatible", row=Row("rejected")
+    )
 
     @metric()
     def owners(self, sim: StreamsRun) -> dict[str, str]:
         """the consumer that reads each partition"""
         owners = cluster.owners(sim)
         return {partition: owners[partition].name for partition in self.config.input_partitions if partition in owners}
-
-    theories = staticmethod(theory.theories)
 
     def metric_views(self, sim: StreamsRun) -> tuple[MetricView, ...]:
         """Leave out `owners`, which the main view shows."""

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
+from scenarios.streams.queries import counters
 from scenarios.streams.queries.cluster import config_of
 from scenarios.streams.queries.run import StreamsRun
 
@@ -38,12 +39,12 @@ def _range_owner(number: int, size: int, members: int) -> int:
 def record_group_size(sim: StreamsRun, size: int) -> None:
     """Add the expected moves and revocations of a completed rebalance that has `size` members."""
     config = config_of(sim)
-    before = int(sim.meters.gauges.get("group size", 0))
-    sim.meters.gauge("group size", size)
+    before = int(counters.GROUP_SIZE.value(sim, 0))
+    counters.GROUP_SIZE.set(sim, size)
     if 0 < before < size:
         moves = expected_moves(config.params.assignor, list(map(len, config.input_topics.values())), before, size)
-        sim.meters.count("expected moves", moves)
-        sim.meters.count("expected revocations", moves if config.is_cooperative else len(config.input_partitions))
+        counters.EXPECTED_MOVES.add(sim, moves)
+        counters.EXPECTED_REVOCATIONS.add(sim, moves if config.is_cooperative else len(config.input_partitions))
 
 
 def theories(sim: StreamsRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
@@ -60,8 +61,8 @@ def theories(sim: StreamsRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
         }
     )
     return {
-        "partitions_moved": _theory(sim.meters.value("expected moves"), obstacle),
-        "partitions_revoked": _theory(sim.meters.value("expected revocations"), obstacle),
+        "partitions_moved": _theory(counters.EXPECTED_MOVES.value(sim), obstacle),
+        "partitions_revoked": _theory(counters.EXPECTED_REVOCATIONS.value(sim), obstacle),
         "lost": _theory(0, loss_obstacle),
     }
 

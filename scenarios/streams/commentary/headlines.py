@@ -5,15 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural
+from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
 from engine.views.parts.countdowns import status_texts
+from engine.views.stopped import stopped_label
 from scenarios.common.silence import silence_countdown
 from scenarios.streams.protocol.messages import NO_LEADER
 from scenarios.streams.protocol.node import TICK, Node
-from scenarios.streams.queries import cluster
+from scenarios.streams.queries import cluster, counters
 from scenarios.streams.queries.run import StreamsRun
-from scenarios.streams.screen import group_status
 
 OFFLINE_RANK = 54
 UNAVAILABLE_RANK = 52
@@ -72,7 +73,7 @@ def _group_headlines(sim: StreamsRun) -> Iterator[Headline]:
     lag = f"lag {plural(sum([cluster.lag_of(sim, partition) for partition in inputs]), 'record')}"
     sizes = f"{plural(len(inputs), 'partition')}, {plural(len(group.members), 'consumer')} in the group"
     commands = plural(cluster.orchestrator(sim).produced, "command")
-    work = f"the orchestrator has sent {commands} and read {plural(sim.meters.value('results'), 'result')}"
+    work = f"the orchestrator has sent {commands} and read {plural(counters.RESULTS_READ.value(sim), 'result')}"
     yield Headline((f"{sizes}, {lag} · {work}", f"{sizes}, {lag}", lag), "dim", STEADY_RANK)
 
 
@@ -88,3 +89,17 @@ def _session_timeout(sim: StreamsRun, observer: Node, silent_ticks: int, *texts:
     config = cluster.config_of(sim)
     timer = silence_countdown(sim, observer, TICK, missed=silent_ticks, limit=config.session_ticks, period=config.tick)
     return None if timer is None else Wait(texts, timer)
+
+
+def group_status(sim: StreamsRun) -> tuple[str, Tone]:
+    """Describe the state of the consumer group in a few words."""
+    coordinator = cluster.coordinator(sim)
+    if stopped := stopped_label(sim, coordinator.id):
+        return f"the coordinator is {stopped.text}", stopped.tone
+    group = coordinator.group
+    if group.is_rebalancing:
+        joined = sum([member.has_joined for member in group.members.values()])
+        return f"rebalancing: {joined} of {len(group.members)} joined", "warn"
+    if not group.members:
+        return "the group is empty", "warn"
+    return f"consumer group: generation {group.generation}", "dim"

@@ -10,12 +10,14 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from itertools import chain, takewhile
-from typing import Literal
+from typing import Literal, get_args
 
+from engine.declarations.counters import Count
 from engine.runtime.events import MESSAGE, SOURCE
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.messages import Produce
 from scenarios.streams.protocol.records import Position
+from scenarios.streams.queries import counters
 from scenarios.streams.queries.cluster import (
     config_of,
     controller,
@@ -32,6 +34,8 @@ SEQUENCE_BITS = 48
 Stage = Literal["consumed", "answered"]
 """A command is consumed when a consumer has sent its result or dead letter, and answered when that is acknowledged."""
 
+_CHUNKS = {stage: Count(f"{stage} chunks") for stage in get_args(Stage)}  # those that each stage has begun
+
 
 # The progress of commands
 
@@ -44,24 +48,24 @@ def _unfinished(sim: StreamsRun, stage: Stage) -> dict[int, tuple[int, ...]]:
 def has_reached(sim: StreamsRun, command: int, stage: Stage) -> bool:
     """Return whether the command with this id has reached `stage` at any consumer."""
     chunk, bit = divmod(command, CHUNK)
-    return chunk < sim.meters.value(f"{stage} chunks") and not _unfinished(sim, stage).get(chunk, (0,))[0] >> bit & 1
+    return chunk < _CHUNKS[stage].value(sim) and not _unfinished(sim, stage).get(chunk, (0,))[0] >> bit & 1
 
 
 def first_unfinished(sim: StreamsRun, stage: Stage) -> int:
     """Return the lowest number of a command that has not reached `stage`. That command may not exist yet."""
     table = _unfinished(sim, stage)
     if not table:
-        return sim.meters.value(f"{stage} chunks") * CHUNK
+        return _CHUNKS[stage].value(sim) * CHUNK
     chunk, (mask,) = min(table.items())
     return chunk * CHUNK + (mask & -mask).bit_length() - 1
 
 
 def mark_reached(sim: StreamsRun, command: int, stage: Stage) -> bool:
     """Record that a command has reached `stage`. Return whether this is the first time."""
-    table, chunks = _unfinished(sim, stage), f"{stage} chunks"
+    table, chunks = _unfinished(sim, stage), _CHUNKS[stage]
     chunk, bit = divmod(command, CHUNK)
-    while sim.meters.value(chunks) <= chunk:
-        table[sim.meters.count(chunks) - 1] = ((1 << CHUNK) - 1,)
+    while chunks.value(sim) <= chunk:
+        table[chunks.add(sim) - 1] = ((1 << CHUNK) - 1,)
     (mask,) = table.get(chunk, (0,))
     if not mask >> bit & 1:
         return False
@@ -180,8 +184,8 @@ def _report_loss(sim: StreamsRun, partition: str, count: int) -> None:
 
 
 def _count_loss(sim: StreamsRun, partition: str, count: int) -> None:
-    sim.meters.count("lost", count)
-    sim.meters.count(f"lost in {partition}", count)
+    counters.LOST.add(sim, count)
+    counters.LOST_IN.per(partition).add(sim, count)
 
 
 # Batches that were sent with acks=0
@@ -196,8 +200,8 @@ def record_unacknowledged_send(sim: StreamsRun, producer: int, request: Produce)
     """Remember a batch until it is appended. At most once per tick, report the batches that never will be."""
     config = config_of(sim)
     table = _unappended(sim)
-    if sim.now >= sim.meters.gauges.get("next loss check", 0):
-        sim.meters.gauge("next loss check", sim.now + config.tick)
+    if sim.now >= counters.NEXT_LOSS_CHECK.value(sim, 0):
+        counters.NEXT_LOSS_CHECK.set(sim, sim.now + config.tick)
         for key in _dropped_batches(sim):
             index, size = table.pop(key)
             _report_loss(sim, config.partitions[index], size)
@@ -233,14 +237,14 @@ def has_unappended_batches(sim: StreamsRun) -> bool:
 
 def lost_records(sim: StreamsRun) -> int:
     """Return the number of records that their producers take to be stored, and that are not."""
-    return sim.meters.value("lost") + sum([_unappended(sim)[key][1] for key in _dropped_batches(sim)])
+    return counters.LOST.value(sim) + sum([_unappended(sim)[key][1] for key in _dropped_batches(sim)])
 
 
 def lost_results(sim: StreamsRun) -> int:
     """Return how many of the `lost_records` are results or dead letters."""
     config = config_of(sim)
     inputs = len(config.input_partitions)
-    reported = sum([sim.meters.value(f"lost in {partition}") for partition in config.partitions[inputs:]])
+    reported = sum([counters.LOST_IN.per(partition).value(sim) for partition in config.partitions[inputs:]])
     dropped = [_unappended(sim)[key] for key in _dropped_batches(sim)]
     return reported + sum([size for index, size in dropped if index >= inputs])
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from scenarios.streams.protocol.broker import Broker
 from scenarios.streams.protocol.config import Config
@@ -84,3 +85,7 @@ def lag_of(sim: StreamsRun, partition: str) -> int:
     """Return the number of records in the input `partition` after the group's committed offset."""
     log = leader_log(sim, partition)
     return log.end.offset - first_uncommitted(sim, partition, log)
+
+
+def leads_first_partition(sim: StreamsRun, agent: Agent) -> bool:
+    return controller(sim).metadata.partitions["t0-0"].leader == agent.id
