@@ -1,24 +1,20 @@
-"""The interop scenario: its agents, presets, commands and views."""
+"""The interop scenario: the list of its parts, and its agents, end condition and commands."""
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.base.errors import CommandError
-from engine.base.viewdata.main_view import MessageKind, StageView, Words
-from engine.base.viewdata.panes import AgentRow, Column, Headline
-from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, hears
 from engine.declarations.partitions import ProposedPartition
-from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
 from scenarios.interop.checks import theory
 from scenarios.interop.checks.faults import MISBEHAVIOURS
 from scenarios.interop.checks.invariants import InteropInvariants
-from scenarios.interop.checks.metrics import client_of
-from scenarios.interop.commentary import stories
+from scenarios.interop.checks.metrics import InteropMetrics
+from scenarios.interop.commentary import headlines, stories
 from scenarios.interop.commentary.guide import GUIDE, faults_to_try
 from scenarios.interop.commentary.tutorials import EXPERIMENTS
 from scenarios.interop.protocol.a2a_server import A2aServer
@@ -30,13 +26,15 @@ from scenarios.interop.protocol.profiles import SKILLS, offered_skills
 from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.protocol.spec import PROTOCOL
 from scenarios.interop.protocol.tool_server import ToolServer
+from scenarios.interop.queries import counters
+from scenarios.interop.queries.cluster import client_of
 from scenarios.interop.queries.run import InteropRun
-from scenarios.interop.screen import views
+from scenarios.interop.screen import labels, views
 
 HORIZON_TIMEOUTS = 200  # per call of a task; the time that a run has after its last arrival
 
 
-class Interop(InteropInvariants):
+class Interop(InteropMetrics, InteropInvariants):
     """Agents from different frameworks cooperate. A client discovers them by A2A agent cards and signed ANP
     descriptions, and delegates tasks over A2A. They call tools over MCP, and an adapter reaches a legacy ACP agent.
     When a reply is lost, only deduplication keeps the retry from running a tool twice."""
@@ -51,12 +49,18 @@ class Interop(InteropInvariants):
         "Agent Communication Protocol 0.2.0",
         "Agent Network Protocol: did:wba and agent descriptions",
     )
-    Params = InteropParams
-    protocol_spec = PROTOCOL
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"tasks": 0},
         "lossy": {"tasks": 0, "loss": 0.2, "deduplicate": False},
     }
+    default_speed = 0.25
+    rate_window = 5.0
+    preview_at = 1.5
+
+    # protocol/
+    Params = InteropParams
+    protocol_spec = PROTOCOL
+    phases = "send-message", "call-tool", "tool-result", "artifact-update"
     roles = (
         Role("client", Client, count=1),
         Role("agent-{}", RemoteAgent, count="agents", digits=0),
@@ -65,52 +69,26 @@ class Interop(InteropInvariants):
         Role("tools", ToolServer, count=1),
     )
     numbered_per_role = True
-    default_speed = 0.25
-    rate_window = 5.0
-    preview_at = 1.5
-    columns = (
-        Column("protocols", "speaks", width=7, help="the protocols by which it is reached"),
-        Column("skills", "skill", width=11, help="the tasks that it accepts"),
-        Column("mcp_version", "MCP", width=10, help="its version of MCP"),
-    )
+
+    # checks/ (the base classes have the metrics and invariants)
     misbehaviours = MISBEHAVIOURS
-    guide = GUIDE
-    experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     hunt_params: ClassVar[Mapping[str, Any]] = {"tasks": 6, "rate": 2.0}
     hunt_variations = ("discovery", "mcp", "deduplicate", "calls=1,3")
-    message_kinds = (
-        MessageKind("send-message", "▸", "accent"),
-        MessageKind("task-event", "○", "blue"),
-        MessageKind("status-update", "●", "blue"),
-        MessageKind("artifact-update", "■", "good"),
-        MessageKind("call-tool", "▲", "violet"),
-        MessageKind("tool-result", "△", "violet"),
-        MessageKind("create-run", "◈", "rose"),
-        MessageKind("run-result", "◇", "rose"),
-        MessageKind("get-task", "▽", "warn"),
-        MessageKind("rpc-error", "✗", "bad"),
-    )
-    phases = "send-message", "call-tool", "tool-result", "artifact-update"
-    key_event_labels: ClassVar[Mapping[str, str]] = {
-        "executed-again": "repeated execution",
-        "ran-again": "repeated ACP run",
-        "bad-signature": "invalid signature",
-    }
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "completed": "tasks done",
-        "retries": "retries",
-        "tool_executions": "executions",
-        "tool_calls": "tool calls",
-        "executions_per_call": "executions/call",
-        "tasks": "tasks",
-        "repeated_executions": "repeated",
-        "deduplicated": "deduplicated",
-        "latency_p95": "latency p95",
-        "a2a_tasks": "A2A tasks",
-        "acp_runs": "ACP runs",
-        "invalid_signatures": "bad signature",
-    }
+    theories = staticmethod(theory.theories)
+
+    # commentary/
+    guide = GUIDE
+    experiments = EXPERIMENTS
+    headlines = staticmethod(headlines.headlines)
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+
+    # screen/
+    stage = staticmethod(views.main_view)
+    detail = staticmethod(views.detail)
+    agent_row = staticmethod(views.agent_row)
+    columns = labels.COLUMNS
+    message_kinds = labels.MESSAGE_KINDS
+    key_event_labels = labels.KEY_EVENTS
 
     def __init__(self, params: InteropParams | None = None) -> None:
         super().__init__(params)
@@ -127,9 +105,11 @@ class Interop(InteropInvariants):
         client = client_of(sim)
         if client.has_work or any(server.store.active for server in sim.alive(A2aServer)):
             return ""  # A duplicate task can outlast the one that the client has followed.
-        if sim.meters.value("tasks"):
+        if counters.TASKS.value(sim):
             return "the client has the result of every task"
         return "" if client.directory.pending or not client.directory.skills else "all agents are discovered"
+
+    # Agents
 
     @hears("join")
     def announce_agent(self, sim: InteropRun, noted: Noted) -> None:
@@ -165,24 +145,6 @@ class Interop(InteropInvariants):
         """make the client fetch all agent cards and descriptions again"""
         client = _running_client(sim)
         sim.guarded(client.id, client.rediscover)
-
-    # Views
-
-    def theories(self, sim: InteropRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
-        return {"executions_per_call": theory.executions_per_call(sim, self.params)}
-
-    def agent_row(self, sim: InteropRun, agent: Agent) -> AgentRow:
-        return views.agent_row(sim, agent)
-
-    def stage(self, sim: InteropRun) -> StageView:
-        return views.main_view(sim)
-
-    def detail(self, sim: InteropRun, key: str) -> Words | None:
-        word, _, number = key.partition(" ")
-        return views.message_detail(sim, int(number)) if word == "message" and number.isdecimal() else None
-
-    def headlines(self, sim: InteropRun) -> Iterable[Headline]:
-        return views.headlines(sim)
 
 
 def _running_client(sim: InteropRun) -> Client:

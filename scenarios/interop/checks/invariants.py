@@ -8,16 +8,19 @@ from typing import Any
 from engine.base.plural import plural
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import durability, liveness, safety
+from engine.declarations.scenario import Scenario
 from engine.declarations.work import Harm, Work
 from engine.runtime.observers.invariants import NOT_CHECKED, Unpromised
 from engine.runtime.trace.trace import Noted
-from scenarios.interop.checks.metrics import InteropMetrics, client_of, open_arrivals
 from scenarios.interop.protocol import notes
 from scenarios.interop.protocol.a2a_server import A2aServer
 from scenarios.interop.protocol.client import Client
+from scenarios.interop.protocol.params import InteropParams
 from scenarios.interop.protocol.profiles import profile_of
 from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.protocol.tool_server import ToolServer
+from scenarios.interop.queries import counters
+from scenarios.interop.queries.cluster import client_of, open_arrivals
 from scenarios.interop.queries.run import InteropRun
 
 OVERDUE_TIMEOUTS = 20  # per call of a task; an endless run reports an order that has been open for longer
@@ -27,21 +30,23 @@ def measure_work(sim: InteropRun) -> Work:
     """Count the tasks whose result the client has, and those that it waits for."""
     params, workload = sim.params, client_of(sim).workload
     waiting = len(workload.open) + sum(workload.waiting.values())
-    gap, harms = 4 * params.calls * params.work, (Harm("execution", "repeated", sim.meters.value("repeats")),)
+    gap, harms = 4 * params.calls * params.work, (Harm("execution", "repeated", counters.REPEATS.value(sim)),)
     return Work(
         "task",
         "completed",
-        sim.meters.value("completed"),
+        counters.COMPLETED.value(sim),
         waiting,
         gap,
         harms,
-        delay="latency",
+        delay=counters.LATENCY.name,
         open_arrivals=open_arrivals,
     )
 
 
-class InteropInvariants(InteropMetrics):
+class InteropInvariants(Scenario):
     """The part of the scenario that checks a run."""
+
+    params: InteropParams
 
     @safety(notes.ExecutedAgain)
     def at_most_once(self, sim: InteropRun, noted: Noted[notes.ExecutedAgain], memory: dict[Any, Any]) -> str:
@@ -128,6 +133,6 @@ class InteropInvariants(InteropMetrics):
 
 def _missing_tasks(sim: InteropRun) -> str:
     """Describe any difference between the tasks that have arrived and those that are accounted for."""
-    workload, arrived = client_of(sim).workload, sim.meters.value("tasks")
-    accounted = sim.meters.value("completed") + len(workload.open) + sum(workload.waiting.values())
+    workload, arrived = client_of(sim).workload, counters.TASKS.value(sim)
+    accounted = counters.COMPLETED.value(sim) + len(workload.open) + sum(workload.waiting.values())
     return "" if accounted == arrived else f"{plural(arrived, 'task')} arrived, but {accounted} are accounted for"

@@ -6,16 +6,23 @@ therefore takes 1 / (1 − p)² attempts on average, of which 1 / (1 − p) run 
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
-from scenarios.interop.protocol.params import InteropParams
 from scenarios.interop.queries.run import InteropRun
 
 LOAD_COMMANDS = ("submit", "rediscover", "join")
 MILLION = 1_000_000
 
 
-def executions_per_call(sim: InteropRun, params: InteropParams) -> Theory:
+def theories(sim: InteropRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
     """Return the theory for `executions_per_call` under the current conditions."""
+    return {"executions_per_call": _executions_per_call(sim)}
+
+
+def _executions_per_call(sim: InteropRun) -> Theory:
+    params = sim.params
     if params.deduplicate:
         return Theory(1.0)
     loss = (sim.network.default_link.loss or 0) / MILLION

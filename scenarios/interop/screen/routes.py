@@ -10,7 +10,6 @@ from engine.base.viewdata.main_view import TableCell, TextTable
 from engine.declarations.agent import Agent
 from engine.views.parts.countdowns import timer_countdown
 from engine.views.stopped import stopped_label
-from scenarios.interop.checks.metrics import client_of
 from scenarios.interop.commentary.stories import followed_task
 from scenarios.interop.protocol.a2a_server import A2aServer
 from scenarios.interop.protocol.adapter import Adapter
@@ -19,6 +18,7 @@ from scenarios.interop.protocol.legacy_agent import LegacyAgent
 from scenarios.interop.protocol.profiles import TOOLS
 from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.protocol.tool_server import ToolServer
+from scenarios.interop.queries.cluster import client_of
 from scenarios.interop.queries.run import InteropRun
 
 MAX_ROUTES = 16  # of remote agents

@@ -1,24 +1,21 @@
-"""The views of the interop scenario: the sequence diagram, decoded messages, agent rows and the status line."""
+"""The views of the interop scenario: the sequence diagram, decoded messages and agent rows."""
 
 from __future__ import annotations
-
-from collections.abc import Iterator
 
 from msgspec import json
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND
-from engine.base.plural import abbreviate_list, noun_for, plural
+from engine.base.plural import noun_for, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import StageView, Words
-from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, NOBODY, NUMBER, SOURCE, TARGET, TIME, Event
 from engine.views.details import message_lines
 from engine.views.messages.traffic import FATES, spacetime
 from engine.views.rows import row_of
-from engine.views.stopped import running, stopped_label
-from scenarios.interop.checks.metrics import client_of
+from engine.views.stopped import stopped_label
 from scenarios.interop.protocol.adapter import Adapter
 from scenarios.interop.protocol.client import Client
 from scenarios.interop.protocol.legacy_agent import LegacyAgent
@@ -31,7 +28,6 @@ from scenarios.interop.screen.routes import routes
 MAX_REMOTE_LANES = 16
 DECODED_MESSAGES = 8
 LABEL_GAP = 3
-REPEATED_RANK, WAITING_RANK, RETRY_RANK, SUMMARY_RANK = 50, 40, 20, 10
 
 _MARKS: dict[str, tuple[str, Tone]] = {
     "executed": ("◆", "good"),
@@ -98,6 +94,12 @@ def _describe(sim: InteropRun, event: Event) -> tuple[str, Tone]:
     return text, "warn" if summary.failed else "plain"
 
 
+def detail(sim: InteropRun, key: str) -> Words | None:
+    """Return the details of a selected item, such as `message 12`."""
+    word, _, number = key.partition(" ")
+    return message_detail(sim, int(number)) if word == "message" and number.isdecimal() else None
+
+
 def message_detail(sim: InteropRun, number: int) -> Words | None:
     """Return the outcome of the message `number`, its description and its JSON."""
     details = message_lines(sim, number)
@@ -140,34 +142,3 @@ def _state(agent: Agent) -> tuple[str, str, Tone]:
             assert isinstance(agent, LegacyAgent)
             count, noun = len(agent.runs), "run"
     return (plural(count, noun), noun_for(count, noun), "good") if count else ("idle", "", "dim")
-
-
-def headlines(sim: InteropRun) -> Iterator[Headline]:
-    """Yield the status lines for repeated executions, for tasks that cannot be delegated, and for the usual state."""
-    value = sim.meters.value
-    tools = f"{plural(value('called'), 'tool call')}, {plural(value('executions'), 'execution')}"
-    if retries := value("call-retried"):
-        tools += f" · {plural(retries, 'call retry')}"
-    if repeated := value("repeats"):
-        brief = plural(repeated, "repeated execution")
-        yield Headline((f"{tools} · {brief}", brief), "bad", REPEATED_RANK)
-    if waiting := client_of(sim).workload.waiting:
-        brief = f"{plural(sum(waiting.values()), 'task')} waiting"
-        yield Headline(
-            (f"{brief} for an available agent with {abbreviate_list(list(waiting))}", brief), "warn", WAITING_RANK
-        )
-    if not sim.lifecycle.is_up(client_of(sim).id):
-        brief = "the client is not running"
-        yield Headline((f"{brief}: agents finish their tasks and get no new ones", brief), "warn", WAITING_RANK + 1)
-    for server in sim.agents:
-        if isinstance(server, ToolServer | LegacyAgent) and not sim.lifecycle.is_up(server.id):
-            brief = f"{server.name} is not running"
-            yield Headline((f"{brief}: its callers retry after every timeout", brief), "warn", WAITING_RANK + 1)
-    tasks = [task for agent in running(sim, RemoteAgent) for task in agent.store.active.values()]
-    if retried := sum([task.attempts > 1 for task in tasks]):
-        brief = f"retrying {plural(retried, 'tool call')}"
-        yield Headline((f"{brief} without a result · {tools}", brief), "warn", RETRY_RANK)
-    if recognized := value("deduplicated"):
-        tools += f" · {recognized:,} deduplicated"
-    progress = f"{value('completed'):,} of {plural(value('tasks'), 'task')} completed"
-    yield Headline((f"{progress} · {tools}", progress), "dim", SUMMARY_RANK)

@@ -1,0 +1,15 @@
+"""The counters and distributions of a run."""
+
+from __future__ import annotations
+
+from engine.declarations.counters import Count, SampleSet
+from scenarios.interop.protocol import notes
+
+TASKS = Count("tasks")
+COMPLETED = Count("completed")
+LATENCY = SampleSet("latency")
+TOOL_CALLS = Count.of(notes.Called)
+EXECUTIONS = Count("executions")
+REPEATS = Count("repeats")
+RETRIES = Count("retries")
+DEDUPLICATED = Count("deduplicated")
