@@ -1,2 +1,1 @@
-"""The knowledge scenario. An agent (`peer.py`) has three layers: `replica.py` stores the statements that gossip
-spreads, `beliefs.py` decides which of them to accept, and `reasoner.py` infers facts from those."""
+"""A knowledge graph that agents share by gossip. `scenario.py` lists the parts, and `protocol/` has the agent."""

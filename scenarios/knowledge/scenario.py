@@ -1,4 +1,4 @@
-"""The knowledge scenario: its setup and its commands."""
+"""The knowledge scenario: the list of its parts, and its initial facts, end condition and commands."""
 
 from __future__ import annotations
 
@@ -11,17 +11,16 @@ from engine.base.commands.selection import suggest
 from engine.base.duration import seconds
 from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import abbreviate_list
-from engine.base.viewdata.main_view import MessageKind
-from engine.base.viewdata.panes import Column
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, split_by_role
 from engine.runtime.events import TIME
 from scenarios.knowledge import screen
+from scenarios.knowledge.checks import theory
 from scenarios.knowledge.checks.faults import MISBEHAVIOURS
 from scenarios.knowledge.checks.invariants import KnowledgeInvariants
 from scenarios.knowledge.checks.metrics import KnowledgeMetrics
-from scenarios.knowledge.commentary import stories
+from scenarios.knowledge.commentary import headlines, stories
 from scenarios.knowledge.commentary.guide import GUIDE, faults_to_try
 from scenarios.knowledge.commentary.tutorials import EXPERIMENTS
 from scenarios.knowledge.protocol import notes, questions
@@ -59,44 +58,36 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
         "R. van Renesse, D. Dumitriu, V. Gough and C. Thomas, Efficient Reconciliation and Flow Control for "
         "Anti-Entropy Protocols, LADIS 2008",
     )
-    Params = KnowledgeParams
-    protocol_spec = PROTOCOL
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"duration": 0.0},
         "chain": {"dataset": "chain", "rate": 0.0},
     }
+
+    # protocol/
+    Params = KnowledgeParams
+    protocol_spec = PROTOCOL
+    phases = "digest", "deltas"
     roles = (Role("a{}", Peer, digits=0),)
+
+    # checks/ (the base classes have the metrics, result tables and invariants)
     misbehaviours = MISBEHAVIOURS
-    guide = GUIDE
-    experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     hunt_params: ClassVar[Mapping[str, Any]] = {"agents": 3, "rate": 4.0, "duration": 3.0, "interval": 0.5}
     hunt_variations = ("joins", "agents=2,4", "trust=1")
-    columns = (
-        Column("impact", "dependents", align="right", width=6, help="tasks and parts that would fail with this agent"),
-        Column(
-            "facts",
-            "facts",
-            align="right",
-            width=5,
-            help="facts in the agent's graph, stated and inferred",
-            is_pinned=True,
-        ),
-        Column("trust", "trust", align="right", width=5, help="the trust that all agents have in this one"),
-    )
-    message_kinds = (MessageKind("deltas", "■", "good"), MessageKind("digest", "·", "dim", quiet=True))
-    phases = "digest", "deltas"
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "facts": "stated facts",
-        "inferred": "inferred",
-        "contradictions": "overruled",
-        "matched": "matched tasks",
-        "agreement": "agreement",
-        "rounds": "rounds",
-    }
-    key_event_labels: ClassVar[Mapping[str, str]] = {"overruled": "contradiction", "answered": "query"}
+    theories = staticmethod(theory.theories)
 
-    # Setup
+    # commentary/
+    guide = GUIDE
+    experiments = EXPERIMENTS
+    headlines = staticmethod(headlines.headlines)
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+
+    # screen.py
+    stage = staticmethod(screen.main_view)
+    detail = staticmethod(screen.detail)
+    agent_row = staticmethod(screen.agent_row)
+    columns = screen.COLUMNS
+    message_kinds = screen.MESSAGE_KINDS
+    key_event_labels = screen.KEY_EVENTS
 
     def __init__(self, params: KnowledgeParams | None = None) -> None:
         super().__init__(params)
@@ -123,10 +114,10 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
             return ""
         return "all running agents have the same facts" if sim.alive() else ""
 
+    # Commands
+
     def default_partition(self, sim: KnowledgeRun) -> ProposedPartition:
         return ProposedPartition(split_by_role(sim).side, "each half learns and infers different facts")
-
-    # Commands
 
     @command(
         "assert a1 solder subclass join",
@@ -175,13 +166,6 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
                 f"{peer.name} has no fact about {abbreviate(failing)!r}{suggest(failing, sorted(terms))}"
             )
         _report(sim, peer, f"impact of {failing}", questions.impact(peer.graph, [failing]))
-
-    # Views
-
-    stage = staticmethod(screen.main_view)
-    detail = staticmethod(screen.detail)
-    agent_row = staticmethod(screen.agent_row)
-    headlines = staticmethod(screen.headlines)
 
 
 def _last_event_seconds(sim: KnowledgeRun) -> float:

@@ -1,8 +1,7 @@
-"""The views of the knowledge scenario: the graph, the details of a fact, the agent rows and the status line."""
+"""The views of the knowledge scenario: the graph, the details of a fact and the agent rows."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from heapq import nlargest
 from typing import NamedTuple
 
@@ -11,8 +10,8 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
-from engine.base.viewdata.main_view import FactGraph, FactStatus, GraphFact, StageView, Words
-from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.main_view import FactGraph, FactStatus, GraphFact, MessageKind, StageView, Words
+from engine.base.viewdata.panes import AgentRow, Column
 from engine.declarations.agent import Agent
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
@@ -23,7 +22,17 @@ from scenarios.knowledge.protocol.facts import DEPENDS_ON, Fact, Statement, fact
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.protocol.questions import impact
 from scenarios.knowledge.protocol.reasoner import Proof
-from scenarios.knowledge.queries.cluster import census, groups, knowledge_key, matches, query_results, stopped_agents
+from scenarios.knowledge.queries.cluster import (
+    casualties,
+    census,
+    frozen_agents,
+    groups,
+    knowledge_key,
+    latest_versions,
+    matches,
+    query_results,
+    stopped_agents,
+)
 from scenarios.knowledge.queries.run import KnowledgeRun
 
 MAIN_VIEW_HEIGHT = 12, 17  # the newest inference; the graph
@@ -32,8 +41,23 @@ MAX_SHOWN = 150  # the newest stated facts, and as many inferred ones; their pre
 MAX_SUMMARY_LINES = 40
 NEW_FOR = SECOND  # an inference is highlighted until another is this much newer
 QUERY_SHOWN_FOR = 20 * SECOND
-PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
-IMPACT_RANK = 45
+
+COLUMNS = (
+    Column("impact", "dependents", align="right", width=6, help="tasks and parts that would fail with this agent"),
+    Column(
+        "facts",
+        "facts",
+        align="right",
+        width=5,
+        help="facts in the agent's graph, stated and inferred",
+        is_pinned=True,
+    ),
+    Column("trust", "trust", align="right", width=5, help="the trust that all agents have in this one"),
+)
+
+MESSAGE_KINDS = (MessageKind("deltas", "■", "good"), MessageKind("digest", "·", "dim", quiet=True))
+
+KEY_EVENTS = {"overruled": "contradiction", "answered": "query"}
 
 
 class _Origin(NamedTuple):
@@ -166,7 +190,7 @@ def _tasks(sim: KnowledgeRun) -> Words | None:
     """Return each task with its providers, or with the reason why it cannot be done, and what else fails."""
     tasks = matches(sim)
     lines = [_task_line(sim, task, able) for task, able in list(tasks.items())[:MAX_SUMMARY_LINES]]
-    if lines and (others := [name for name in _casualties(sim) if name not in tasks]):
+    if lines and (others := [name for name in casualties(sim) if name not in tasks]):
         lines.append((f"✗ also failing: {abbreviate_list(others)}", "bad"))
     return Words("Tasks", tuple(lines)) if lines else None
 
@@ -174,19 +198,14 @@ def _tasks(sim: KnowledgeRun) -> Words | None:
 def _task_line(sim: KnowledgeRun, task: str, able: list[str]) -> tuple[str, Tone]:
     if not able:
         return f"✗ {task}: no provider", "bad"
-    if task in _casualties(sim):
-        failed = {*stopped_agents(sim), *_casualties(sim)} - {task}
+    if task in casualties(sim):
+        failed = {*stopped_agents(sim), *casualties(sim)} - {task}
         if blockers := sorted(failed.intersection(groups(sim)[0].peer.graph.objects(task, DEPENDS_ON))):
             return f"✗ {task}: blocked by {abbreviate_list(blockers)}", "bad"
-    frozen = _frozen_agents(sim)
+    frozen = frozen_agents(sim)
     if available := [name for name in able if name not in frozen]:
         return f"✓ {task}: {abbreviate_list(available)}", "good"
     return f"◐ {task}: waits for frozen {abbreviate_list(able)}", "warn"
-
-
-@memoize(knowledge_key)
-def _frozen_agents(sim: KnowledgeRun) -> list[str]:
-    return [sim.names[agent] for agent in sim.present() if sim.lifecycle.is_frozen(agent)]
 
 
 def detail(sim: KnowledgeRun, key: str) -> Words | None:
@@ -215,16 +234,6 @@ def _weighed(sim: KnowledgeRun, source: int, confidence: float) -> str:
 
 
 @memoize(knowledge_key)
-def _latest_versions(sim: KnowledgeRun) -> dict[int, int]:
-    """Return the highest version of each source that a running agent has."""
-    latest: dict[int, int] = {}
-    for peer, _ in groups(sim):
-        for source, version in peer.replica.versions.items():
-            latest[source] = max(version, latest.get(source, 0))
-    return latest
-
-
-@memoize(knowledge_key)
 def _impact_sizes(sim: KnowledgeRun) -> dict[int, int]:
     """Return a cache for how much would fail with each agent. `agent_row` fills it for the visible rows."""
     return {}
@@ -236,38 +245,7 @@ def agent_row(sim: KnowledgeRun, agent: Agent) -> AgentRow:
     sizes = _impact_sizes(sim)
     if agent.id not in sizes:
         sizes[agent.id] = len(impact(agent.graph, [agent.name]))
-    is_behind = agent.replica.is_behind(_latest_versions(sim))
+    is_behind = agent.replica.is_behind(latest_versions(sim))
     trust = trust_in(agent.id, agent.beliefs.trust)
     cells = {"impact": sizes[agent.id] or "", "facts": len(agent.graph.proofs), "trust": f"{trust:g}"}
     return row_of(sim, agent, "behind" if is_behind else "current", cells, tone="warn" if is_behind else "good")
-
-
-@memoize(knowledge_key)
-def _casualties(sim: KnowledgeRun) -> list[str]:
-    """Return what fails with the agents that have stopped, according to the first running agent."""
-    stopped = stopped_agents(sim)
-    return impact(groups(sim)[0].peer.graph, stopped) if stopped and groups(sim) else []
-
-
-def headlines(sim: KnowledgeRun) -> Iterator[Headline]:
-    """Yield the status line: what has failed with an agent, or how far the latest statements have spread."""
-    if casualties := _casualties(sim):
-        text = f"Failing without {abbreviate_list(stopped_agents(sim))}: {abbreviate_list(casualties)}"
-        yield Headline((text, f"{plural(len(casualties), 'dependent')} failing"), "warn", IMPACT_RANK)
-    if all_groups := groups(sim):
-        running = sum([len(group.members) for group in all_groups])
-        latest = _latest_versions(sim)
-        current = sum([len(members) for peer, members in all_groups if peer.replica.versions == latest])
-        noun = "live agent" if running < len(sim.present()) else "agent"
-        brief = f"{current} of {plural(running, noun)} up to date"
-        reason = _why_behind(sim) if current < running else ""
-        yield Headline((f"{reason}: {brief}", brief) if reason else (brief,), "accent", PROGRESS_RANK)
-
-
-def _why_behind(sim: KnowledgeRun) -> str:
-    """Name the partition or the frozen agents that keep statements from spreading; empty if there are none."""
-    if sim.network.cuts:
-        return "statements cannot cross the partition"
-    if frozen := _frozen_agents(sim):
-        return f"gossip does not reach frozen {abbreviate_list(frozen)}"
-    return ""

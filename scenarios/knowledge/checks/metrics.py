@@ -1,4 +1,4 @@
-"""The metrics and result tables of the knowledge scenario, and their theoretical values."""
+"""The metrics and result tables of the knowledge scenario."""
 
 from __future__ import annotations
 
@@ -6,15 +6,14 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from engine.base.duration import seconds
-from engine.declarations.decorators import hears, metric
+from engine.declarations.decorators import Row, hears, metric
 from engine.declarations.scenario import Scenario
-from engine.declarations.theory import Theory
 from engine.runtime.trace.trace import Noted
-from scenarios.knowledge.checks.theory import chain_inferences, chain_rounds, find_chains
 from scenarios.knowledge.protocol import notes
-from scenarios.knowledge.protocol.facts import SUBCLASS, TYPE, fact_text
+from scenarios.knowledge.protocol.facts import fact_text
 from scenarios.knowledge.protocol.params import KnowledgeParams
-from scenarios.knowledge.queries.cluster import REVISIONS, census, groups, matches, query_results
+from scenarios.knowledge.queries import counters
+from scenarios.knowledge.queries.cluster import census, groups, matches, query_results
 from scenarios.knowledge.queries.run import KnowledgeRun
 
 
@@ -25,51 +24,40 @@ class KnowledgeMetrics(Scenario):
 
     @hears(notes.Revised)
     def observe_revision(self, sim: KnowledgeRun, noted: Noted[notes.Revised]) -> None:
-        sim.meters.count(REVISIONS)
-        if noted.data.rounds > sim.meters.gauges.get("rounds", 0):
-            sim.meters.gauge("rounds", noted.data.rounds)
+        counters.REVISIONS.add(sim)
+        if noted.data.rounds > counters.MOST_ROUNDS.value(sim, 0):
+            counters.MOST_ROUNDS.set(sim, noted.data.rounds)
 
-    @metric()
+    @metric(row=Row("stated facts"))
     def facts(self, sim: KnowledgeRun) -> int:
         """Distinct stated facts that running agents accept: neither retracted nor overruled."""
         return len(census(sim).stated)
 
-    @metric(theory="for chains of subclass facts")
+    @metric(theory="for chains of subclass facts", row=Row("inferred"))
     def inferred(self, sim: KnowledgeRun) -> int:
         """Distinct facts that running agents have derived, without stated and reflexive ones."""
         return len(census(sim).inferred)
 
-    @metric()
+    @metric(row=Row("overruled"))
     def contradictions(self, sim: KnowledgeRun) -> int:
         """Stated facts that are currently overruled by one with more weight."""
         return len(census(sim).contradictions)
 
-    @metric()
+    @metric(row=Row("matched tasks"))
     def matched(self, sim: KnowledgeRun) -> int:
         """Tasks with a provider that can do all that they need, and is not down."""
         return sum([bool(able) for able in matches(sim).values()])
 
-    @metric(is_share=True)
+    @metric(is_share=True, row=Row("agreement"))
     def agreement(self, sim: KnowledgeRun) -> float | None:
         """Largest share of the running agents that have the same statements."""
         sizes = [len(group.members) for group in groups(sim)]
         return max(sizes) / sum(sizes) if sizes else None
 
-    @metric(theory="for a chain that arrives at once", cumulative=True)
+    @metric(theory="for a chain that arrives at once", cumulative=True, row=Row("rounds"))
     def rounds(self, sim: KnowledgeRun) -> int:
         """Most rounds of forward chaining that one update has needed."""
-        return int(sim.meters.gauges.get("rounds", 0))
-
-    def theories(self, sim: KnowledgeRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
-        stated = census(sim).stated
-        is_taxonomy = bool(stated) and all(relation in (SUBCLASS, TYPE) for _, relation, _ in stated)
-        chains = find_chains(stated) if is_taxonomy else None
-        if chains is None:
-            return {"inferred": Theory(), "rounds": Theory()}
-        rounds = Theory()
-        if self.params.dataset == "chain" and not self.params.rate and not sim.disturbed:
-            rounds = Theory(chain_rounds(chains[0].classes, is_linear=self.params.joins == "stated"))
-        return {"inferred": Theory(sum(map(chain_inferences, chains))), "rounds": rounds}
+        return int(counters.MOST_ROUNDS.value(sim, 0))
 
     def result_tables(self, sim: KnowledgeRun) -> Mapping[str, Sequence[Mapping[str, Any]]]:
         """Return the answers to the queries, the providers of each task, and the facts that are overruled.

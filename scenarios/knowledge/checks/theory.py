@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection
-from typing import NamedTuple
+from collections.abc import Collection, Mapping
+from typing import Any, NamedTuple
 
+from engine.declarations.theory import Theory
 from scenarios.knowledge.protocol.facts import SUBCLASS, TRANSITIVE, TYPE, Fact
+from scenarios.knowledge.queries.cluster import census
+from scenarios.knowledge.queries.run import KnowledgeRun
 
 
 class ClassChain(NamedTuple):
@@ -51,3 +54,16 @@ def chain_inferences(chain: ClassChain) -> int:
 def chain_rounds(classes: int, *, is_linear: bool) -> int:
     """Return the rounds in which the subclass closure of n `classes` grows: n − 2, or else ⌈log₂(n − 1)⌉."""
     return classes - 2 if is_linear else (classes - 2).bit_length()
+
+
+def theories(sim: KnowledgeRun, measured: Mapping[str, Any]) -> dict[str, Theory]:
+    """Return the inferences and the rounds that the stated facts need, if they form chains of classes."""
+    stated = census(sim).stated
+    is_taxonomy = bool(stated) and all(relation in (SUBCLASS, TYPE) for _, relation, _ in stated)
+    chains = find_chains(stated) if is_taxonomy else None
+    if chains is None:
+        return {"inferred": Theory(), "rounds": Theory()}
+    rounds = Theory()
+    if sim.params.dataset == "chain" and not sim.params.rate and not sim.disturbed:
+        rounds = Theory(chain_rounds(chains[0].classes, is_linear=sim.params.joins == "stated"))
+    return {"inferred": Theory(sum(map(chain_inferences, chains))), "rounds": rounds}

@@ -8,10 +8,9 @@ from typing import NamedTuple
 from engine.views.memoize import memoize
 from scenarios.knowledge.protocol.facts import Fact, Statement
 from scenarios.knowledge.protocol.peer import Peer
-from scenarios.knowledge.protocol.questions import QueryResult, providers
+from scenarios.knowledge.protocol.questions import QueryResult, impact, providers
+from scenarios.knowledge.queries import counters
 from scenarios.knowledge.queries.run import KnowledgeRun
-
-REVISIONS = "revisions"  # the counter of changes to any agent's graph
 
 
 class Group(NamedTuple):
@@ -38,7 +37,7 @@ class Census(NamedTuple):
 
 def knowledge_key(sim: KnowledgeRun) -> tuple[object, ...]:
     """Return a key that changes when a graph changes, or an agent stops or starts."""
-    return sim.restores, sim.meters.value(REVISIONS), len(sim.commands), len(sim.agents), sim.failure_count
+    return sim.restores, counters.REVISIONS.value(sim), len(sim.commands), len(sim.agents), sim.failure_count
 
 
 @memoize(knowledge_key)
@@ -98,3 +97,25 @@ def query_results(sim: KnowledgeRun) -> list[QueryResult]:
     """Return the answers of all agents, in the order of the questions."""
     results = [result for agent in sim.agents if isinstance(agent, Peer) for result in agent.results]
     return sorted(results, key=lambda result: result.number)
+
+
+@memoize(knowledge_key)
+def frozen_agents(sim: KnowledgeRun) -> list[str]:
+    return [sim.names[agent] for agent in sim.present() if sim.lifecycle.is_frozen(agent)]
+
+
+@memoize(knowledge_key)
+def latest_versions(sim: KnowledgeRun) -> dict[int, int]:
+    """Return the highest version of each source that a running agent has."""
+    latest: dict[int, int] = {}
+    for peer, _ in groups(sim):
+        for source, version in peer.replica.versions.items():
+            latest[source] = max(version, latest.get(source, 0))
+    return latest
+
+
+@memoize(knowledge_key)
+def casualties(sim: KnowledgeRun) -> list[str]:
+    """Return what fails with the agents that have stopped, according to the first running agent."""
+    stopped = stopped_agents(sim)
+    return impact(groups(sim)[0].peer.graph, stopped) if stopped and groups(sim) else []
