@@ -1,2 +1,1 @@
-"""The blackboard scenario. `board.py`, `controller.py` and `source.py` have the protocol, and `sudoku/` and
-`identification.py` the two problems."""
+"""Specialists cooperate through a shared board. `scenario.py` lists the parts, and `protocol/` has the agents."""

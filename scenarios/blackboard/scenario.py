@@ -1,4 +1,4 @@
-"""The blackboard scenario: its setup and its commands."""
+"""The blackboard scenario: the list of its parts, and its agents, end condition and commands."""
 
 from __future__ import annotations
 
@@ -9,17 +9,16 @@ from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
-from engine.base.viewdata.main_view import MessageKind
-from engine.base.viewdata.panes import Column, MetricView
 from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command
 from engine.declarations.partitions import ProposedPartition
 from scenarios.blackboard import screen
+from scenarios.blackboard.checks import theory
 from scenarios.blackboard.checks.faults import MISBEHAVIOURS
 from scenarios.blackboard.checks.invariants import BlackboardInvariants
 from scenarios.blackboard.checks.metrics import BlackboardMetrics
-from scenarios.blackboard.commentary import stories
+from scenarios.blackboard.commentary import headlines, stories
 from scenarios.blackboard.commentary.guide import GUIDE, faults_to_try
 from scenarios.blackboard.commentary.tutorials import EXPERIMENTS
 from scenarios.blackboard.protocol.board import MAX_CHANGES, PAUSE_S, Board
@@ -38,7 +37,6 @@ from scenarios.blackboard.queries.run import BlackboardRun
 from scenarios.common.outcomes import list_outcomes
 
 HORIZON_MARGIN = 4  # faults and retractions may stretch an identification by this factor
-SHOWN_DIGITS = 9  # of a Sudoku's solution in the Metrics pane
 
 
 class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
@@ -55,18 +53,20 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
         "J. Doyle, A Truth Maintenance System, Artificial Intelligence 12(3), 1979",
         "R. Stallman and G. Sussman, Forward Reasoning and Dependency-Directed Backtracking, 1977",
     )
-    Params = BlackboardParams
-    protocol_spec = PROTOCOL
     presets: ClassVar[Mapping[str, Mapping[str, Any]]] = {
         "demo": {"puzzle": HARD, "problems": 0},
         "naked-singles": {"sources": "naked", "batch": 81},
     }
     preview_at = 5.0
+
+    # protocol/ (`create` picks the board and the sources for the problem)
+    Params = BlackboardParams
+    protocol_spec = PROTOCOL
+    phases = "change", "offer", "activation", "contribution"
     roles = (Role("board", Board, count=1), Role("controller", Controller, count=1), Role("source-{}", Source, count=0))
+
+    # checks/ (the base classes have the metrics and invariants)
     misbehaviours = MISBEHAVIOURS
-    guide = GUIDE
-    experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
     hunt_params: ClassVar[Mapping[str, Any]] = {
         "puzzle": "530078912672195348198342567859760420426850790713924856961537284287419635345286170",
         "sources": "naked,guesser,checker",
@@ -74,31 +74,20 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
         "work": 0.1,
     }
     hunt_variations = ("problem", "sources=rows", "batch=1,81", "problems=2")
-    columns = (
-        Column("posted", "posted", align="right", width=6, help="entries that the source has posted"),
-        Column("strikes", "strikes", align="right", width=7, help="refuted or useless contributions to this problem"),
-    )
-    message_kinds = (
-        MessageKind("change", "■", "good"),
-        MessageKind("offer", "○", "blue"),
-        MessageKind("activation", "▶", "warn"),
-        MessageKind("contribution", "◆"),
-        MessageKind("fetch", "·", "dim", quiet=True),
-    )
-    phases = "change", "offer", "activation", "contribution"
-    metric_labels: ClassVar[Mapping[str, str]] = {
-        "entries": "entries",
-        "retracted": "retracted",
-        "guesses": "guesses",
-        "activations": "activations",
-        "solved_at": "solved at",
-        "solution": "solution",
-        "solved": "solved",
-        "posterior": "posterior",
-        "correct_share": "correct",
-    }
+    theories = staticmethod(theory.theories)
 
-    # Setup
+    # commentary/
+    guide = GUIDE
+    experiments = EXPERIMENTS
+    headlines = staticmethod(headlines.headlines)
+    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+
+    # screen.py
+    stage = staticmethod(screen.main_view)
+    detail = staticmethod(screen.detail)
+    agent_row = staticmethod(screen.agent_row)
+    columns = screen.COLUMNS
+    message_kinds = screen.MESSAGE_KINDS
 
     def __init__(self, params: BlackboardParams | None = None) -> None:
         super().__init__(params)
@@ -113,6 +102,8 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
             changes = HORIZON_MARGIN * 2 * self.params.sensors
         cycle_s = self.params.with_round_trips(self.params.work) / SECOND
         self.horizon = max(self.horizon, self.params.problems * (changes * cycle_s + PAUSE_S))
+
+    # Agents
 
     def population(self) -> Sequence[tuple[str, str]]:
         return [*super().population(), *[(name, "source") for name in self._source_names]]
@@ -152,13 +143,13 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
             return f"not solved: {outcome.obstacle}"
         return "the Sudoku is solved" if self.params.problem == "sudoku" else f"the solution is {outcome.solution}"
 
+    # Commands
+
     def default_partition(self, sim: BlackboardRun) -> ProposedPartition:
         """Cut off half of the sources, but not those without which the others cannot finish."""
         sources = [agent for agent in sim.present() if isinstance(sim.agents[agent], Source)]
         dispensable = [agent for agent in sources if not isinstance(sim.agents[agent], Fuser)]
         return ProposedPartition(dispensable[: max(1, len(sources) // 2)], "half of the sources cannot reach the board")
-
-    # Commands
 
     @command("retract last", entry=arg("text", "the number of an entry, last for the newest, or a cell of the Sudoku"))
     def retract(self, sim: BlackboardRun, entry: str) -> None:
@@ -205,22 +196,3 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
         if entry := next((entry for number, entry in entries.items() if str(number) == name), None):
             return entry
         raise CommandError(f"there is no entry {abbreviate(name)!r} on the board; give a number from the main view")
-
-    # Views
-
-    def metric_views(self, sim: BlackboardRun) -> tuple[MetricView, ...]:
-        """List the belief first in an identification, and shorten a Sudoku's solution to its first row."""
-        rows = super().metric_views(sim)
-        if self.params.problem == "identification":
-            return tuple(sorted(rows, key=lambda row: row.name not in ("posterior", "correct_share", "solution")))
-        return tuple(
-            replace(row, value=f"{row.value[:SHOWN_DIGITS]}…")
-            if row.name == "solution" and row.value.isdigit()
-            else row
-            for row in rows
-        )
-
-    stage = staticmethod(screen.main_view)
-    detail = staticmethod(screen.detail)
-    agent_row = staticmethod(screen.agent_row)
-    headlines = staticmethod(screen.headlines)

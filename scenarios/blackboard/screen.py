@@ -1,16 +1,23 @@
-"""The views of the blackboard scenario: the board, the agenda, the agent rows and the status line."""
+"""The views of the blackboard scenario: the board, the agenda and the agent rows."""
 
 from __future__ import annotations
-
-from collections.abc import Iterator
 
 from msgspec.structs import replace
 
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_percent
-from engine.base.viewdata.main_view import BarRow, Bars, Blackboard, BlackboardEntry, EntryStatus, StageView, Words
-from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.main_view import (
+    BarRow,
+    Bars,
+    Blackboard,
+    BlackboardEntry,
+    EntryStatus,
+    MessageKind,
+    StageView,
+    Words,
+)
+from engine.base.viewdata.panes import AgentRow, Column
 from engine.declarations.agent import Agent
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
@@ -22,18 +29,28 @@ from scenarios.blackboard.protocol.entries import FILLS_CELL, Entry, Kind, hypot
 from scenarios.blackboard.protocol.identification import latest_posterior
 from scenarios.blackboard.protocol.messages import BOARD, CONTROLLER, Change
 from scenarios.blackboard.protocol.source import MAX_RATING, Source
-from scenarios.blackboard.protocol.sudoku.grid import grid_of
-from scenarios.blackboard.protocol.sudoku.puzzles import CELLS
-from scenarios.blackboard.queries.cluster import board_of, controller_of
+from scenarios.blackboard.queries import counters
+from scenarios.blackboard.queries.cluster import board_of, conflicting_entries, controller_of
 from scenarios.blackboard.queries.run import BlackboardRun
 
 MAX_LANES = 12  # agents in the sequence diagram
 MAX_REMARKS = 60  # older ones are not shown
 RETRACTION_RECORDS = 2  # retracted entries stay visible for this many records
-PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
-OUTAGE_RANK = 45
 
 _STATUS_BY_KIND: dict[Kind, EntryStatus] = {"clue": "given", "guess": "assumed"}
+
+COLUMNS = (
+    Column("posted", "posted", align="right", width=6, help="entries that the source has posted"),
+    Column("strikes", "strikes", align="right", width=7, help="refuted or useless contributions to this problem"),
+)
+
+MESSAGE_KINDS = (
+    MessageKind("change", "■", "good"),
+    MessageKind("offer", "○", "blue"),
+    MessageKind("activation", "▶", "warn"),
+    MessageKind("contribution", "◆"),
+    MessageKind("fetch", "·", "dim", quiet=True),
+)
 
 
 def main_view(sim: BlackboardRun) -> StageView:
@@ -64,7 +81,7 @@ def _entry_views(sim: BlackboardRun) -> tuple[BlackboardEntry, ...]:
     entries = board_of(sim).contents.entries
     retracted = _recently_retracted(sim)
     statuses: dict[int, EntryStatus] = dict.fromkeys(retracted, "retracted")
-    statuses |= dict.fromkeys(_contradiction(sim), "conflicting")
+    statuses |= dict.fromkeys(conflicting_entries(sim), "conflicting")
     hidden = set([number for number, entry in entries.items() if entry.kind == "remark"][:-MAX_REMARKS])
     return tuple(
         BlackboardEntry(
@@ -80,10 +97,6 @@ def _entry_views(sim: BlackboardRun) -> tuple[BlackboardEntry, ...]:
         for number, entry in sorted((entries | retracted).items())
         if number not in hidden
     )
-
-
-def _contradiction(sim: BlackboardRun) -> tuple[int, ...]:
-    return grid_of(board_of(sim).contents.entries).contradiction if sim.params.problem == "sudoku" else ()
 
 
 def _rating(sim: BlackboardRun, source: int) -> int:
@@ -165,27 +178,6 @@ def agent_row(sim: BlackboardRun, agent: Agent) -> AgentRow:
     if not isinstance(agent, Source):
         return row_of(sim, agent, "open" if board_of(sim).contents.is_open else "closed", tone="accent")
     state = "working" if agent.is_working else "ready" if controller.agenda.get(agent.id) else "idle"
-    posted, strikes = sim.meters.value(f"entries by {agent.id}"), controller.strikes.get(agent.id, "")
+    posted, strikes = counters.ENTRIES_BY.per(agent.id).value(sim), controller.strikes.get(agent.id, "")
     cells = {"posted": posted, "strikes": strikes}
     return row_of(sim, agent, state, cells, tone="good" if agent.is_working else "plain")
-
-
-def headlines(sim: BlackboardRun) -> Iterator[Headline]:
-    """Yield the status line: the progress on the problem, or why there is none."""
-    contents = board_of(sim).contents
-    if not contents.is_open:
-        return
-    if stopped := [sim.names[agent] for agent in (BOARD, CONTROLLER) if not sim.lifecycle.is_up(agent)]:
-        yield Headline((f"The {stopped[0]} is not running",), "warn", OUTAGE_RANK)
-    elif sim.network.blocks(BOARD, CONTROLLER) or sim.network.blocks(CONTROLLER, BOARD):
-        yield Headline(("The controller is cut off from the board",), "warn", OUTAGE_RANK)
-    elif sim.params.problem == "sudoku":
-        if contradiction := _contradiction(sim):
-            text = f"Contradiction between {plural(len(contradiction), 'entry')}, marked !"
-            yield Headline((text, "Contradiction"), "warn", OUTAGE_RANK)
-        else:
-            filled = len(grid_of(contents.entries).filled)
-            yield Headline((f"{filled} of {len(CELLS)} cells are filled",), "accent", PROGRESS_RANK)
-    elif latest := latest_posterior(contents.entries):
-        text = f"Leading hypothesis after {plural(len(latest.support), 'observation')}: {latest.text}"
-        yield Headline((text, latest.text), "accent", PROGRESS_RANK)

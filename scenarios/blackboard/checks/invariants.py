@@ -19,6 +19,7 @@ from scenarios.blackboard.protocol.identification import observations_in, poster
 from scenarios.blackboard.protocol.params import BlackboardParams
 from scenarios.blackboard.protocol.source import Source
 from scenarios.blackboard.protocol.sudoku.puzzles import cell_name, duplicate_in
+from scenarios.blackboard.queries import counters
 from scenarios.blackboard.queries.cluster import board_of
 from scenarios.blackboard.queries.run import BlackboardRun
 from scenarios.common.topics import lagging_subscriber
@@ -26,14 +27,14 @@ from scenarios.common.topics import lagging_subscriber
 
 def measure_work(sim: BlackboardRun) -> Work:
     """Count the posted entries, including retracted ones. The sources have work until the last problem ends."""
-    count, waiting = sim.meters.value, 0 if board_of(sim).is_finished else None
+    waiting = 0 if board_of(sim).is_finished else None
     harms = (
-        Harm("problem", "abandoned", count("abandoned")),
-        Harm("entry", "posted by a Byzantine source", count("Byzantine entries")),
-        Harm("entry", "retracted", count("retracted entries")),
+        Harm("problem", "abandoned", counters.ABANDONED.value(sim)),
+        Harm("entry", "posted by a Byzantine source", counters.BYZANTINE_ENTRIES.value(sim)),
+        Harm("entry", "retracted", counters.RETRACTED.value(sim)),
     )
     gap = LONGEST_EXPONENTIAL * sim.params.work
-    return Work("entry", "posted", count("entries"), waiting, gap, harms)
+    return Work("entry", "posted", counters.ENTRIES.value(sim), waiting, gap, harms)
 
 
 class BlackboardInvariants(Scenario):

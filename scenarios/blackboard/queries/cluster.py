@@ -1,4 +1,4 @@
-"""Finds the agents of a run, for observers and views. Agents must not use these functions."""
+"""Finds the agents of a run and the contradiction on its board, for observers and views."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from engine.declarations.decorators import one_of
 from scenarios.blackboard.protocol.board import Board
 from scenarios.blackboard.protocol.controller import Controller
 from scenarios.blackboard.protocol.messages import BOARD, CONTROLLER
+from scenarios.blackboard.protocol.sudoku.grid import grid_of
 from scenarios.blackboard.queries.run import BlackboardRun
 
 
@@ -17,3 +18,8 @@ def board_of(sim: BlackboardRun) -> Board:
 def controller_of(sim: BlackboardRun) -> Controller:
     """Return the controller of a run."""
     return one_of(Controller, sim, CONTROLLER)
+
+
+def conflicting_entries(sim: BlackboardRun) -> tuple[int, ...]:
+    """Return the numbers of the entries that contradict each other in a Sudoku."""
+    return grid_of(board_of(sim).contents.entries).contradiction if sim.params.problem == "sudoku" else ()
