@@ -1,5 +1,4 @@
 """Workflow orchestration: an orchestrator runs state machines in the Amazon States Language on worker agents.
 
-`asl/` implements the language, and `generation/` supplies missing data.
-`orchestrator.py`, `worker.py` and `service.py` are the agents.
+`scenario.py` lists the parts, `protocol/` has the agents, and `protocol/inputs/` reads the files that users supply.
 """

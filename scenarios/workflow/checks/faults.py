@@ -7,7 +7,7 @@ from typing import Any
 from engine.declarations.agent import Agent
 from engine.declarations.misbehaviour import Misbehaviour, report_action, report_forgery
 from scenarios.workflow.protocol import messages
-from scenarios.workflow.protocol.inputs.mocks import EMPTY_RESULT
+from scenarios.workflow.protocol.outcome import EMPTY_RESULT
 from scenarios.workflow.protocol.worker import WORK, Worker
 
 

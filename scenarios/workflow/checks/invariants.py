@@ -18,6 +18,7 @@ from scenarios.workflow.protocol import notes
 from scenarios.workflow.protocol.asl.execution import NO_THREAD, Execution, execution_name
 from scenarios.workflow.protocol.messages import ORCHESTRATOR
 from scenarios.workflow.protocol.orchestrator import Orchestrator
+from scenarios.workflow.queries import counters
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.run import WorkflowRun
 
@@ -34,8 +35,8 @@ def measure_work(sim: WorkflowRun) -> Work:
     is_blocked = not sim.lifecycle.is_up(ORCHESTRATOR) and (sim.scenario.is_endless or orchestrator.histories)
     waiting = len(orchestrator.queue.tasks) + len(orchestrator.leases) or (None if is_blocked else 0)
     gap = LONGEST_EXPONENTIAL * sim.params.task_time
-    harms = (Harm("execution", "failed", sim.meters.value("execution-failed")),)
-    return Work("task", "completed", sim.meters.value("completed"), waiting, gap, harms)
+    harms = (Harm("execution", "failed", counters.FAILED.value(sim)),)
+    return Work("task", "completed", counters.COMPLETED.value(sim), waiting, gap, harms)
 
 
 class WorkflowInvariants(Scenario):

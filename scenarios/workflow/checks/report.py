@@ -45,6 +45,16 @@ def duration_of(sim: WorkflowRun, number: int) -> int:
     return times[-1] - times[0]
 
 
+def result_tables(sim: WorkflowRun) -> dict[str, list[dict[str, Any]]]:
+    """Return the records of each table, for `--json`."""
+    return {"executions": execution_records(sim), "unreached": unreached_records(sim)}
+
+
+def result_rows(sim: WorkflowRun) -> dict[str, list[tuple[str, str]]]:
+    """Return the rows of text that `run` prints instead of the records of `unreached`."""
+    return {"unreached": unreached_rows(sim)}
+
+
 def execution_records(sim: WorkflowRun) -> list[dict[str, Any]]:
     """Return the entries of `executions`, in the order in which they started.
 

@@ -15,7 +15,7 @@ from scenarios.workflow.protocol.asl.errors import TASK_FAILED, StatesError
 from scenarios.workflow.protocol.asl.execution import RUNNING, Execution, TaskRequest
 from scenarios.workflow.protocol.asl.resources import APPROVE, REJECTED
 from scenarios.workflow.protocol.data import RunData
-from scenarios.workflow.protocol.inputs.mocks import Outcome
+from scenarios.workflow.protocol.outcome import Outcome
 from scenarios.workflow.protocol.params import WorkflowParams
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.run import WorkflowRun

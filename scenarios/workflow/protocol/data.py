@@ -15,7 +15,8 @@ from scenarios.workflow.protocol.asl.execution import TaskRequest
 from scenarios.workflow.protocol.asl.resources import APPROVE
 from scenarios.workflow.protocol.asl.scope import MISSING
 from scenarios.workflow.protocol.generation.plan import Plan, tag_of
-from scenarios.workflow.protocol.inputs.mocks import Mocks, Outcome
+from scenarios.workflow.protocol.inputs.mocks import Mocks
+from scenarios.workflow.protocol.outcome import Outcome
 
 
 class RunData:

@@ -6,7 +6,7 @@ from engine.declarations.display import Field, MessageDisplay
 from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.workflow.protocol.asl.execution import TaskRequest
-from scenarios.workflow.protocol.inputs.mocks import Outcome
+from scenarios.workflow.protocol.outcome import Outcome
 
 ORCHESTRATOR = 0
 SERVICE = 1

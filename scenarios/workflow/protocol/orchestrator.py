@@ -31,8 +31,8 @@ from scenarios.workflow.protocol.asl.migration import migration_obstacle
 from scenarios.workflow.protocol.asl.model import Transition
 from scenarios.workflow.protocol.asl.resources import APPROVE, QUORUM, REJECTED
 from scenarios.workflow.protocol.asl.values import describe, is_integer
-from scenarios.workflow.protocol.inputs.mocks import Outcome
 from scenarios.workflow.protocol.inputs.setup import Setup
+from scenarios.workflow.protocol.outcome import Outcome
 from scenarios.workflow.protocol.params import WorkflowParams
 from scenarios.workflow.protocol.results import Summary, summarize
 from scenarios.workflow.protocol.task_queue import TaskQueue

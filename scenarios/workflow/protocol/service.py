@@ -10,7 +10,7 @@ from scenarios.workflow.protocol import messages, notes
 from scenarios.workflow.protocol.asl.errors import TASK_FAILED
 from scenarios.workflow.protocol.asl.execution import TaskRequest
 from scenarios.workflow.protocol.data import RunData
-from scenarios.workflow.protocol.inputs.mocks import Outcome
+from scenarios.workflow.protocol.outcome import Outcome
 from scenarios.workflow.protocol.params import WorkflowParams
 
 _ENDED = Outcome(error=TASK_FAILED, cause="the execution has ended")

@@ -10,8 +10,8 @@ from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field
 from scenarios.common.timers import unknown_timer
 from scenarios.workflow.protocol import messages, notes
-from scenarios.workflow.protocol.inputs.mocks import Outcome
 from scenarios.workflow.protocol.messages import ORCHESTRATOR, SERVICE
+from scenarios.workflow.protocol.outcome import Outcome
 from scenarios.workflow.protocol.params import WorkflowParams
 
 MAX_STORED_VOTES = 256

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
+from engine.declarations.counters import Count
 from scenarios.workflow.protocol import notes
 from scenarios.workflow.protocol.asl.model import Transition
+from scenarios.workflow.queries import counters
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.run import WorkflowRun
 
@@ -17,24 +19,24 @@ class Unreached(NamedTuple):
     transitions: list[Transition]
 
 
-def _counter(source: str, target: str, is_catch: bool) -> str:
-    return f"{'caught' if is_catch else 'moved'} {source}\n{target}"
+def _counter(source: str, target: str, is_catch: bool) -> Count:
+    return (counters.CAUGHT if is_catch else counters.MOVED).per(f"{source}\n{target}")
 
 
 def count_transition(sim: WorkflowRun, note: notes.StateEntered) -> None:
     """Count the transition by which a state was entered."""
     if note.previous:
-        sim.meters.count(_counter(note.previous, note.state, note.is_catch))
+        _counter(note.previous, note.state, note.is_catch).add(sim)
 
 
 def was_entered(sim: WorkflowRun, state: str) -> bool:
     """Return whether any execution has entered `state`."""
-    return sim.meters.value(f"entered {state}") > 0
+    return counters.VISITS.per(state).value(sim) > 0
 
 
 def was_taken(sim: WorkflowRun, transition: Transition) -> bool:
     """Return whether any execution has taken `transition`."""
-    return sim.meters.value(_counter(*transition)) > 0
+    return _counter(*transition).value(sim) > 0
 
 
 def unreached(sim: WorkflowRun) -> Unreached:

@@ -10,19 +10,19 @@ from engine.base.errors import abbreviate
 from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
-from engine.declarations.decorators import one_of
 from scenarios.workflow.checks.report import duration_of
+from scenarios.workflow.commentary.headlines import activity
 from scenarios.workflow.protocol.asl import history, model
-from scenarios.workflow.protocol.asl.execution import SUCCEEDED, Execution, Thread
+from scenarios.workflow.protocol.asl.execution import SUCCEEDED, Execution
 from scenarios.workflow.protocol.asl.values import to_text
 from scenarios.workflow.protocol.notes import long_duration
 from scenarios.workflow.protocol.orchestrator import Orchestrator
 from scenarios.workflow.protocol.results import Summary
-from scenarios.workflow.protocol.worker import Worker
+from scenarios.workflow.queries import counters
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.coverage import unreached, was_taken
 from scenarios.workflow.queries.run import WorkflowRun
-from scenarios.workflow.screen.graph import active_threads, critical_path, outline_of, stopped_agent
+from scenarios.workflow.screen.graph import active_threads, critical_path, outline_of
 
 MAX_LINES = 12
 LIST_WIDTH = 56  # the title is padded to it, so that the history beside the list does not move
@@ -35,25 +35,6 @@ _NESTED_FIELDS = ("Type", *model.BRANCH_FIELDS)
 def _brief(value: object) -> str:
     text = value if isinstance(value, str) else to_text(value)
     return abbreviate(text, MAX_VALUE_LENGTH)
-
-
-def activity(sim: WorkflowRun, execution: Execution, thread: Thread) -> str:
-    """Describe what `thread` is doing, as a phrase that follows the name of its state."""
-    orchestrator = orchestrator_of(sim)
-    if (stopped := stopped_agent(sim, thread)) is not None:
-        return f"waits for {sim.names[stopped]}"
-    if (worker := orchestrator.holders.get(thread.token)) is not None:
-        is_running = one_of(Worker, sim, worker).is_running(thread.token)
-        return f"{'on' if is_running else 'assigned to'} {sim.names[worker]}"
-    if poll := orchestrator.polls.get(thread.token):
-        return f"has {poll.yes} of {poll.quorum} votes"
-    if "callback" in thread.timers:
-        return f"awaits token {thread.token}"
-    for purpose, verb in (("retry", "retries in"), ("wait", "ends in")):
-        if purpose in thread.timers:
-            remaining = max(0, execution.timers[thread.id, purpose] - orchestrator.ctx.steady)
-            return f"{verb} {long_duration(remaining - remaining % (SECOND // 10))}"
-    return "is queued"
 
 
 def execution_list(sim: WorkflowRun) -> Words:
@@ -158,7 +139,7 @@ def detail(sim: WorkflowRun, key: str) -> Words | None:
     if key not in names:
         return None
     state = orchestrator.definition.states[names[key]]
-    visits, errors = (sim.meters.value(f"{counter} {state.name}") for counter in ("entered", "errors"))
+    visits, errors = (counter.per(state.name).value(sim) for counter in (counters.VISITS, counters.ERRORS))
     place = ", on the critical path" if state.name in critical_path(sim) else ""
     lines: list[_Line] = [(f"entered {plural(visits, 'time')}, {plural(errors, 'error')} handled{place}", "plain")]
     untaken = [step.target + " (Catch)" * step.is_catch for step in state.transitions() if not was_taken(sim, step)]

@@ -15,7 +15,8 @@ from scenarios.workflow.protocol.asl.compiler import Definition
 from scenarios.workflow.protocol.asl.execution import SUCCEEDED, Execution, Thread
 from scenarios.workflow.protocol.asl.model import Transition
 from scenarios.workflow.protocol.asl.resources import APPROVE
-from scenarios.workflow.queries.cluster import orchestrator_of
+from scenarios.workflow.queries import counters
+from scenarios.workflow.queries.cluster import orchestrator_of, stopped_agent
 from scenarios.workflow.queries.coverage import was_entered, was_taken
 from scenarios.workflow.queries.run import WorkflowRun
 
@@ -70,13 +71,6 @@ def active_threads(execution: Execution) -> Iterator[Thread]:
     return (thread for thread in execution.threads.values() if thread.fork is None)
 
 
-def stopped_agent(sim: WorkflowRun, thread: Thread) -> int | None:
-    """Return the id of the stopped orchestrator or worker for which `thread` waits, or None."""
-    orchestrator = orchestrator_of(sim)
-    needed = orchestrator.id, orchestrator.holders.get(thread.token)
-    return next((agent for agent in needed if agent is not None and not sim.lifecycle.is_up(agent)), None)
-
-
 def thread_status(sim: WorkflowRun, thread: Thread) -> TokenStatus:
     """Return what `thread` is doing in its state."""
     if stopped_agent(sim, thread) is not None:
@@ -111,11 +105,11 @@ def state_graph(sim: WorkflowRun) -> StateGraph:
             label=name,
             kind=_kind(definition.states[name]),
             tokens=tuple(tokens.get(name, ())),
-            visits=sim.meters.value(f"entered {name}"),
+            visits=counters.VISITS.per(name).value(sim),
             tone=_TONES.get(definition.states[name].type, "plain"),
             is_critical=name in critical_states,
             is_error_path=name in definition.error_path,
-            event=int(sim.meters.gauges.get(f"entered {name}", 0)),
+            event=int(counters.LAST_VISIT.per(name).value(sim, 0)),
             is_unreached=marks_unreached and not was_entered(sim, name),
         )
         for name, index in page.items()

@@ -9,7 +9,7 @@ from scenarios.workflow.protocol.asl.analysis.slots import INPUT, Slot, Source
 from scenarios.workflow.protocol.asl.errors import TASK_FAILED
 from scenarios.workflow.protocol.asl.scope import MISSING
 from scenarios.workflow.protocol.generation.samples import Edits, Form, as_text, form_with, forms_of, sample
-from scenarios.workflow.protocol.inputs.mocks import Outcome
+from scenarios.workflow.protocol.outcome import Outcome
 
 
 class Response(NamedTuple):

@@ -11,7 +11,7 @@ from scenarios.workflow.protocol.asl.model import Transition
 from scenarios.workflow.protocol.data import RunData, plan_of
 from scenarios.workflow.protocol.generation.plan import PlannedCase, tag_of
 from scenarios.workflow.protocol.generation.trials import Retried
-from scenarios.workflow.protocol.inputs.mocks import Outcome
+from scenarios.workflow.protocol.outcome import Outcome
 
 FIRST_CASE = "Default"
 LAST_INVOCATION = 999

@@ -18,7 +18,8 @@ from scenarios.workflow.protocol.asl.rewriting import without_comments
 from scenarios.workflow.protocol.asl.values import to_text
 from scenarios.workflow.protocol.generation.cases import Case
 from scenarios.workflow.protocol.generation.samples import TRIAL_TAG
-from scenarios.workflow.protocol.inputs.mocks import Mocks, Outcome
+from scenarios.workflow.protocol.inputs.mocks import Mocks
+from scenarios.workflow.protocol.outcome import Outcome
 
 TASK_TIME = 6 * SECOND // 5  # with the default parameters, including the messages
 CHARACTERS_PER_WORK = 200  # of generated data

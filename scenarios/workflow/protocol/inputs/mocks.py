@@ -11,40 +11,18 @@ from msgspec import Struct
 from engine.base.commands.selection import suggest
 from engine.base.errors import FileError, abbreviate
 from engine.base.plural import abbreviate_list
-from engine.declarations.display import Formatter
 from scenarios.inputs.text import MEGABYTE, FileType
-from scenarios.workflow.protocol.asl import history
 from scenarios.workflow.protocol.asl.aws.integrations import default_result
 from scenarios.workflow.protocol.asl.documents import is_inline_object, read_document
 from scenarios.workflow.protocol.asl.execution import TaskRequest
 from scenarios.workflow.protocol.asl.json_reader import parse_json
 from scenarios.workflow.protocol.asl.source import Document, Location
 from scenarios.workflow.protocol.asl.values import describe
+from scenarios.workflow.protocol.outcome import Outcome
 
 MOCK_FILE = FileType("mock file", 5 * MEGABYTE)
 
 _INVOCATIONS = re.compile(r"([0-9]{1,12})(?:\s*-\s*([0-9]{1,12}))?")
-
-
-class Outcome(Struct, frozen=True):
-    """The outcome of an attempt of a task: a `result`, or an `error` and its `cause`."""
-
-    result: Any = None
-    error: str = ""
-    cause: str = ""
-    is_generated: bool = False
-
-    def as_event(self, time: int, token: str) -> history.HistoryEvent:
-        """Return the event by which the task with this `token` ends at `time` (µs)."""
-        if self.error:
-            return history.TaskFailed(time, token, self.error, self.cause, is_generated=self.is_generated)
-        return history.TaskSucceeded(time, token, self.result, is_generated=self.is_generated)
-
-    def display_text(self, formatter: Formatter) -> str:
-        return f"error {self.error}" if self.error else f"success {formatter.text(self.result)}"
-
-
-EMPTY_RESULT = Outcome({})
 
 
 class MockedResponse(NamedTuple):

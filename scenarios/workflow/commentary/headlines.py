@@ -1,0 +1,89 @@
+"""The status line of the workflow scenario, and the phrase that says what a state is doing."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from engine.base.duration import SECOND
+from engine.base.plural import abbreviate_list, plural
+from engine.base.viewdata.main_view import Countdown, Wait
+from engine.base.viewdata.panes import Headline
+from engine.declarations.decorators import one_of
+from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
+from engine.views.stopped import stopped_label
+from scenarios.common.silence import is_silent
+from scenarios.workflow.protocol.asl.execution import Execution, Thread
+from scenarios.workflow.protocol.messages import ORCHESTRATOR, SERVICE
+from scenarios.workflow.protocol.notes import long_duration
+from scenarios.workflow.protocol.worker import Worker
+from scenarios.workflow.queries.cluster import orchestrator_of, stopped_agent
+from scenarios.workflow.queries.run import WorkflowRun
+
+OUTAGE_RANK = 45
+OLDER_DEFINITION_RANK = 40
+WAITING_RANK = 25
+
+
+def _lease_headline(sim: WorkflowRun, worker: int) -> Iterator[Headline]:
+    """Yield the time until the orchestrator takes back the task of the silent `worker`."""
+    orchestrator = orchestrator_of(sim)
+    lease = orchestrator.leases[worker]
+    check = timer_countdown(orchestrator, "check workers")
+    if check is None or not sim.lifecycle.is_up(ORCHESTRATOR):
+        return
+    remaining = orchestrator.time_until_dead(worker, check.remaining)
+    timers = (
+        Countdown(remaining, remaining + orchestrator.ctx.steady - lease.heard_at),
+        timer_countdown(orchestrator, ("miss heartbeat", lease.task.token)),
+    )
+    wait = soonest([Wait((f"{lease.task.state} times out in",), timer) for timer in timers if timer])
+    yield Headline(status_texts(f"{sim.names[worker]} is silent", wait), "warn", OUTAGE_RANK)
+
+
+def headlines(sim: WorkflowRun) -> Iterator[Headline]:
+    """Yield what keeps the executions from advancing, if anything does."""
+    orchestrator = orchestrator_of(sim)
+    running, queued = len(orchestrator.running), len(orchestrator.queue.tasks)
+    text = orchestrator.definition.text
+    if older := [execution.name for execution in orchestrator.running.values() if execution.definition.text != text]:
+        yield Headline((f"Still on an earlier definition: {abbreviate_list(older)}",), "warn", OLDER_DEFINITION_RANK)
+    if not sim.lifecycle.is_alive(ORCHESTRATOR):
+        brief = "The orchestrator is down"
+        yield Headline(
+            (f"{brief}; a restart replays the history of {plural(running, 'execution')}", brief), "warn", OUTAGE_RANK
+        )
+    elif sim.lifecycle.is_frozen(ORCHESTRATOR):
+        brief = "The orchestrator is frozen"
+        yield Headline((f"{brief}; no execution advances", brief), "warn", OUTAGE_RANK)
+    elif stopped := stopped_label(sim, SERVICE):
+        brief = f"The service is {stopped.text}"
+        yield Headline((f"{brief}; workers repeat their calls", brief), "warn", OUTAGE_RANK)
+    elif silent := [worker for worker in orchestrator.leases if is_silent(sim, worker, ORCHESTRATOR)]:
+        yield from _lease_headline(sim, min(silent, key=lambda worker: orchestrator.leases[worker].heard_at))
+    elif queued and not orchestrator.leases:
+        brief = f"{plural(queued, 'task')} queued"
+        yield Headline((f"{brief}; no available worker can run them", brief), "warn", OUTAGE_RANK)
+    elif running and not orchestrator.leases and not orchestrator.polls:
+        execution = next(iter(orchestrator.running.values()))
+        thread = next(reversed(execution.threads.values()))
+        text = f"{execution.name}: {thread.state} {activity(sim, execution, thread)}"
+        yield Headline((text,), "accent", WAITING_RANK)
+
+
+def activity(sim: WorkflowRun, execution: Execution, thread: Thread) -> str:
+    """Describe what `thread` is doing, as a phrase that follows the name of its state."""
+    orchestrator = orchestrator_of(sim)
+    if (stopped := stopped_agent(sim, thread)) is not None:
+        return f"waits for {sim.names[stopped]}"
+    if (worker := orchestrator.holders.get(thread.token)) is not None:
+        is_running = one_of(Worker, sim, worker).is_running(thread.token)
+        return f"{'on' if is_running else 'assigned to'} {sim.names[worker]}"
+    if poll := orchestrator.polls.get(thread.token):
+        return f"has {poll.yes} of {poll.quorum} votes"
+    if "callback" in thread.timers:
+        return f"awaits token {thread.token}"
+    for purpose, verb in (("retry", "retries in"), ("wait", "ends in")):
+        if purpose in thread.timers:
+            remaining = max(0, execution.timers[thread.id, purpose] - orchestrator.ctx.steady)
+            return f"{verb} {long_duration(remaining - remaining % (SECOND // 10))}"
+    return "is queued"
