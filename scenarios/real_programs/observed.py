@@ -13,6 +13,7 @@ from engine.base.errors import ScenarioError
 from engine.base.printable import clean
 from engine.base.viewdata.panes import Headline
 from engine.declarations.agent import Agent
+from engine.declarations.counters import Count
 from engine.declarations.decorators import arg, command
 from engine.declarations.notes import Note, Quiet
 from engine.declarations.params import NetworkParams, param
@@ -25,6 +26,8 @@ MAX_NAME_CHARS = 48
 OVERFLOW_NAME = "others"  # stands for every agent beyond `MAX_AGENTS`
 
 _UNSAFE_IN_NAMES = re.compile(r'[\[\]\\"|,>*?\s]')
+
+_TRUNCATED = Count("truncated")
 
 
 class ObservedParams(NetworkParams, frozen=True, kw_only=True):
@@ -85,10 +88,10 @@ class ObservedSystem(RestorableScenario):
     @command('truncated "the history is full"', reason=arg("text", "the limit that was reached"))
     def truncated(self, sim: Simulation, reason: str) -> None:
         """Record that later activity is missing. Only older recordings have this command."""
-        sim.meters.count("truncated")
+        _TRUNCATED.add(sim)
         sim.warn(reason)
 
     def headlines(self, sim: Simulation) -> Iterable[Headline]:
         yield from super().headlines(sim)
-        if sim.meters.value("truncated"):
+        if _TRUNCATED.value(sim):
             yield Headline(("The history is full, so later activity is not shown", "The history is full"), "warn", 59)

@@ -14,6 +14,7 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import CallRow
 from engine.base.viewdata.panes import Headline
+from engine.declarations.counters import Gauge
 from engine.declarations.decorators import arg, command
 from engine.declarations.describe import kind_of_type
 from engine.declarations.notes import AnomalyNote
@@ -21,11 +22,10 @@ from engine.declarations.scenario import Scenario
 from engine.simulation import Simulation
 from scenarios.real_programs.continuation.state import Snapshot, restore
 
-# Gauges
-START = "history start"
-OMITTED_ROWS = "omitted rows"
-IS_SKIPPED = "history is skipped"
-IS_SAVED = "history is saved"
+START = Gauge("history start")
+OMITTED_ROWS = Gauge("omitted rows")
+IS_SKIPPED = Gauge("history is skipped")
+IS_SAVED = Gauge("history is saved")
 
 
 class RestorableScenario(Scenario):
@@ -44,8 +44,10 @@ class RestorableScenario(Scenario):
     )
     def history(self, sim: Simulation, fate: str, until: int, rows: int) -> None:
         """Record that the run lacks the start of its session."""
-        sim.meters.gauges.update({START: until, OMITTED_ROWS: rows, IS_SKIPPED: fate == "skipped"})
-        sim.meters.gauges[IS_SAVED] = fate == "saved"
+        START.set(sim, until)
+        OMITTED_ROWS.set(sim, rows)
+        IS_SKIPPED.set(sim, fate == "skipped")
+        IS_SAVED.set(sim, fate == "saved")
 
     @command(
         'finding client no-reply {"subject":"ping","number":1,"reason":"within 10s"}',
@@ -86,24 +88,22 @@ class RestorableScenario(Scenario):
 
 def history_start(sim: Simulation) -> int:
     """Return the time in µs of the snapshot from which the run starts, or 0."""
-    return int(sim.meters.gauges.get(START, 0))
+    return int(START.value(sim, 0))
 
 
 def omitted_rows(sim: Simulation) -> int:
     """Return the number of the session's rows that the run lacks."""
-    return int(sim.meters.gauges.get(OMITTED_ROWS, 0))
+    return int(OMITTED_ROWS.value(sim, 0))
 
 
 def history_notes(sim: Simulation) -> tuple[tuple[str, Tone], ...]:
     """Return the line of the main view that says what the run lacks, if anything."""
-    gauges = sim.meters.gauges
-    if START not in gauges:
+    if START.value(sim, None) is None:
         return ()
     rows = omitted_rows(sim)
     missing = plural(rows, "older row") if rows else f"History before {brief_duration(history_start(sim))}"
-    fate = (
-        "not loaded; see attach --all" if gauges[IS_SKIPPED] else "in earlier files" if gauges[IS_SAVED] else "dropped"
-    )
+    is_skipped, is_saved = IS_SKIPPED.value(sim, False), IS_SAVED.value(sim, False)
+    fate = "not loaded; see attach --all" if is_skipped else "in earlier files" if is_saved else "dropped"
     return ((f"! {missing} {fate}", "warn"),)
 
 

@@ -13,13 +13,13 @@ from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
 from engine.declarations.partitions import ProposedPartition, first_half, running_agents
 from engine.runtime.topology.latency import Exponential, LinkLatency, from_model
-from scenarios.real_programs.node import views
+from scenarios.real_programs.node import counters, views
 from scenarios.real_programs.node.call_rows import RequestLogging
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.dispatch import Dispatch
 from scenarios.real_programs.node.explanation import NodeEvidence
 from scenarios.real_programs.node.invariants import NodeInvariants, violations, workload_invariant
-from scenarios.real_programs.node.metrics import LABELS, NodeMetrics
+from scenarios.real_programs.node.metrics import NodeMetrics
 from scenarios.real_programs.node.node import Node
 from scenarios.real_programs.node.params import SERVICES, NodeParams
 from scenarios.real_programs.node.phases import Phase
@@ -45,7 +45,6 @@ class Cluster(NodeInvariants, NodeMetrics, Dispatch, RequestLogging, NodeEvidenc
     Params = NodeParams
     min_latency: ClassVar[int] = 0  # µs, among nodes and services
     columns = views.COLUMNS
-    metric_labels = LABELS
     key_event_labels = {"phase-started": "phase"}  # noqa: RUF012
 
     def __init__(self, params: NodeParams | None = None) -> None:
@@ -132,11 +131,11 @@ def send_outputs(sim: NodeRun, outputs: Iterable[tuple[Node, Output]]) -> None:
         if target is not None and target not in clients:
             between_servers += ids.get(output.packet.src, -1) not in clients  # a forwarded request is the client's
             if target >= clients.stop:
-                sim.meters.count(output.dest)
+                counters.SERVICE_REQUESTS[output.dest].add(sim)
             elif target != node.id:
                 to_peers += 1
         elif target is not None:
             record_reply(sim, target % sim.params.nodes)
         node.handle_output(output, target)
-    sim.meters.count("server messages", between_servers)
-    sim.meters.count("peer messages", to_peers)
+    counters.SERVER_MESSAGES.add(sim, between_servers)
+    counters.PEER_MESSAGES.add(sim, to_peers)

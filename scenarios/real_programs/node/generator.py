@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND
 from engine.base.streams import Stream
+from scenarios.real_programs.node import counters
 from scenarios.real_programs.node.params import NodeParams
 from scenarios.real_programs.node.run import NodeRun
 
@@ -15,7 +16,7 @@ class Generator:
 
     def __init__(self, sim: NodeRun) -> None:
         self._params: NodeParams = sim.params
-        self._meters = sim.meters
+        self._sim = sim
         self._now = sim.now
 
     def claim_request_time(self, rng: Stream) -> int:
@@ -23,8 +24,8 @@ class Generator:
 
         Any idle client may claim it, so the others keep up the rate while one waits for a reply.
         """
-        due = max(round(self._meters.gauges.get("next request", self._now)), self._now - MAX_BACKLOG)
-        self._meters.gauge("next request", due + round(2 * rng.uniform() * SECOND / self._params.rate))
+        due = max(round(counters.NEXT_REQUEST.value(self._sim, self._now)), self._now - MAX_BACKLOG)
+        counters.NEXT_REQUEST.set(self._sim, due + round(2 * rng.uniform() * SECOND / self._params.rate))
         return due
 
     # Keys of transactions and logs
@@ -39,14 +40,14 @@ class Generator:
         slot = self._draw_slot(rng)
         key, writes = self._active_keys.get(slot, (slot, 0))
         if writes == self._params.max_writes_per_key:
-            key, writes = self._params.key_count + self._meters.count("retired keys") - 1, 0
+            key, writes = self._params.key_count + counters.RETIRED_KEYS.add(self._sim) - 1, 0
         self._active_keys[slot] = key, writes + 1
         return key, writes + 1
 
     @property
     def _active_keys(self) -> dict[int, tuple[int, ...]]:
         """The key and its number of writes, by slot. A slot that is missing has the key of its own number."""
-        return self._meters.tables.setdefault("active keys", {})
+        return self._sim.meters.tables.setdefault("active keys", {})
 
     def _draw_slot(self, rng: Stream) -> int:
         """Return a slot. Each is twice as likely as the one before, so a few keys are heavily contended."""
@@ -72,4 +73,4 @@ class Generator:
 
     @property
     def _offsets(self) -> dict[int, tuple[int, ...]]:
-        return self._meters.tables.setdefault("offsets", {})
+        return self._sim.meters.tables.setdefault("offsets", {})

@@ -8,6 +8,7 @@ from engine.declarations.decorators import InvariantSpec, hears, liveness, safet
 from engine.declarations.scenario import Scenario
 from engine.runtime.observers.invariants import Unpromised
 from engine.runtime.trace.trace import Noted
+from scenarios.real_programs.node import counters
 from scenarios.real_programs.node.calls import Call, Violation
 from scenarios.real_programs.node.client import TIMED_OUT
 from scenarios.real_programs.node.final_reads import judge_final_reads, record_final_read
@@ -45,7 +46,7 @@ def violations(sim: NodeRun) -> dict[str, Violation]:
 
 def unanswered_requests(sim: NodeRun) -> dict[str, int]:
     """Return the number of requests that timed out, for each node that has any."""
-    return {node: count for node in sim.params.node_names if (count := sim.meters.value(f"timeouts of {node}"))}
+    return {node: count for node in sim.params.node_names if (count := counters.TIMEOUTS_OF.per(node).value(sim))}
 
 
 def _report(memory: Memory, violation: Violation) -> str:
@@ -105,7 +106,7 @@ class NodeInvariants(Scenario):
     @hears(RequestFailed)
     def count_timeout(self, sim: NodeRun, noted: Any) -> None:
         if noted.data.reason == TIMED_OUT:
-            sim.meters.count(f"timeouts of {noted.data.node}")
+            counters.TIMEOUTS_OF.per(noted.data.node).add(sim)
 
     @safety(InvalidReply, Completed, only_if=_has_reply)
     def valid_replies(self, sim: NodeRun, noted: Any, memory: Memory) -> str:
@@ -144,7 +145,7 @@ class NodeInvariants(Scenario):
         if unsuccessful:
             kind = next(iter(unsuccessful))
             return Unpromised(f"inconclusive: no {kind} request succeeded, but few were sent; raise --time-limit")
-        if self.params.rate and not sim.meters.value("operations"):
+        if self.params.rate and not counters.OPERATIONS.value(sim):
             return Unpromised("inconclusive: no request was sent; raise --rate or --time-limit")
         return ""
 

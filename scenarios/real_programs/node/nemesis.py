@@ -9,7 +9,8 @@ from typing import NamedTuple
 from engine.base.commands.values import quote
 from engine.base.duration import MILLISECOND, SECOND, format_duration
 from engine.base.streams import Stream
-from scenarios.real_programs.node.params import SERVICES, NodeParams
+from scenarios.real_programs.node import counters
+from scenarios.real_programs.node.params import NodeParams
 from scenarios.real_programs.node.run import NodeRun
 
 PROCESS_FAULTS = {"kill": ("crash", "restart"), "pause": ("freeze", "thaw")}
@@ -28,8 +29,8 @@ class _Fault(NamedTuple):
 
 def service_fault_advice(sim: NodeRun) -> str:
     """Return the advice to add `--service-faults` if the nodes have talked to services, but not to each other."""
-    used = [name for name in SERVICES if sim.meters.value(name)]
-    if not used or sim.meters.value("peer messages"):
+    used = [name for name, requests in counters.SERVICE_REQUESTS.items() if requests.value(sim)]
+    if not used or counters.PEER_MESSAGES.value(sim):
         return ""
     return (
         f"the nodes talk only to {' and '.join(used)}, so faults between nodes affect no message; "

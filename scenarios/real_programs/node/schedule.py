@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
+from scenarios.real_programs.node import counters
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.node import Node
 from scenarios.real_programs.node.notes import FinalCheck, PhaseStarted
@@ -18,26 +19,26 @@ PHASES = tuple(Phase)
 
 
 def current_phase(sim: NodeRun) -> Phase:
-    return PHASES[int(sim.meters.gauges.get("phase", 0))]
+    return PHASES[int(counters.PHASE.value(sim, 0))]
 
 
 def time_left(sim: NodeRun) -> int:
     """Return the µs until the load or the recovery ends; 0 in other phases."""
     durations = {Phase.LOAD: sim.params.time_limit, Phase.RECOVERY: workload_of(sim.params).recovery_s}
-    end: float = sim.meters.gauges.get("phase start", 0) + durations.get(current_phase(sim), 0) * SECOND
+    end: float = counters.PHASE_START.value(sim, 0) + durations.get(current_phase(sim), 0) * SECOND
     return max(0, round(end) - sim.now)
 
 
 def load_seconds(sim: NodeRun) -> float:
     """Return for how long the clients have been sending requests, up to the time limit."""
-    elapsed: float = seconds(sim.now - round(sim.meters.gauges.get("load start", sim.now)))
+    elapsed: float = seconds(sim.now - round(counters.LOAD_START.value(sim, sim.now)))
     return min(elapsed, float(sim.params.time_limit))
 
 
 def quiet_since(sim: NodeRun) -> int | None:
     """Return the time (µs) at which the recovery started, or None if it has not, or a user's command followed it."""
-    gauges = sim.meters.gauges
-    return round(gauges["recovery start"]) if gauges.get("load commands") == len(sim.user_commands) else None
+    is_quiet = counters.LOAD_COMMANDS.value(sim, None) == len(sim.user_commands)
+    return round(counters.RECOVERY_START.value(sim, 0)) if is_quiet else None
 
 
 def starting_nodes(sim: NodeRun) -> list[Node]:
@@ -61,16 +62,16 @@ def due_phase(sim: NodeRun) -> Phase | None:
 
 def start_phase(sim: NodeRun, phase: Phase) -> None:
     """Tell the clients that `phase` has started."""
-    sim.meters.gauge("phase", PHASES.index(phase))
-    sim.meters.gauge("phase start", sim.now)
+    counters.PHASE.set(sim, PHASES.index(phase))
+    counters.PHASE_START.set(sim, sim.now)
     if text := _announcement(sim, phase):
         sim.note(None, PhaseStarted(text))
     if phase == Phase.LOAD:
-        sim.meters.gauge("load start", sim.now)
+        counters.LOAD_START.set(sim, sim.now)
     elif phase == Phase.RECOVERY:
         _end_faults(sim)
-        sim.meters.gauge("recovery start", sim.now)
-        sim.meters.gauge("load commands", len(sim.user_commands))
+        counters.RECOVERY_START.set(sim, sim.now)
+        counters.LOAD_COMMANDS.set(sim, len(sim.user_commands))
     for client in sim.agents:
         if isinstance(client, Client):
             client.phase = phase

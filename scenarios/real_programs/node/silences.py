@@ -10,6 +10,7 @@ from typing import NamedTuple
 from engine.base.duration import SECOND, brief_duration
 from engine.runtime.liveness.stalls import MIN_MESSAGE_DELAYS
 from engine.tools.hunt.trial import has_disruptive_fault
+from scenarios.real_programs.node import counters
 from scenarios.real_programs.node.calls import Call, Violation, violation
 from scenarios.real_programs.node.final_reads import MIN_SILENCE
 from scenarios.real_programs.node.params import FOLLOW_UP_REVISION
@@ -87,7 +88,7 @@ def _is_unexplained(sim: NodeRun, node: int, silence: Silence) -> bool:
     """Return whether the test had no fault, its network is fast, and `node` has not even replied too late."""
     (last_reply,) = sim.meters.tables.get("last replies", {}).get(node, (0,))
     is_network_slow = MIN_MESSAGE_DELAYS * sim.params.latency * SECOND > workload_of(sim.params).timeout
-    has_slow_messages = is_network_slow and sim.meters.value("server messages")
+    has_slow_messages = is_network_slow and counters.SERVER_MESSAGES.value(sim)
     return not (sim.user_commands or sim.fault_effects or has_slow_messages or last_reply >= silence.first)
 
 

@@ -11,6 +11,7 @@ from typing import Any
 
 from engine.base.duration import NEVER, seconds
 from engine.views.memoize import memoize
+from scenarios.real_programs.node import counters
 from scenarios.real_programs.node.calls import Call
 from scenarios.real_programs.node.run import NodeRun
 
@@ -26,7 +27,7 @@ def _unconfirmed(sim: NodeRun) -> dict[int, tuple[int, ...]]:
 
 
 def _last_read_start(sim: NodeRun) -> int:
-    return round(sim.meters.gauges.get("last read start", -1))
+    return round(counters.LAST_READ_START.value(sim, -1))
 
 
 def record_sent(sim: NodeRun, value: int) -> None:
@@ -50,11 +51,11 @@ def record_read(sim: NodeRun, read: Call, result: Iterable[Any]) -> None:
     for value in values.keys() - present:
         known, last_absent = values[value]
         values[value] = known, max(last_absent, read.start)
-    sim.meters.gauge("last read start", max(_last_read_start(sim), read.start))
-    sim.meters.count("set reads")
+    counters.LAST_READ_START.set(sim, max(_last_read_start(sim), read.start))
+    counters.SET_READS.add(sim)
 
 
-@memoize(lambda sim: (sim.restores, sim.meters.value("set reads")))
+@memoize(lambda sim: (sim.restores, counters.SET_READS.value(sim)))
 def _sorted_latencies(sim: NodeRun) -> list[int]:
     last_read = _last_read_start(sim)
     values = sim.meters.tables.get("values", {}).values()

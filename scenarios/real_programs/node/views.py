@@ -12,6 +12,7 @@ from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
+from scenarios.real_programs.node import counters
 from scenarios.real_programs.node.calls import Violation
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.invariants import violations
@@ -47,7 +48,9 @@ def main_view(sim: NodeRun) -> StageView:
         evidence = Words("", tuple(lines))
         return StageView("Evidence", (evidence,), zoomed_parts=(requests, evidence))
     lanes = [
-        agent for agent in sim.present() if sim.agents[agent].role != "service" or sim.meters.value(sim.names[agent])
+        agent
+        for agent in sim.present()
+        if sim.agents[agent].role != "service" or counters.SERVICE_REQUESTS[sim.names[agent]].value(sim)
     ]
     return StageView(f"Workload {sim.params.workload}", (spacetime(sim, lanes),), zoomed_parts=(requests,))
 
@@ -62,7 +65,7 @@ def evidence_lines(found: Violation) -> Iterator[str]:
 
 def headlines(sim: NodeRun) -> Iterator[Headline]:
     left = f"{ceil_div(time_left(sim), SECOND)}s left"
-    counts = f"{sim.meters.value('succeeded'):,} of {sim.meters.value('operations'):,} requests succeeded"
+    counts = f"{counters.SUCCEEDED.value(sim):,} of {counters.OPERATIONS.value(sim):,} requests succeeded"
     match current_phase(sim):
         case Phase.SETUP:
             names = abbreviate_list([node.name for node in starting_nodes(sim)])

@@ -13,10 +13,10 @@ from engine.base.errors import CommandError
 from engine.base.viewdata.main_view import StageView
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.declarations.decorators import arg, command, counter, hears, percentile
+from engine.declarations.decorators import Row, arg, command, counter, hears, percentile
 from scenarios.real_programs.blind_spots import BlindSpotReporting
 from scenarios.real_programs.observed import Arrived, ObservedParams, ObservedSystem, Participant, participant
-from scenarios.real_programs.otlp import views
+from scenarios.real_programs.otlp import counters, views
 from scenarios.real_programs.otlp.calls import PASSED_ON, row_key, span_row
 from scenarios.real_programs.otlp.guide import GUIDE
 from scenarios.real_programs.otlp.messages import KINDS, Call, Error, Reply
@@ -32,18 +32,6 @@ from scenarios.real_programs.otlp.spans import (
     receiver_of,
     span_key,
 )
-
-LABELS = {
-    "calls": "calls",
-    "errors": "errors",
-    "repeated_tool_calls": "repeated",
-    "tool_calls": "tool calls",
-    "hand_offs": "hand-offs",
-    "latency_p50": "latency p50",
-    "latency_p95": "latency p95",
-    "tokens": "tokens",
-    "spans": "spans",
-}
 
 _SPAN = arg("word", "the ids of the trace and the span")
 
@@ -71,17 +59,20 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
     anomaly_types = (FailurePassedOn, SpanFailed, ToolRepeated)
     columns = views.COLUMNS
     message_kinds = KINDS
-    metric_labels = LABELS
 
-    calls = counter("calls", "calls of agents, tools and models")
-    errors = counter(SpanFailed, "failures, each counted in the span where it began")
-    repeated_tool_calls = counter(ToolRepeated, "tool executions that repeat a call id or arguments")
-    tool_calls = counter("tool calls", "calls of tools")
-    hand_offs = counter(HandedOff, "times that one agent passed control to another")
-    latency_p50 = percentile("latency", 0.5, "median duration of calls")
-    latency_p95 = percentile("latency", 0.95, "95th percentile of that duration")
-    tokens = counter("tokens", "input and output tokens of model requests and of hosted agents")
-    spans = counter("spans", "spans received")
+    calls = counter(counters.CALLS, "calls of agents, tools and models", row=Row("calls"))
+    errors = counter(counters.ERRORS, "failures, each counted in the span where it began", row=Row("errors"))
+    repeated_tool_calls = counter(
+        ToolRepeated, "tool executions that repeat a call id or arguments", row=Row("repeated")
+    )
+    tool_calls = counter(counters.TOOL_CALLS, "calls of tools", row=Row("tool calls"))
+    hand_offs = counter(HandedOff, "times that one agent passed control to another", row=Row("hand-offs"))
+    latency_p50 = percentile(counters.LATENCY.name, 0.5, "median duration of calls", row=Row("latency p50"))
+    latency_p95 = percentile(counters.LATENCY.name, 0.95, "95th percentile of that duration", row=Row("latency p95"))
+    tokens = counter(
+        counters.TOKENS, "input and output tokens of model requests and of hosted agents", row=Row("tokens")
+    )
+    spans = counter(counters.SPANS, "spans received", row=Row("spans"))
 
     def population(self) -> Sequence[tuple[str, str]]:
         return [(EXTERNAL, "client"), (RECEIVER, "receiver")]
@@ -112,9 +103,9 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
         if receiver.origin is None:  # the first span is taken to have just ended
             receiver.origin = span.start + span.duration - sim.now
         sim.calls.add(replace(span_row(span, receiver.origin), event=sim.events))
-        sim.meters.count("spans")
-        sim.meters.count("tokens", span.tokens)
-        sim.meters.count("internal spans", span.is_internal)
+        counters.SPANS.add(sim)
+        counters.TOKENS.add(sim, span.tokens)
+        counters.INTERNAL_SPANS.add(sim, span.is_internal)
         if span.replaces:
             _withdraw_failure(sim, span_key(span.trace, span.replaces))
         if span.is_first_failure:
@@ -142,7 +133,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
     @command("usage 100", tokens=arg("int", "the input and output tokens"))
     def usage(self, sim: OtlpRun, tokens: int) -> None:
         """Record the tokens of a request to a model, or those that a hosted agent reports."""
-        sim.meters.count("tokens", tokens)
+        counters.TOKENS.add(sim, tokens)
 
     @command(
         "call 0a/2c 0a/1b agent planner tool search execute_tool search",
@@ -172,8 +163,8 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
             sim.set_command_cause(cause.event)
         receiver.calls.put(span, CallRecord(sender.id, target.id, name))
         sim.calls.update(row_key(span), caller=sender.name, agent=sender.id, is_internal=False)
-        sim.meters.count("calls")
-        sim.meters.count("tool calls", callee_role == "tool")
+        counters.CALLS.add(sim)
+        counters.TOOL_CALLS.add(sim, callee_role == "tool")
         receiver.call_counts[sender.id, target.id] += 1
         sender.ctx.send(target.id, Call(name, span))
 
@@ -192,7 +183,7 @@ class WatchOtlp(BlindSpotReporting, ObservedSystem):
     )
     def return_(self, sim: OtlpRun, span: str, duration: int, error: str = "") -> None:
         """Record the end of a call."""
-        sim.meters.observe("latency", seconds(duration))
+        counters.LATENCY.add(sim, seconds(duration))
         receiver = receiver_of(sim)
         call = receiver.calls.get(span)
         if call is None:  # too many other calls have started since
@@ -236,5 +227,5 @@ def _withdraw_failure(sim: OtlpRun, span: str) -> None:
     receiver = receiver_of(sim)
     receiver.remove_error(span)
     sim.calls.update(row_key(span), outcome=PASSED_ON)
-    sim.meters.count("span-failed", -1)
+    counters.ERRORS.add(sim, -1)
     sim.note(receiver.id, FailurePassedOn(span))

@@ -16,6 +16,7 @@ from engine.views.memoize import memoize
 from engine.views.rows import row_of
 from scenarios.real_programs.blind_spots import blind_spot_notes, blind_spot_records, blind_spot_rows
 from scenarios.real_programs.continuation.scenario import history_notes
+from scenarios.real_programs.otlp import counters
 from scenarios.real_programs.otlp.run import OtlpRun
 from scenarios.real_programs.otlp.spans import ROLES, receiver_of
 
@@ -60,14 +61,14 @@ def main_view(sim: OtlpRun) -> StageView:
         noun="span",
         notes=(*history_notes(sim), *blind_spot_notes(sim)),
         placeholder=placeholder,
-        has_internal=sim.meters.value("internal spans") > 0,
+        has_internal=counters.INTERNAL_SPANS.value(sim) > 0,
     )
     return StageView("Traces", (spans,))
 
 
 def headlines(sim: OtlpRun) -> Iterator[Headline]:
-    if spans := sim.meters.value("spans"):
-        counts = f"{plural(spans, 'span')}, {plural(sim.meters.value('calls'), 'call')}"
+    if spans := counters.SPANS.value(sim):
+        counts = f"{plural(spans, 'span')}, {plural(counters.CALLS.value(sim), 'call')}"
         yield Headline((f"Received {counts}", counts), "plain", 20)
     else:
         yield Headline((f"Waiting for traces at {receiver_of(sim).endpoint}", "Waiting for traces"), "plain", 20)

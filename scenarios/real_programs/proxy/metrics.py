@@ -5,39 +5,22 @@ from __future__ import annotations
 from typing import Any
 
 from engine.base.duration import seconds
-from engine.declarations.decorators import counter, hears, percentile
+from engine.declarations.counters import Count
+from engine.declarations.decorators import Row, counter, hears, percentile
 from engine.declarations.scenario import Scenario
+from scenarios.real_programs.proxy import counters
 from scenarios.real_programs.proxy.endpoint import Endpoint
 from scenarios.real_programs.proxy.notes import (
     Answered,
     Called,
-    Executed,
     FaultApplied,
-    NoReply,
     NotExecuted,
     RepeatedExecution,
     RepetitionRedirected,
     SlowReply,
-    StreamEndedEarly,
     TaskFailed,
 )
 from scenarios.real_programs.proxy.run import ProxyRun
-
-LABELS = {
-    "calls": "calls",
-    "latency_p50": "latency p50",
-    "unanswered_calls": "no reply",
-    "repeated_executions": "repeated",
-    "incomplete_streams": "ended early",
-    "failed_calls": "errors",
-    "faults": "faults",
-    "tool_calls": "tool calls",
-    "tool_executions": "executions",
-    "latency_p95": "latency p95",
-    "slow_calls": "slow",
-    "stray_lines": "not MCP",
-    "invalid_replies": "invalid",
-}
 
 
 def _open_arrivals(sim: ProxyRun) -> list[int]:
@@ -47,44 +30,71 @@ def _open_arrivals(sim: ProxyRun) -> list[int]:
 
 
 class ProxyMetrics(Scenario):
-    calls = counter(Called, "requests that expect a reply")
-    failed_calls = counter("failed calls", "calls that ended with an error, or whose task failed")
-    tool_calls = counter("tool calls", "tool calls that the client sent")
-    tool_executions = counter(Executed, "tool calls that reached the server, and that it did not redirect")
-    unanswered_calls = counter(NoReply, "calls that got no reply")
-    slow_calls = counter(SlowReply, "calls that got their reply after the reply timeout")
-    repeated_executions = counter(RepeatedExecution, "duplicates and retries of work that the server had received")
-    incomplete_streams = counter(StreamEndedEarly, "streams that ended before their last message")
-    stray_lines = counter("stray lines", "lines on a stdio server's standard output that were not MCP messages")
+    calls = counter(counters.CALLS, "requests that expect a reply", row=Row("calls", place=1))
+    failed_calls = counter(
+        counters.FAILED_CALLS, "calls that ended with an error, or whose task failed", row=Row("errors", place=6)
+    )
+    tool_calls = counter(counters.TOOL_CALLS, "tool calls that the client sent", row=Row("tool calls", place=8))
+    tool_executions = counter(
+        counters.EXECUTIONS,
+        "tool calls that reached the server, and that it did not redirect",
+        row=Row("executions", place=9),
+    )
+    unanswered_calls = counter(counters.UNANSWERED_CALLS, "calls that got no reply", row=Row("no reply", place=3))
+    slow_calls = counter(SlowReply, "calls that got their reply after the reply timeout", row=Row("slow"))
+    repeated_executions = counter(
+        counters.REPEATED_EXECUTIONS,
+        "duplicates and retries of work that the server had received",
+        row=Row("repeated", place=4),
+    )
+    incomplete_streams = counter(
+        counters.INCOMPLETE_STREAMS, "streams that ended before their last message", row=Row("ended early", place=5)
+    )
+    stray_lines = counter(
+        counters.STRAY_LINES, "lines on a stdio server's standard output that were not MCP messages", row=Row("not MCP")
+    )
     invalid_replies = counter(
-        "invalid replies", "replies that were not valid JSON, lacked the id of their request, or came after its reply"
+        counters.INVALID_REPLIES,
+        "replies that were not valid JSON, lacked the id of their request, or came after its reply",
+        row=Row("invalid"),
     )
-    faults = counter(FaultApplied, "messages to which a fault applied")
+    faults = counter(FaultApplied, "messages to which a fault applied", row=Row("faults", place=7))
     latency_p50 = percentile(
-        "latency", 0.5, "median time from a request to its last reply", open_arrivals=_open_arrivals
+        counters.LATENCY.name,
+        0.5,
+        "median time from a request to its last reply",
+        open_arrivals=_open_arrivals,
+        row=Row("latency p50", place=2),
     )
-    latency_p95 = percentile("latency", 0.95, "95th percentile of that time", open_arrivals=_open_arrivals)
+    latency_p95 = percentile(
+        counters.LATENCY.name,
+        0.95,
+        "95th percentile of that time",
+        open_arrivals=_open_arrivals,
+        row=Row("latency p95", place=10),
+    )
 
     @hears(Called)
     def count_call(self, sim: ProxyRun, noted: Any) -> None:
         if noted.data.message.tool:
-            sim.meters.count("tool calls")
+            counters.TOOL_CALLS.add(sim)
 
     @hears(Answered)
     def count_reply(self, sim: ProxyRun, noted: Any) -> None:
-        sim.meters.observe("latency", seconds(noted.data.micros))
+        counters.LATENCY.add(sim, seconds(noted.data.micros))
         if noted.data.is_failure:
-            sim.meters.count("failed calls")
+            counters.FAILED_CALLS.add(sim)
 
     @hears(NotExecuted)
     def discount_execution(self, sim: ProxyRun, noted: Any) -> None:
-        sim.meters.count("executed", -noted.data.count)
+        counters.EXECUTIONS.add(sim, -noted.data.count)
 
     @hears(TaskFailed)
     def count_failed_task(self, sim: ProxyRun, noted: Any) -> None:
-        sim.meters.count("failed calls")
+        counters.FAILED_TASKS.add(sim)
+        counters.FAILED_CALLS.add(sim)
 
     @hears(SlowReply, RepeatedExecution, RepetitionRedirected)
     def discount_corrected_finding(self, sim: ProxyRun, noted: Any) -> None:
         if corrected := noted.data.corrects():
-            sim.meters.count(corrected["type"], -1)
+            Count(corrected["type"]).add(sim, -1)

@@ -20,7 +20,7 @@ from engine.runtime.events import KIND, MESSAGE, TIME, Kind
 from engine.runtime.trace.trace import Noted
 from scenarios.real_programs.blind_spots import BlindSpotReporting, blind_spot_records, blind_spot_rows
 from scenarios.real_programs.continuation.scenario import RestorableScenario
-from scenarios.real_programs.proxy import views
+from scenarios.real_programs.proxy import counters, views
 from scenarios.real_programs.proxy.calls import (
     RESPONSE_STARTED,
     CallLogging,
@@ -32,16 +32,8 @@ from scenarios.real_programs.proxy.calls import (
 from scenarios.real_programs.proxy.endpoint import Endpoint, Interruption
 from scenarios.real_programs.proxy.faults import MARKS, OFF, parse_fault
 from scenarios.real_programs.proxy.guide import GUIDE
-from scenarios.real_programs.proxy.messages import (
-    CLIENT,
-    PROXY,
-    SERVER,
-    SIDES,
-    Packet,
-    other_side,
-    read_message,
-)
-from scenarios.real_programs.proxy.metrics import LABELS, ProxyMetrics
+from scenarios.real_programs.proxy.messages import CLIENT, PROXY, SERVER, SIDES, Packet, other_side, read_message
+from scenarios.real_programs.proxy.metrics import ProxyMetrics
 from scenarios.real_programs.proxy.notes import (
     FaultAdded,
     FaultsRemoved,
@@ -91,7 +83,6 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
     columns = views.COLUMNS
     message_kinds = views.REPLY_KINDS
     reports_pattern = False  # the proxy would count as a third participant
-    metric_labels = LABELS
     key_event_labels = {"fault-applied": "fault"}  # noqa: RUF012
 
     def population(self) -> Sequence[tuple[str, str]]:
@@ -143,10 +134,10 @@ class ProxiedTraffic(ProxyMetrics, CallLogging, BlindSpotReporting, RestorableSc
         sender = _endpoint(sim, sim.ids[side])
         if cause := sender.arrivals.get(message.answers):
             sim.set_command_cause(cause)
-        if message.violation and sim.meters.count("invalid replies") <= MAX_QUOTED:
+        if message.violation and counters.INVALID_REPLIES.add(sim) <= MAX_QUOTED:
             sim.note(sender.id, InvalidReply(message.violation, message.number))
         if message.stray:
-            if sim.meters.count("stray lines") <= MAX_QUOTED:
+            if counters.STRAY_LINES.add(sim) <= MAX_QUOTED:
                 sim.note(SERVER, StrayOutput(message.stray, message.number))
         elif message.kind == "response" and message.name.startswith("MCP "):
             _proxy(sim).advice = ""

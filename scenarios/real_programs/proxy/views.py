@@ -12,6 +12,7 @@ from engine.declarations.agent import Agent
 from engine.views.rows import row_of
 from scenarios.real_programs.blind_spots import blind_spot_notes
 from scenarios.real_programs.continuation.scenario import history_notes
+from scenarios.real_programs.proxy import counters
 from scenarios.real_programs.proxy.endpoint import Endpoint
 from scenarios.real_programs.proxy.proxy import Proxy
 from scenarios.real_programs.proxy.run import ProxyRun
@@ -26,12 +27,12 @@ REPLY_KINDS = (
     MessageKind("error", "▽", "bad"),
 )
 PROBLEMS = {
-    "no-reply": ("call", "without a reply"),
-    "task-failed": ("failed task", ""),
-    "repeated-execution": ("repeated execution", ""),
-    "stream-ended-early": ("stream", "ended early"),
-    "stray lines": ("line", "of non-MCP output"),
-    "invalid replies": ("invalid reply", ""),
+    counters.UNANSWERED_CALLS: ("call", "without a reply"),
+    counters.FAILED_TASKS: ("failed task", ""),
+    counters.REPEATED_EXECUTIONS: ("repeated execution", ""),
+    counters.INCOMPLETE_STREAMS: ("stream", "ended early"),
+    counters.STRAY_LINES: ("line", "of non-MCP output"),
+    counters.INVALID_REPLIES: ("invalid reply", ""),
 }
 
 
@@ -61,10 +62,10 @@ def main_view(sim: ProxyRun) -> StageView:
 def headlines(sim: ProxyRun) -> Iterator[Headline]:
     problems = [
         f"{plural(count, noun)} {rest}".strip()
-        for kind, (noun, rest) in PROBLEMS.items()
-        if (count := sim.meters.value(kind))
+        for counter, (noun, rest) in PROBLEMS.items()
+        if (count := counter.value(sim))
     ]
-    calls = sim.meters.value("called")
+    calls = counters.CALLS.value(sim)
     for proxy in sim.alive(Proxy):
         if proxy.advice:
             yield Headline((proxy.advice, proxy.advice.rpartition(". ")[2]), "warn", 50)

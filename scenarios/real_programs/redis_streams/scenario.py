@@ -14,7 +14,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.decorators import arg, command, hears, one_of
 from scenarios.real_programs.blind_spots import BlindSpotReporting
 from scenarios.real_programs.observed import Arrived, Participant, participant
-from scenarios.real_programs.redis_streams import views
+from scenarios.real_programs.redis_streams import counters, views
 from scenarios.real_programs.redis_streams.agents import (
     PRODUCER,
     SERVER,
@@ -26,7 +26,7 @@ from scenarios.real_programs.redis_streams.agents import (
 )
 from scenarios.real_programs.redis_streams.guide import GUIDE
 from scenarios.real_programs.redis_streams.messages import KINDS, Ack, Add, Deliver, Redeliver
-from scenarios.real_programs.redis_streams.metrics import LABELS, RedisMetrics
+from scenarios.real_programs.redis_streams.metrics import RedisMetrics
 from scenarios.real_programs.redis_streams.notes import (
     Connected,
     Disconnected,
@@ -78,7 +78,6 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
     anomaly_types = (RemovedUnread, Stuck, TrimmedPending)
     columns = views.COLUMNS
     message_kinds = KINDS
-    metric_labels = LABELS
 
     def population(self) -> Sequence[tuple[str, str]]:
         workers = [(name, "worker") for name in self.params.worker_names]
@@ -176,8 +175,8 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
         else:  # no poll has seen the consumer that acknowledged it
             sender, cause = participant(sim, group, "group"), server.find_entry(stream, entry).event
         sim.set_command_cause(cause)
-        sim.meters.count("acknowledged")
-        sim.meters.count(f"acknowledged by {sender.id}")
+        counters.ACKNOWLEDGED.add(sim)
+        counters.ACKNOWLEDGED_BY.per(sender.id).add(sim)
         sender.ctx.send(server.id, Ack(stream, entry, group))
 
     @command("released tasks workers 1-0", stream=_STREAM, group=_GROUP, entry=_ENTRY)
@@ -197,23 +196,21 @@ class WatchRedis(BlindSpotReporting, RedisMetrics):
     )
     def removed(self, sim: RedisRun, stream: str, group: str, count: int, order: str) -> None:
         """Record that entries were trimmed or deleted before a group read them, or the group was destroyed."""
-        sim.meters.count("removed unread", count)
-        sim.meters.count(removals := f"removals from {stream} for {group}")
-        if sim.meters.value(removals) <= MAX_REMOVAL_FINDINGS:
+        counters.REMOVED_UNREAD.add(sim, count)
+        if counters.REMOVALS_FROM.per(f"{stream} for {group}").add(sim) <= MAX_REMOVAL_FINDINGS:
             sim.note(server_of(sim).id, RemovedUnread(stream, group, count, order == "inferred", order == "destroyed"))
 
     @command("unknown tasks workers 8", stream=_STREAM, group=_GROUP, count=arg("int", "the number of entries"))
     def unknown(self, sim: RedisRun, stream: str, group: str, count: int) -> None:
         """Record that a group is done with entries, and that polling cannot tell whether it acknowledged them."""
-        sim.meters.count("outcome unknown", count)
-        sim.meters.count(reports := f"unknown outcomes in {stream} for {group}")
-        if sim.meters.value(reports) <= MAX_REMOVAL_FINDINGS:
+        counters.OUTCOME_UNKNOWN.add(sim, count)
+        if counters.UNKNOWN_OUTCOMES_IN.per(f"{stream} for {group}").add(sim) <= MAX_REMOVAL_FINDINGS:
             sim.note(server_of(sim).id, OutcomeUnknown(stream, group, count))
 
     @command("trimmed tasks workers 5", stream=_STREAM, group=_GROUP, count=arg("int", "the number of entries"))
     def trimmed(self, sim: RedisRun, stream: str, group: str, count: int) -> None:
         """Record that pending entries were trimmed, and have left the pending list."""
-        if sim.meters.count(f"trims of {stream} for {group}") <= MAX_REMOVAL_FINDINGS:
+        if counters.TRIMS_OF.per(f"{stream} for {group}").add(sim) <= MAX_REMOVAL_FINDINGS:
             sim.note(server_of(sim).id, TrimmedPending(stream, group, count))
 
     @command('exits w1 "exited with status 1"', worker=arg("agent", "the worker"), how=arg("text", "how it ended"))

@@ -17,6 +17,7 @@ from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
 from scenarios.real_programs.blind_spots import blind_spot_records, blind_spot_rows
 from scenarios.real_programs.continuation.scenario import history_notes
+from scenarios.real_programs.redis_streams import counters
 from scenarios.real_programs.redis_streams.agents import (
     GroupInfo,
     PendingEntry,
@@ -55,7 +56,7 @@ def agent_row(sim: RedisRun, agent: Agent) -> AgentRow:
     if isinstance(agent, Server):
         state = "connected" if agent.is_connected else "unreachable"
     elif agent.role != "producer":
-        pending, acked = _pending_by_agent(sim)[agent.id], sim.meters.value(f"acknowledged by {agent.id}")
+        pending, acked = _pending_by_agent(sim)[agent.id], counters.ACKNOWLEDGED_BY.per(agent.id).value(sim)
         state = "" if agent.role == "group" else "working" if pending else "idle"
         cells = {"pending": "" if agent.role == "group" else f"{pending:,}", "acked": f"{acked:,}"}
     return row_of(sim, agent, state, cells)
@@ -150,7 +151,7 @@ def detail(sim: RedisRun, key: str) -> Words | None:
 
 
 def headlines(sim: RedisRun) -> Iterator[Headline]:
-    server, unknown = server_of(sim), sim.meters.value("outcome unknown")
+    server, unknown = server_of(sim), counters.OUTCOME_UNKNOWN.value(sim)
     if not server.is_connected:
         texts = (f"Not connected to Redis at {sim.params.server}; trying again", "Not connected to Redis")
         yield Headline(texts, "bad", 58)
@@ -159,7 +160,7 @@ def headlines(sim: RedisRun) -> Iterator[Headline]:
         count = plural(len(stuck), "stuck entry")
         cause = f"{pending.consumer} has not acknowledged" if pending.consumer else f"{NO_CONSUMER} has claimed"
         yield Headline((f"{count}: {cause} {stream} {entry}", count), "bad", 50)
-    elif removed := sim.meters.value("removed unread"):
+    elif removed := counters.REMOVED_UNREAD.value(sim):
         text = f"{plural(removed, 'entry')} removed unread"
         yield Headline(
             (f"{text}, and {unknown:,} with an unknown outcome", text) if unknown else (text,),

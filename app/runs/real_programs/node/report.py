@@ -13,6 +13,7 @@ from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.runtime.observers.evidence import Evidence
 from engine.simulation import Simulation
+from scenarios.real_programs.node import counters
 from scenarios.real_programs.node.final_reads import UNANSWERED
 from scenarios.real_programs.node.invariants import unanswered_requests, violations
 from scenarios.real_programs.node.metrics import advice_given
@@ -122,7 +123,7 @@ def result_warnings(sim: Simulation, busy_s: float | None = 0.0) -> Iterator[str
 
 
 def _load_warnings(sim: Simulation, duration_s: float, busy_share: float | None) -> Iterator[str]:
-    sent, wanted = sim.meters.value("generated requests"), sim.params.rate * duration_s
+    sent, wanted = counters.GENERATED_REQUESTS.value(sim), sim.params.rate * duration_s
     is_missed = sent < MIN_RATE_SHARE * wanted - 2 * math.sqrt(wanted)  # the intervals between requests are random
     missed = f"the rate was missed: clients sent {sent:,} of about {wanted:,.0f} requests"
     timeouts = sum(unanswered_requests(sim).values())
@@ -147,6 +148,6 @@ def _load_warnings(sim: Simulation, duration_s: float, busy_share: float | None)
 
 
 def _blame_program(sim: Simulation) -> str:
-    wait = brief_duration(sim.meters.value("waiting time") // max(1, sim.meters.value("operations")))
+    wait = brief_duration(counters.WAITING_TIME.value(sim) // max(1, counters.OPERATIONS.value(sim)))
     cause = "The program or the faults were" if sim.user_commands else "The program was"
     return f"{cause} the limit: {plural(sim.params.client_count, 'client')} waited {wait} for a reply on average"

@@ -8,6 +8,7 @@ from typing import Any, ClassVar, Self
 from engine.base.errors import CommandError
 from engine.base.viewdata.panes import Headline
 from engine.declarations.agent import Agent
+from engine.declarations.counters import Count
 from engine.declarations.decorators import command, hears, one_of
 from scenarios.real_programs.node.client import Client
 from scenarios.real_programs.node.cluster import Cluster, parse_output, send_outputs
@@ -27,6 +28,9 @@ NOT_RECORDED = (
     "the recording does not have what {node} does next; to continue, name the program: "
     "add -- PROGRAM to the replay command"
 )
+
+_OUTPUT_BYTES = Count("output bytes")
+_ABORTED = Count("aborted")
 
 
 class VirtualTimeNodes(Cluster):
@@ -126,7 +130,7 @@ def nodes_of(sim: NodeRun) -> list[VirtualTimeNode]:
 
 def abort_reason(sim: NodeRun) -> str:
     """Return why the test could not continue, or an empty string. An aborted test has no verdict."""
-    return sim.failures[-1].error if sim.meters.value("aborted") else ""
+    return sim.failures[-1].error if _ABORTED.value(sim) else ""
 
 
 def _send_output(sim: NodeRun, node: VirtualTimeNode, run: ProgramRuns, reaction: Reaction) -> None:
@@ -142,7 +146,7 @@ def _send_output(sim: NodeRun, node: VirtualTimeNode, run: ProgramRuns, reaction
         text = "\n".join(reaction.lines)
         sim.add_to_digest(text)
         send_outputs(sim, [(node, output) for output in outputs])
-        if sim.meters.count("output bytes", len(text)) > MAX_OUTPUT_BYTES:
+        if _OUTPUT_BYTES.add(sim, len(text)) > MAX_OUTPUT_BYTES:
             _abort(sim, node, TOO_MUCH_OUTPUT)
 
 
@@ -158,7 +162,7 @@ def _handle_exit(sim: NodeRun, node: VirtualTimeNode, reaction: Reaction) -> Non
 def _abort(sim: NodeRun, node: VirtualTimeNode, reason: str) -> None:
     """End the test without a verdict, because the program of `node` cannot be tested any further."""
     if not abort_reason(sim):
-        sim.meters.count("aborted")
+        _ABORTED.add(sim)
         sim.failed(node.id, reason)
         sim.note(node.id, Aborted(reason))
         sim.cancel_pending()

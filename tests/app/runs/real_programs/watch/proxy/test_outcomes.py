@@ -76,6 +76,7 @@ async def test_a_failed_task_counts_once_in_the_call_that_started_it(state):
             await post(request(number, "GetTask", id="t1"), result(number, **task(0, state)["result"]["task"]))
     assert rows(sim) == [(0, "SendMessage", "error", state.lower()), *[(1, "GetTask", "ok", "")] * 2]
     assert (sim.metrics()["failed_calls"], anomalies(sim), blind_spots(sim)) == (1, ["task-failed"], [])
+    assert max(sim.scenario.headlines(sim), key=lambda headline: headline.rank).texts[0] == "1 failed task"
 
 
 @pytest.mark.parametrize(
