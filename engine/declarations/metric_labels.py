@@ -6,6 +6,7 @@ import math
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
+from engine.declarations.commentary import Commentary, commentary_of
 from engine.declarations.decorators import LiveMetricSpec, MetricSpec, Row
 
 if TYPE_CHECKING:
@@ -34,8 +35,7 @@ def summary_metrics(kind: type[Scenario]) -> list[str]:
 
     The summary belongs to a scenario's commentary, so a subclass that does not repeat that inherits no places from it.
     """
-    own = vars(kind).get("commentary")
-    others = [base for base in kind.__mro__ if (commentary := vars(base).get("commentary")) and commentary is not own]
+    others = [base for base in kind.__mro__ if commentary_of(base) not in (Commentary(), commentary_of(kind))]
     dropped = [item for base in others for item in declared_rows(base).items()]
     places = {name: row.summary_place for name, row in declared_rows(kind).items() if (name, row) not in dropped}
     return sorted([name for name in places if places[name]], key=lambda name: places[name])

@@ -1,0 +1,46 @@
+"""One declaration puts a metric of the auction on the screen, and a subclass can still relabel the inherited ones."""
+
+from scenarios.auction.protocol import notes
+from scenarios.auction.scenario import Auction
+from scenarios.guides import scoreboard_of
+from swarmscope import Row, counter, simulate
+
+SUMMARY = ("tasks_reawarded", "revenue_mean", "utilisation")
+
+
+def labels(kind):
+    sim = simulate(kind, until=0.1)
+    return [row.label for row in sim.scenario.metric_views(sim)]
+
+
+def test_every_metric_has_a_label_that_fits():
+    assert Auction.metric_labels.keys() == {spec.name for spec in (*Auction.metrics, *Auction.live_metrics)}
+    assert [label for label in Auction.metric_labels.values() if len(label) > 13] == []
+
+
+def test_one_declaration_gives_a_metric_its_label_and_both_places():
+    class WithBars(Auction):
+        commentary = Auction.commentary
+        bars = counter(notes.Barred, "contractors barred", row=Row("bars set", place=1, summary_place=3))
+
+    assert labels(WithBars)[:3] == ["tasks done", "bars set", "past deadline"]
+    assert scoreboard_of(WithBars).metrics == (*SUMMARY, "bars")
+
+
+def test_a_subclass_without_the_commentary_inherits_no_place_in_the_summary():
+    class Changed(Auction):
+        pass
+
+    assert (scoreboard_of(Auction).metrics, scoreboard_of(Changed).metrics) == (SUMMARY, ())
+    assert labels(Changed) == labels(Auction)
+
+
+def test_the_labels_of_a_subclass_replace_or_extend_the_inherited_ones():
+    class Replaced(Auction):
+        metric_labels = {"payments": "paid"}  # noqa: RUF012
+
+    class Extended(Auction):
+        metric_labels = {**Auction.metric_labels, "tasks_expired": "late"}  # noqa: RUF012
+
+    assert labels(Replaced)[:5] == ["paid", "tasks announced", "tasks done", "tasks reawarded", "tasks expired"]
+    assert labels(Extended)[:3] == ["tasks done", "late", "task wait"]
