@@ -102,6 +102,19 @@ def test_the_tally_forgets_each_step_of_an_old_task_but_no_task_of_a_command() -
     assert records == tally("t-07", "x-01")
 
 
+def test_the_counts_of_an_old_task_s_announcements_and_awards_are_discarded() -> None:
+    sim = simulate("auction", params={"continuous": True, "gap": 1.0}, seed=1, until=3)
+    manager = agent_named(sim, "m-1")
+    assert len([name for name in sim.meters.counters if name.endswith(" t-01")]) == 2
+    set_time(manager, 400 * SECOND)
+    manager.ctx.note(notes.Announced("t-399", "", 0, 1))
+
+    for number in range(task_stream.COMPACT_EVERY):
+        manager.ctx.note(notes.Ended(f"x-{number}", "expired", 0))
+
+    assert [name for name in sim.meters.counters if " t-" in name] == ["times announced t-399"]
+
+
 def test_tasks_arrive_at_random_moments_and_go_to_the_managers_in_turn_or_to_any_trader() -> None:
     tasks = [task_stream.streamed_task(AuctionParams(managers=3, gap=1.0), 1, number) for number in range(1, 7)]
     assert [task.market for task in tasks] == [0, 1, 2, 0, 1, 2]
