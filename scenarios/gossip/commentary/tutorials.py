@@ -1,14 +1,30 @@
 """Tutorials for the gossip scenario."""
 
+from typing import Any
+
 from msgspec.structs import replace
 
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
+from scenarios.gossip.protocol.params import GossipParams
+from scenarios.gossip.protocol.precedence import WINNING_ORIGIN
+from scenarios.gossip.protocol.stopping import Counter, stop_rule
 
 NEW_RUMOUR = "rumour a-01 the bridge is closed"
+RUMOUR_PARAMS: dict[str, Any] = {"agents": 1000, "protocol": "rumour", "mode": "push", "timing": "rounds"}
 
 
-def _residue_steps(stop_rule: str, seen: str, *, early: bool) -> tuple[Step, ...]:
+def _counter(k: int) -> Counter:
+    """Return the rule by which agents stop in a tutorial about rumours, whose words assume a counter with feedback."""
+    rule = stop_rule(GossipParams(**RUMOUR_PARAMS, k=k))
+    assert isinstance(rule, Counter) and rule.has_feedback
+    return rule
+
+
+QUICK_RULE, PATIENT_RULE = _counter(k=1), _counter(k=3)
+
+
+def _residue_steps(rule: Counter, seen: str, *, early: bool) -> tuple[Step, ...]:
     """Return the steps for rumour mongering. With `early`, an agent loses interest before half are informed."""
     one_stops = Step(
         goal="first agent stops",
@@ -24,9 +40,10 @@ def _residue_steps(stop_rule: str, seen: str, *, early: bool) -> tuple[Step, ...
             "At {time}, {count} of {of} agents are informed. From here on, most pushes reach a peer that already knows."
         ),
     )
+    stops = f"An agent stops {'at' if rule.limit == 1 else 'after'} {rule.describe_peers()} it."
     first, second = (one_stops, half_know) if early else (half_know, one_stops)
     return (
-        replace(first, text=f"One of 1,000 agents has a rumour, and pushes it to one peer per round. {stop_rule}"),
+        replace(first, text=f"One of 1,000 agents has a rumour, and pushes it to one peer per round. {stops}"),
         second,
         Step(
             goal="the rumour dies out",
@@ -205,7 +222,7 @@ CONFLICT = Experiment(
     title="Conflicting updates",
     watch=(
         "During a partition, both sides update the same key and call the result version 2. After the heal, every agent "
-        "resolves the conflict by the same rule: the update with the higher origin wins. No vote or leader is needed."
+        f"resolves the conflict by the same rule: the update with {WINNING_ORIGIN} wins. No vote or leader is needed."
     ),
     params={"agents": 30},
     script=(
@@ -251,7 +268,7 @@ CONFLICT = Experiment(
             goal="heal the network",
             text="Heal the network, so that the two updates meet.",
             when="agreed",
-            seen="After {took}, all agents have “{text}”. Between equal versions, the higher origin wins.",
+            seen=f"After {{took}}, all agents have “{{text}}”. Between equal versions, {WINNING_ORIGIN} wins.",
             command="heal",
             ask=Question(
                 text="There is no leader or vote. What happens?",
@@ -390,35 +407,37 @@ COLD = Experiment(
     name="cold",
     title="Agents that lose interest",
     watch=(
-        "With k=1, an agent loses interest after the first peer that already knows the rumour, and about one agent in "
-        "five never hears it. This fraction, the residue, depends only on the traffic, as theory predicts."
+        f"With k={QUICK_RULE.params.k}, an agent loses interest after {QUICK_RULE.describe_peers()} the rumour, and "
+        "about one agent in five never hears it. This fraction, the residue, depends only on the traffic, as theory "
+        "predicts."
     ),
-    params={"agents": 1000, "protocol": "rumour", "mode": "push", "timing": "rounds", "k": 1},
+    params=RUMOUR_PARAMS | {"k": QUICK_RULE.params.k},
     keys="compare residue with its theoretical value, e^-traffic",
     speed=2.0,
     strict=True,
     steps=_residue_steps(
-        "An agent stops at the first peer that already knows it.",
+        QUICK_RULE,
         "{left} of {of} agents never heard it. An agent meets an informed peer long before all are informed.",
         early=True,
     ),
-    then="In “A more persistent rumour”, agents stop only after three redundant pushes.",
+    then=f"In “A more persistent rumour”, agents stop only after {PATIENT_RULE.spell_limit()} redundant pushes.",
 )
 
 PERSISTENT = Experiment(
     name="patient",
     title="A more persistent rumour",
     watch=(
-        "With k=3, an agent spreads the rumour until three peers in a row already know it. About one agent in a "
-        "hundred never hears it, instead of one in five, for less than three times the traffic."
+        f"With k={PATIENT_RULE.params.k}, an agent spreads the rumour until {PATIENT_RULE.describe_peers()} it. About "
+        "one agent in a hundred never hears it, instead of one in five, for less than three times the traffic."
     ),
-    params={"agents": 1000, "protocol": "rumour", "mode": "push", "timing": "rounds", "k": 3},
+    params=RUMOUR_PARAMS | {"k": PATIENT_RULE.params.k},
     keys="compare residue with its theoretical value, e^-traffic",
     speed=2.0,
     strict=True,
     steps=_residue_steps(
-        "An agent stops after three peers in a row already know it.",
-        "{left} of {of} agents never heard it. Three informed peers in a row are better evidence that all know.",
+        PATIENT_RULE,
+        "{left} of {of} agents never heard it. "
+        f"{PATIENT_RULE.spell_limit().capitalize()} informed peers in a row are better evidence that all know.",
         early=False,
     ),
     then="Anti-entropy never stops comparing, so it leaves no residue. The other gossip tutorials use it.",

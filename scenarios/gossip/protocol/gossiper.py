@@ -18,16 +18,16 @@ from scenarios.gossip.protocol.epidemic import Epidemic
 from scenarios.gossip.protocol.membership import MAX_REPUTATION, Member
 from scenarios.gossip.protocol.messages import Answer, AnswerV2, DeathCertificate, Entry, Pull, Push
 from scenarios.gossip.protocol.params import GossipParams
+from scenarios.gossip.protocol.stopping import stop_rule
 
 MAX_KEYS = 1000  # distinct keys that an agent stores
 CONFLICT_PENALTY = -2  # reputation change for a conflicting text; the sender may only have forwarded it
 EXPIRY_TIMER = "expire certificates"
 
 
-@cache
-def _epidemic(protocol: str, feedback: bool) -> Epidemic:
-    """Return the protocol's rules. All agents share them, so that a checkpoint stores them once."""
-    return rumour.RumourMongering(feedback) if protocol == "rumour" else anti_entropy.AntiEntropy()
+# All agents share their protocol's rules, so that a checkpoint stores them once.
+_ANTI_ENTROPY = anti_entropy.AntiEntropy()
+_rumour_mongering = cache(rumour.RumourMongering)
 
 
 class Gossiper(Member):
@@ -44,7 +44,9 @@ class Gossiper(Member):
         self.received = 0  # updates received
         self.redundant = 0  # received updates that the agent already had
         self.set_mode(params.mode)
-        self._epidemic = _epidemic(params.protocol, params.feedback)
+        self._epidemic: Epidemic = (
+            _rumour_mongering(stop_rule(params).has_feedback) if params.protocol == "rumour" else _ANTI_ENTROPY
+        )
         self._interval = round(params.interval * SECOND)
         self._has_started_timer = False  # the first exchange happens at a random offset
         super().__init__(params)

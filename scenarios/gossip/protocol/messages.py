@@ -11,6 +11,7 @@ from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.wellformed import Number
+from scenarios.gossip.protocol import precedence, stopping
 
 MAX_TEXT_LENGTH = 1000  # characters
 MAX_VERSION = 10**9
@@ -19,24 +20,20 @@ Word = Annotated[str, Meta(min_length=1, max_length=MAX_WORD_LENGTH)]
 
 
 class Entry(Message):
-    """A version of an update, published by the agent `origin`.
-
-    Entries with the same key are ordered by (version, time of deletion, origin, text). An agent keeps the greatest, so
-    merging is commutative and idempotent.
-    """
+    """A version of an update, published by the agent `origin`."""
 
     key: Word
     version: Annotated[int, Meta(ge=1, le=MAX_VERSION)]
     origin: Number
     text: Annotated[str, Meta(max_length=MAX_TEXT_LENGTH)]
-    deleted_at: ClassVar[int] = -1  # only a death certificate has a time
+    deleted_at: ClassVar[int] = precedence.NOT_DELETED  # only a death certificate has a time
 
     def newer_than(self, other: Entry | None) -> bool:
         """Return whether this entry supersedes `other`."""
         if other is None:
             return True
-        rank = (self.version, self.deleted_at, self.origin, self.text)
-        return rank > (other.version, other.deleted_at, other.origin, other.text)
+        own = precedence.rank(self.version, self.origin, self.deleted_at, self.text)
+        return own > precedence.rank(other.version, other.origin, other.deleted_at, other.text)
 
     def contradicts(self, other: Entry) -> bool:
         """Return whether the entries differ only in their text, which means that one was falsified."""
@@ -198,8 +195,7 @@ class Feedback(Message):
         Field("new", "the rumours that were new to the sender of this message", optional=True),
         Field("alreadyKnown", "the rumours that it already had", "known", optional=True),
         short_label="Feedback",
-        rule="Count an unnecessary contact for each known rumour. Stop spreading it after k in a row (counter), "
-        "or with probability 1/k each time (coin) (§1.4).",
+        rule=stopping.FEEDBACK_RULE,
     )
 
 

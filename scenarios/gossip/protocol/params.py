@@ -6,6 +6,7 @@ from typing import Annotated, Literal
 
 from engine.declarations.ignored_params import Ignored
 from engine.declarations.params import NetworkParams, param
+from scenarios.gossip.protocol.stopping import FEEDBACK_HELP, REMOVAL_HELP, Removal
 
 
 class GossipParams(NetworkParams, frozen=True, kw_only=True):
@@ -41,17 +42,8 @@ class GossipParams(NetworkParams, frozen=True, kw_only=True):
         float,
         param("length of a cycle: time between exchanges (the mean, for poisson)", unit="s", low=0.001, high=3600.0),
     ] = 1.0
-    removal: Annotated[
-        Literal["counter", "coin"],
-        param(
-            "when an agent loses interest in a rumour. counter: after k unnecessary contacts in a row; coin: with "
-            "probability 1/k after each"
-        ),
-    ] = "counter"
-    feedback: Annotated[
-        bool,
-        param("yes: a contact is unnecessary only if the peer already had the rumour; no (blind): every contact is"),
-    ] = True
+    removal: Annotated[Removal, param(REMOVAL_HELP)] = "counter"
+    feedback: Annotated[bool, param(FEEDBACK_HELP)] = True
     k: Annotated[int, param("unnecessary contacts before losing interest; see removal", low=1, high=100)] = 3
     rumours: Annotated[int, param("updates published at the start, each at one agent", low=0, high=20)] = 1
     update_interval: Annotated[

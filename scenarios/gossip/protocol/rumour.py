@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.epidemic import Epidemic
 from scenarios.gossip.protocol.messages import Answer, Entry, Feedback, Pull, Push
+from scenarios.gossip.protocol.stopping import stop_rule
 
 if TYPE_CHECKING:
     from scenarios.gossip.protocol.gossiper import Gossiper
@@ -64,12 +65,13 @@ def on_feedback(agent: Gossiper, sender: int, feedback: Feedback) -> None:
 
 
 def count_contact(agent: Gossiper, key: str, *, unnecessary: bool) -> None:
-    """Lose interest after k unnecessary contacts in a row (counter), or after each with probability 1/k (coin)."""
+    """Count a contact for the rumour `key`, and stop spreading it if the rule of `stopping.py` says so."""
     if key not in agent.hot:
         return
-    k, removal = agent.ctx.current_params.k, agent.ctx.current_params.removal
-    agent.hot[key] = agent.hot[key] + 1 if unnecessary else 0
-    if unnecessary and (agent.hot[key] >= k if removal == "counter" else agent.rng.below(k) == 0):
+    count = stop_rule(agent.ctx.current_params).count_after(agent.hot[key], agent.rng, unnecessary=unnecessary)
+    if count is not None:
+        agent.hot[key] = count
+    else:
         del agent.hot[key]
         agent.refresh_outgoing()
         agent.ctx.note(notes.LostInterest(key))

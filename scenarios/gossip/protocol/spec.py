@@ -8,6 +8,7 @@ from engine.declarations.compliance.declaration import Change, ProtocolSpec, Rep
 from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, between, diagram_for
 from scenarios.gossip.protocol import messages as m
 from scenarios.gossip.protocol.params import GossipParams
+from scenarios.gossip.protocol.stopping import stop_rule
 
 PROTOCOL = ProtocolSpec(
     "Gossip",
@@ -28,5 +29,5 @@ def _arrows(params: GossipParams) -> Iterator[PlacedArrow]:
     yield from between(agent, peer, m.Pull if params.mode == "pull" else m.Push)
     if params.mode != "push":
         yield from between(agent, peer, m.Answer)
-    if params.protocol == "rumour" and params.feedback:
+    if params.protocol == "rumour" and stop_rule(params).has_feedback:
         yield from between(agent, peer, MessageArrow(m.Feedback, is_leftward=True))

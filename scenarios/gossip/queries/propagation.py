@@ -129,7 +129,7 @@ def follow_update(sim: GossipRun, update: Version) -> None:
     if story := latest_story(sim):
         story.record_publication(sim, update)
     tally, latest, shown = tally_of(sim), latest_update(sim), _followed_without_story(sim)
-    if latest is not None and latest.key == update.key and latest >= update:
+    if latest is not None and (latest == update or latest.newer_than(update)):
         return
     is_periodic = sim.params.update_interval and update.key == PERIODIC_KEY
     kept = [one for one in tally.tracked if is_periodic and _stays_tracked(sim, one)][: MAX_TRACKED - 1]
@@ -196,5 +196,5 @@ def forget_if_lost(sim: GossipRun, agent: Gossiper) -> None:
     """Remove the receipts of an agent that has lost a tracked update in a crash, or has discarded it."""
     for tracked in _records(sim):
         held = agent.facts.get(tracked.version.key)
-        if held is None or Version(held.key, held.version, held.origin) < tracked.version:
+        if held is None or tracked.version.newer_than(Version(held.key, held.version, held.origin)):
             tracked.receipts.pop(agent.id, None)

@@ -23,7 +23,7 @@ def record_holder(sim: GossipRun, agent: int, version: Version) -> None:
     """Record that `agent` has received `version`, and time each version of which it is the last recipient."""
     tally, live = tally_of(sim), cluster.live_count(sim)
     for one in list(tally.spreading):
-        if one.version.key == version.key and one.version <= version:
+        if one.version.key == version.key and (version == one.version or version.newer_than(one.version)):
             is_new = agent not in one.holders
             one.holders.add(agent)
             if len(one.holders) - len(one.holders & tally.absent) >= live:

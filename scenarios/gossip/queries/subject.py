@@ -40,7 +40,7 @@ class SubjectStory(Story):
                 self.update = Tracked(version)
         elif version.key != update.version.key:
             self.keeps_view &= not self.is_over or bool(sim.params.update_interval and version.version > 1)
-        elif version > update.version:
+        elif version.newer_than(update.version):
             if self.rival or version.origin not in within_reach(sim, update.receipts):
                 # To count this version too would hide the partition.
                 self.rival, self.keeps_view = version, False

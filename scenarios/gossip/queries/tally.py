@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from msgspec import Struct, field
 
+from scenarios.gossip.protocol import precedence
 from scenarios.gossip.queries.run import GossipRun
 
 NO_SENDER = -1
@@ -29,11 +30,17 @@ class Update(Struct):
 
 
 class Version(NamedTuple):
-    """The identity of one version of an update."""
+    """The identity of one version of an update. Order two of them by `newer_than`, and never as tuples."""
 
     key: str
     version: int
     origin: int
+
+    def newer_than(self, other: Version) -> bool:
+        """Return whether this is a version of the same update that supersedes `other`."""
+        if self.key != other.key:
+            return False
+        return precedence.rank(self.version, self.origin) > precedence.rank(other.version, other.origin)
 
     @property
     def name(self) -> str:
@@ -80,9 +87,7 @@ class Tracked(Struct):
 
     def includes(self, version: Version) -> bool:
         """Return whether an agent that receives `version` counts as informed."""
-        if self.is_superseded:
-            return version.key == self.version.key and version >= self.version
-        return version == self.version
+        return version == self.version or (self.is_superseded and version.newer_than(self.version))
 
 
 class Spreading(Struct):

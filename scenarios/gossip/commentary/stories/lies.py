@@ -11,7 +11,7 @@ from engine.runtime.trace.trace import Noted
 from scenarios.gossip.checks.faults import LIE_SEPARATOR, holders_of_false_text
 from scenarios.gossip.commentary.stories.spreading import Spreading
 from scenarios.gossip.commentary.stories.wording import who
-from scenarios.gossip.protocol import notes
+from scenarios.gossip.protocol import notes, precedence
 from scenarios.gossip.queries.propagation import PERIODIC_KEY
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.subject import SubjectStory, copy_of, live_ids, within_reach
@@ -50,7 +50,7 @@ class Lie(SubjectStory):
         accepted, name = f"{sim.names[note.agent]} accepted", self.update.version.name
         return StoryStop(
             f"{accepted} “{true}{separator}{attacker}” for update {name}. The true text is “{true}”, "
-            "but the text that sorts last wins.",
+            f"but {precedence.WINNING_TEXT} wins.",
             f"{accepted} update {name} with “{separator}{attacker}” added to its text.",
             note=note,
             tone="bad",

@@ -9,6 +9,7 @@ from engine.base.duration import format_span
 from engine.declarations.stories import Stage, StoryStop, stage
 from scenarios.gossip.checks.faults import holders_of_false_text
 from scenarios.gossip.commentary.stories.wording import count_having, everyone, exchange_rule, who
+from scenarios.gossip.protocol import precedence
 from scenarios.gossip.queries import cluster, counters, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.subject import SubjectStory, latest_story, live_ids, within_reach
@@ -28,9 +29,7 @@ class Spreading(SubjectStory):
         previous = latest_story(sim)
         earlier = previous.update if previous else None
         self.is_first = previous is None
-        self.is_newer = bool(
-            update and earlier and update.version.key == earlier.version.key and update.version > earlier.version
-        )
+        self.is_newer = bool(update and earlier and update.version.newer_than(earlier.version))
         """Whether the update is a later version than the previous story's."""
 
     @property
@@ -71,8 +70,7 @@ class Spreading(SubjectStory):
         if version.version == 1:
             return StoryStop(f"{published}. Each agent that receives it passes it on.")
         return StoryStop(
-            f"{published}. An agent keeps the highest version that it sees, and passes that one on.",
-            f"{published}. Agents pass on the highest version.",
+            f"{published}. {precedence.FORWARDING_RULE}", f"{published}. {precedence.BRIEF_FORWARDING_RULE}"
         )
 
     @stage("Let the update spread", "The update did not reach every agent")
@@ -130,12 +128,10 @@ class Spreading(SubjectStory):
         publisher = sim.names[rival.origin]
         start = f"The partition held back update {own.name}, and {publisher} has since published"
         if rival.version == own.version:
-            text = (
-                f"{start} its own v{rival.version}. Of equal versions, that of the agent with the higher number wins."
-            )
+            text = f"{start} its own v{rival.version}. {precedence.BRIEF_ORIGIN_RULE}"
             brief = f"Two sides have their own {own.name}. That of {publisher} wins when they meet."
         else:
-            text = f"{start} v{rival.version}. When two versions meet, the higher one wins."
+            text = f"{start} v{rival.version}. {precedence.VERSION_RULE}"
             brief = f"The partition held back {own.name}. The higher v{rival.version} wins when they meet."
         return StoryStop(text, brief, tone="warn", is_ending=True)
 

@@ -17,14 +17,14 @@ from scenarios.gossip.commentary.why.trust import describe_stopped_peer, explain
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.messages import DeathCertificate
+from scenarios.gossip.protocol.precedence import CERTIFICATE_RULE
+from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster, propagation
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked, tally_of
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.gossip.queries.run import GossipEvidence
-
-CERTIFICATE_RULE = "A death certificate replaces the deleted version, and spreads like an update."
 
 
 def explain_gossiper(evidence: GossipEvidence, agent: Gossiper) -> Points:
@@ -119,7 +119,7 @@ def _describe_interest(evidence: GossipEvidence, agent: Gossiper, key: str) -> S
     sim = evidence.sim
     rule = exchanges.interest_rule(sim)
     if key in agent.hot:
-        count = f", with a count of {agent.hot[key]:,}" if sim.params.removal == "counter" else ""
+        count = stop_rule(sim.current_params).describe_count(agent.hot[key])
         return by_rule(rule, f"{agent.name} still spreads {key}{count}.")
     kinds = (notes.LostInterest, notes.Heard)
     last = latest_note(evidence, kinds, lambda one: (one.agent, one.data.key) == (agent.id, key))

@@ -14,6 +14,7 @@ from scenarios.gossip.commentary.why.exchanges import SILENCE_RULE
 from scenarios.gossip.commentary.why.trust import describe_avoidance
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.gossiper import Gossiper
+from scenarios.gossip.protocol.precedence import TEXT_RULE
 from scenarios.gossip.queries import cluster
 from scenarios.gossip.queries.tally import Version
 
@@ -22,7 +23,6 @@ if TYPE_CHECKING:
     from scenarios.gossip.queries.run import GossipEvidence
 
 UNSIGNED_RULE = "Updates are not signed, so an agent stores and forwards whatever is new to it."
-TEXT_RULE = "Of two texts for one version, an agent keeps the later in alphabetical order, which is the extended one."
 
 
 def explain_attack(evidence: GossipEvidence, agent: Gossiper) -> Points:

@@ -11,6 +11,7 @@ from engine.declarations.message_words import words_of
 from engine.tools.explanation.reasons.fates import Fates
 from scenarios.common.reason_facts import is_disturbed
 from scenarios.gossip.protocol.messages import Answer, Checksum, Pull, Push
+from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import Tracked, Version
@@ -58,19 +59,7 @@ def loss_rule(sim: GossipRun) -> str:
 
 def interest_rule(sim: GossipRun) -> str:
     """Return the rule by which an agent stops spreading a rumour."""
-    params = sim.params
-    has_rounds = params.timing == "rounds"
-    unit = "round" if has_rounds else "contact"
-    if params.removal == "coin":
-        when = f"with a probability of 1/{params.k} after each {unit}"
-        useless = "that told no peer anything new" if has_rounds else "with a peer that already had it"
-    else:
-        when = f"after {plural(params.k, unit)}"
-        useless = "in a row that told no peer anything new"
-    if params.feedback:
-        when = f"{when} {useless}"
-    exception = " A round without a request does not count." if has_rounds and current_mode(sim) == "pull" else ""
-    return f"An agent stops spreading a rumour {when}.{exception}"
+    return stop_rule(sim.current_params).describe()
 
 
 def expiry_rule(sim: GossipRun) -> str:

@@ -16,7 +16,8 @@ from scenarios.gossip.commentary.why import exchanges
 from scenarios.gossip.commentary.why.attacks import describe_false_updates
 from scenarios.gossip.commentary.why.obstacles import describe_obstacles
 from scenarios.gossip.commentary.why.status import describe_progress
-from scenarios.gossip.protocol import notes
+from scenarios.gossip.protocol import notes, precedence
+from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster, observed, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import Tracked, Version, tally_of
@@ -151,12 +152,12 @@ def explain_tolerance(evidence: GossipEvidence) -> Points:
             yield describe_progress(evidence, update).facts
         elif cluster.all_informed(sim) and not any(cluster.divergent_keys(sim)):
             yield "Every live agent already has the newest version of every update."
-    counts_feedback = sim.params.protocol == "rumour" and sim.params.feedback and sim.params.timing != "rounds"
-    if counts_feedback and evidence.active_faults(FaultKind.DUPLICATE):
+    counts_duplicates = sim.params.protocol == "rumour" and stop_rule(sim.current_params).counts_duplicates
+    if counts_duplicates and evidence.active_faults(FaultKind.DUPLICATE):
         yield by_rule("An agent counts a repeated message as another contact, so a rumour can die out sooner.")
     elif evidence.active_faults(FaultKind.DUPLICATE, FaultKind.REORDER):
         yield by_rule("An agent keeps the newest version that it has seen, so a repeated or late copy changes nothing.")
     if evidence.active_faults(FaultKind.SKEW, FaultKind.DRIFT):
         if sim.params.death_certificates and sim.params.certificate_ttl:
             yield by_rule(exchanges.expiry_rule(sim), "So a clock that is ahead can bring a deleted update back.")
-        yield by_rule("Agents order the versions of an update by their numbers, and not by time.")
+        yield by_rule(precedence.CLOCK_RULE)

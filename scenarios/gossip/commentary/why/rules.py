@@ -13,12 +13,11 @@ from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.gossip.checks.faults import LIE_SEPARATOR
 from scenarios.gossip.commentary.why import exchanges
-from scenarios.gossip.commentary.why.agents import CERTIFICATE_RULE
-from scenarios.gossip.commentary.why.attacks import TEXT_RULE
 from scenarios.gossip.commentary.why.obstacles import describe_earlier_obstacles
 from scenarios.gossip.commentary.why.trust import WARNING_RULE, explain_distrust
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.membership import ADVERT_FORWARDS, INITIAL_GREETINGS
+from scenarios.gossip.protocol.precedence import CERTIFICATE_RULE, ORIGIN_RULE, TEXT_RULE
 from scenarios.gossip.queries import observed
 from scenarios.gossip.queries.tally import NO_SENDER, tally_of
 
@@ -98,7 +97,7 @@ def _concurrent_version(evidence: GossipEvidence, noted: Noted[observed.Concurre
     author, rival = evidence.sim.names[noted.agent], evidence.sim.names[noted.data.publisher]
     rule = "An agent numbers a new version after the one that it holds."
     yield by_rule(rule, f"{author} had not received the version of {rival}.")
-    yield by_rule("Of equal versions, agents keep the one whose publisher has the highest number.")
+    yield by_rule(ORIGIN_RULE)
 
 
 # Deletion

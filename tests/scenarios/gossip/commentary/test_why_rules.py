@@ -7,8 +7,8 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, Kind
-from scenarios.gossip.commentary.why import attacks, exchanges
-from scenarios.gossip.protocol import messages, notes
+from scenarios.gossip.commentary.why import exchanges
+from scenarios.gossip.protocol import messages, notes, precedence
 from scenarios.gossip.queries import observed
 from tests.support import handlers
 from tests.support.guilty_faults import history_of
@@ -156,7 +156,7 @@ def test_the_age_at_which_an_agent_refuses_a_death_certificate():
 def test_the_text_that_an_agent_keeps():
     first, second = messages.Entry("f1", 1, 0, "apricot"), messages.Entry("f1", 1, 0, "pear")
     kept = "later" if push_to(new_agent(), first, second, first) == second else "earlier"
-    assert_states(attacks.TEXT_RULE, f"keeps the {kept} in alphabetical order")
+    assert_states(precedence.TEXT_RULE, f"keeps the {kept} in alphabetical order")
 
 
 def test_a_liar_extends_the_text_and_keeps_the_version():
