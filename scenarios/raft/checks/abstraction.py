@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Hashable
 
 from scenarios.raft.protocol import transfer
+from scenarios.raft.protocol.rules import log_rank
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.queries.cluster import last_entry, servers
+from scenarios.raft.queries.cluster import servers
 from scenarios.raft.queries.run import RaftRun
 
 MAX_TERM_LAG = 2
@@ -16,7 +17,7 @@ def abstract_state(sim: RaftRun) -> Hashable:
     """Return the read mode, and the set of the servers' descriptions. Names and absolute numbers are left out."""
     cluster = servers(sim)
     term = max([server.term for server in cluster], default=0)
-    newest = max([last_entry(server) for server in cluster], default=(0, 0))
+    newest = max([server.last_entry for server in cluster], key=log_rank, default=(0, 0))
     return sim.params.reads, frozenset(
         (
             server.raft_state if sim.lifecycle.is_alive(server.id) else "down",
@@ -31,7 +32,7 @@ def abstract_state(sim: RaftRun) -> Hashable:
 
 def _log_lag(server: Server, newest: tuple[int, int]) -> str:
     """Compare the last entry of `server` with the `newest` in the cluster, which is given as a term and an index."""
-    last_term, last_index = last_entry(server)
+    last_term, last_index = server.last_entry
     newest_term, newest_index = newest
     if last_term == newest_term:
         return "none" if last_index == newest_index else "entries"

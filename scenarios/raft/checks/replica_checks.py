@@ -16,8 +16,9 @@ from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Answered, Asked
+from scenarios.raft.protocol.rules import is_up_to_date
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.queries.cluster import current_leader, last_entry, servers
+from scenarios.raft.queries.cluster import current_leader, log_rank, servers
 from scenarios.raft.queries.counters import COMMITTED
 from scenarios.raft.queries.run import RaftRun
 
@@ -101,10 +102,9 @@ def _possible_winners(candidates: list[Server], voters: list[Server]) -> Iterato
 
     Among the candidates with one configuration, it is enough to try the one with the most up-to-date log.
     """
-    strongest = {server.members_index: server for server in sorted(candidates, key=last_entry) if server.can_campaign}
+    strongest = {server.members_index: server for server in sorted(candidates, key=log_rank) if server.can_campaign}
     for candidate in strongest.values():
-        candidate_entry = last_entry(candidate)
-        votes = {voter.id for voter in voters if last_entry(voter) <= candidate_entry}
+        votes = {voter.id for voter in voters if is_up_to_date(candidate.last_entry, voter.last_entry)}
         if candidate.members.is_quorum(votes):
             yield candidate, votes
 

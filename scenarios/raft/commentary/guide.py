@@ -10,12 +10,13 @@ from scenarios.common.agent_names import names_of
 from scenarios.raft.commentary.stories.elections import LeaderCrash, LeaderCutOff
 from scenarios.raft.commentary.stories.followers import Rejoin
 from scenarios.raft.commentary.stories.outages import SlowNetwork
+from scenarios.raft.protocol.rules import QUORUM, spare_servers
 from scenarios.raft.queries.run import RaftRun
 
 GUIDE = Guide(
     summary=(
         "Raft keeps identical copies of a log on servers that may crash. The servers elect a leader for each term, "
-        "and the leader commits an entry once a majority has stored it. Clients use the log as a key-value store."
+        f"and the leader commits an entry once a {QUORUM} has stored it. Clients use the log as a key-value store."
     ),
     main_view=(
         "Each row is one server's log, and each tile is an entry, labelled with its term. Solid tiles are "
@@ -39,7 +40,7 @@ GUIDE = Guide(
 def faults_to_try(sim: RaftRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.params
-    if len(names_of(sim, "server")) < 3:  # the followers have no majority
+    if spare_servers(len(names_of(sim, "server"))) < 1:  # the followers are no quorum
         return
     yield StoryStep(
         title="Crash the leader",
@@ -58,7 +59,7 @@ def faults_to_try(sim: RaftRun) -> Iterator[FaultToTry]:
     yield StoryStep(
         title="Isolate the leader",
         command="partition",
-        effect="The majority elects a new leader.",
+        effect=f"The {QUORUM} elects a new leader.",
         causes="leader_changes > {start.leader_changes}",
         story=LeaderCutOff,
         then=None if params.check_quorum else heal,  # with CheckQuorum, it steps down before the heal

@@ -11,12 +11,11 @@ from engine.views.stopped import running
 from scenarios.common.silence import can_exchange
 from scenarios.raft.commentary.why import clients, replication, status
 from scenarios.raft.protocol.client import NOBODY, Client
-from scenarios.raft.protocol.membership import Membership, majority
+from scenarios.raft.protocol.rules import quorum_size
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.cluster import (
     can_commit,
     current_leader,
-    last_entry,
     leading_candidate,
     reachable_members,
     reached_members,
@@ -82,15 +81,14 @@ def _waiting_client_headline(sim: RaftRun, leader: Server) -> Iterator[Explained
 
 def _has_had_successor(sim: RaftRun, leader: Server) -> bool:
     """Return whether the leader of a later term has appended an entry."""
-    return any(last_entry(server)[0] > leader.term for server in servers(sim))
+    return any(server.log.term_at(server.log.last) > leader.term for server in servers(sim))
 
 
 def _no_quorum_headline(sim: RaftRun, leader: Server) -> Headline:
     """Say whether the leader lacks a majority for its requests, for their replies, or for its term."""
     supporting = supporters(sim, leader)
-    has_new_majority = Membership(leader.members.voters).is_quorum(supporting)
-    voters = set(leader.members.old if has_new_majority else leader.members.voters)
-    needed = majority(len(voters))
+    voters = set(leader.members.voters_without_quorum(supporting) or ())
+    needed = quorum_size(len(voters))
     reached = voters & reached_members(sim, leader)
     answering = voters & {server.id for server in reachable_members(sim, leader)}
     if len(reached) < needed:

@@ -2,6 +2,13 @@
 
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
+from scenarios.raft.protocol import rules
+from scenarios.raft.protocol.membership import JOINT_QUORUM
+from scenarios.raft.protocol.params import RaftParams
+from scenarios.raft.protocol.rules import QUORUM, QUORUMS
+
+SERVERS = RaftParams().servers
+ENOUGH = f"{rules.quorum_size(SERVERS)} of {SERVERS} servers"
 
 FIGURE_8_SCRIPT = """\
 at 100ms campaign s1
@@ -66,7 +73,7 @@ LEADER = Experiment(
             ),
             when="answered 5 times",
             seen=(
-                "An entry is committed once 3 of 5 servers store it. A server shows ░ until it learns that. Median "
+                f"An entry is committed once {ENOUGH} store it. A server shows ░ until it learns that. Median "
                 "request latency: {commit_latency_p50}."
             ),
         ),
@@ -83,7 +90,7 @@ LEADER = Experiment(
             when="elected",
             seen=(
                 "After {took}, {who} leads term {term}. It has every committed entry, or it could not have won a "
-                "majority."
+                f"{QUORUM}."
             ),
             ask=Question(
                 text="Which server leads next?",
@@ -118,7 +125,7 @@ MINORITY = Experiment(
     steps=(
         Step(
             goal="commit entries",
-            text="The leader ♛ replies to a client once 3 of 5 servers store the entry.",
+            text=f"The leader ♛ replies to a client once {ENOUGH} store the entry.",
             when="answered 5 times",
             seen="{committed} are committed. An entry keeps its ░ edges on a follower until the leader's next message.",
         ),
@@ -163,7 +170,7 @@ MINORITY = Experiment(
             command="heal",
         ),
     ),
-    then="With check_quorum=yes, a leader steps down when it cannot reach a majority. Set it in the menu.",
+    then=f"With check_quorum=yes, a leader steps down when it cannot reach a {QUORUM}. Set it in the menu.",
 )
 
 SPLIT = Experiment(
@@ -171,8 +178,8 @@ SPLIT = Experiment(
     title="Equal election timeouts",
     watch=(
         "Election timeouts lie between 150 and 155 ms, a range shorter than the message latency. All servers become "
-        "candidates at once and vote for themselves, so none wins a majority. This repeats until one server starts its "
-        "election first."
+        f"candidates at once and vote for themselves, so none wins a {QUORUM}. This repeats until one server starts "
+        "its election first."
     ),
     params={"latency_model": "constant", "election_timeout": "150ms-155ms"},
     script="at 1s campaign s1",
@@ -217,8 +224,8 @@ FIGURE_8 = Experiment(
     title="An entry from an earlier term",
     watch=(
         "Figure 8 of the Raft paper. Entry 3, from term 1, reaches four of five servers in term 3. It is still "
-        "overwritten, because s5 has an entry from term 2. A leader therefore commits an entry from an earlier term "
-        "only together with one from its own term. Give s1 the fault counts-old-terms to lose a committed entry."
+        "overwritten, because s5 has an entry from term 2. A leader therefore "
+        f"{rules.COMMITS_EARLIER_TERMS}. Give s1 the fault counts-old-terms to lose a committed entry."
     ),
     params=SCRIPTED_PARAMS,
     script=FIGURE_8_SCRIPT,
@@ -243,21 +250,15 @@ FIGURE_8 = Experiment(
             goal="four of five store it",
             text="s1 restarts, wins term 3, and replicates its old entry 3 to s3 and s4.",
             when="events >= 86",  # the second of two replies at 560ms; the next event is the crash of s1
-            seen=(
-                "s1 knows that 4 of 5 store it (▴), but does not commit it. A leader counts replicas only for entries "
-                "from its own term."
-            ),
+            seen=f"s1 knows that 4 of 5 store it (▴), but does not commit it. {rules.COUNTING_RULE}",
             ask=Question(
                 text="Is entry 3 committed once 4 of 5 store it?",
-                answers={"yes, that is a majority": "committed >= 3", "no": "committed < 3"},
+                answers={f"yes, that is a {QUORUM}": "committed >= 3", "no": "committed < 3"},
             ),
         ),
         Step(
             goal="s5 returns",
-            text=(
-                "s1 crashes again and s5 restarts. Its last entry is from term 2, so its log is more up to date than "
-                "those of s3 and s4."
-            ),
+            text=f"s1 crashes again and s5 restarts. {rules.describe_lead((2, 3))} those of s3 and s4.",
             when="overwrites 3 times",
             seen=(
                 "They elected s5, and its entry 3 replaces the old one. Had s1 committed that entry, a client's write "
@@ -293,8 +294,8 @@ MEMBERS = Experiment(
     title="Membership changes",
     watch=(
         "Two servers join at 1 s. They catch up as learners and then become voters one at a time, so that consecutive "
-        "majorities always overlap. At 3 s the leader is removed: it commits that change and steps down. With "
-        "membership=joint, several servers change at once, using majorities of both the old and the new configuration."
+        f"{QUORUMS} always overlap. At 3 s the leader is removed: it commits that change and steps down. With "
+        f"membership=joint, several servers change at once, using {JOINT_QUORUM}."
     ),
     params={"servers": 3, "check_quorum": True},
     script="at 1s add-server\nat 1s add-server\nat 3s remove-server leader",

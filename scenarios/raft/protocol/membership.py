@@ -8,11 +8,11 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.declarations.display import Formatter
+from scenarios.raft.protocol import rules
+from scenarios.raft.protocol.rules import QUORUM
 
-
-def majority(size: int) -> int:
-    """Return the size of the smallest majority of `size` servers."""
-    return size // 2 + 1
+JOINT_QUORUM = f"a {QUORUM} of both the old and the new voters"
+JOINT_RULE = f"A leader changes the voters through a joint configuration, which needs the old and the new {QUORUM}."
 
 
 class Membership(Struct, frozen=True):
@@ -41,8 +41,27 @@ class Membership(Struct, frozen=True):
     def has_vote(self, server: int) -> bool:
         return server in self.voters or server in self.old
 
+    @property
+    def quorum_size(self) -> int:
+        """The number of `voters` that a quorum needs. In joint consensus, it also needs enough of the `old` ones."""
+        return rules.quorum_size(len(self.voters))
+
     def is_quorum(self, servers: Collection[int]) -> bool:
-        return all(sum([voter in servers for voter in voters]) >= majority(len(voters)) for voters in self._voter_sets)
+        return self.voters_without_quorum(servers) is None
+
+    def voters_without_quorum(self, servers: Collection[int]) -> tuple[int, ...] | None:
+        """Return the set of voters, new or else old, of which `servers` has too few. Return None for a quorum."""
+        for voters in (self.voters, self.old) if self.old else (self.voters,):
+            if sum([voter in servers for voter in voters]) < rules.quorum_size(len(voters)):
+                return voters
+        return None
+
+    def describe_quorum(self) -> str:
+        """Return a phrase such as `3 of the 5 voters`."""
+        if self.old:
+            return JOINT_QUORUM
+        count = len(self.voters)
+        return "the only voter" if count == 1 else f"{self.quorum_size} of the {count} voters"
 
     def quorum_value(self, values: Mapping[int, int]) -> int:
         """Return the highest value that a quorum has reached. Servers that are not in `values` count as 0."""
@@ -50,8 +69,9 @@ class Membership(Struct, frozen=True):
         for voter in self.voters:  # A comprehension is slower on Python 3.11, and this runs three times per entry.
             reached.append(values.get(voter, 0))
         reached.sort()
-        median = reached[(len(reached) - 1) // 2] if reached else 0
-        return min(median, Membership(self.old).quorum_value(values)) if self.old else median
+        needed = rules.quorum_size(len(reached))
+        value = reached[-needed] if needed <= len(reached) else 0
+        return min(value, Membership(self.old).quorum_value(values)) if self.old else value
 
     def next_step(
         self, target: Collection[int], *, leader: int, joint: bool, caught_up: Collection[int], stalled: Collection[int]
@@ -62,7 +82,7 @@ class Membership(Struct, frozen=True):
         change at once through joint consensus. Otherwise they change one at a time, so that the majorities of
         consecutive configurations overlap, and `leader` is removed last, to avoid an election after each step.
 
-        The change proceeds without the learners in `stalled`, unless they are half of `target` or more.
+        The change proceeds without the learners in `stalled`, if the rest of `target` is a quorum.
         """
         additions = sorted(set(target) - set(self.voters))
         if self.old:
@@ -71,7 +91,7 @@ class Membership(Struct, frozen=True):
             return self._followed_by(self.voters, (), additions, target)
         awaited = [learner for learner in additions if learner not in stalled]
         removals = [voter for voter in self.voters if voter not in target]
-        if 2 * (len(additions) - len(awaited)) >= len(target):
+        if len(target) - (len(additions) - len(awaited)) < rules.quorum_size(len(target)):
             removals = []
         if not joint:
             removals = [] if awaited else sorted(removals, key=lambda voter: voter == leader)[:1]
@@ -101,10 +121,6 @@ class Membership(Struct, frozen=True):
         if self.leaving:
             text += f"; {names(self.leaving)} leaving"
         return text
-
-    @property
-    def _voter_sets(self) -> tuple[tuple[int, ...], ...]:
-        return (self.voters, self.old) if self.old else (self.voters,)
 
     def display_text(self, formatter: Formatter) -> str:
         return self.describe(formatter.agent) or "none"

@@ -16,6 +16,7 @@ from engine.protocols.log import Entry
 from engine.protocols.store import Command, Store
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.membership import Membership
+from scenarios.raft.protocol.rules import COUNTED_ENTRY, LOG_AT_LEAST, QUORUM
 
 LEADER_TERM = Field("term", "the leader's term")
 SENT = Field(
@@ -55,7 +56,7 @@ class RequestVote(Message):
             summary=False,
         ),
         rule="Reply false if term < currentTerm. Grant the vote if votedFor is empty or this candidate, and the "
-        "candidate's log is at least as up-to-date as the receiver's (§5.2, §5.4.1). A pre-vote changes no "
+        f"candidate's log is {LOG_AT_LEAST} the receiver's (§5.2, §5.4.1). A pre-vote changes no "
         "state. A server with an active leader refuses pre-votes and non-members, and with CheckQuorum or "
         "lease reads, any candidate.",
     )
@@ -75,9 +76,9 @@ class Vote(Message):
         Field("voteGranted", "whether the candidate received the vote", "granted"),
         Field("preVote", "answers a pre-vote request", "tentative", optional=True),
         short_label="VoteReply",
-        rule="Count the vote if it is for the current election. With votes from a majority, become leader, or "
+        rule=f"Count the vote if it is for the current election. With votes from a {QUORUM}, become leader, or "
         "start the real election after a pre-vote. Become a follower if the reply has a higher term, or if "
-        "a majority is out of reach.",
+        f"a {QUORUM} is out of reach.",
     )
 
 
@@ -151,8 +152,8 @@ class Appended(Message, ImpliesNote):
         Field("hintTerm", "the follower's term at hintIndex", "hint_term", when=lambda message: not message.success),
         SENT,
         short_label="AppendReply",
-        rule="Step down if term > currentTerm. On success, advance matchIndex and nextIndex, and commit an entry "
-        "of the current term once a majority has it. On failure, lower nextIndex to the last possible "
+        rule="Step down if term > currentTerm. On success, advance matchIndex and nextIndex, and commit "
+        f"{COUNTED_ENTRY} once a {QUORUM} has it. On failure, lower nextIndex to the last possible "
         "match and retry (§5.3).",
     )
 

@@ -7,6 +7,7 @@ from typing import Annotated, Literal
 from engine.base.duration import SECOND, brief_duration, parse_range
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import NetworkParams, param
+from scenarios.raft.protocol.rules import QUORUM
 
 TIMEOUT_ROUND_TRIPS = 5  # the minimum election timeout to recommend
 TIMEOUT_MESSAGE_DELAYS = 8  # the minimum request timeout, in one-way delays
@@ -54,7 +55,7 @@ class RaftParams(StoreParams, frozen=True, kw_only=True):
     prevote: Annotated[bool, param("PreVote: a server checks that it could win before it increments its term")] = False
     check_quorum: Annotated[
         bool,
-        param("CheckQuorum: a leader without a majority steps down, and followers of an active leader do not vote"),
+        param(f"CheckQuorum: a leader without a {QUORUM} steps down, and followers of an active leader do not vote"),
     ] = False
     reads: Annotated[
         Literal["log", "read-index", "lease"],

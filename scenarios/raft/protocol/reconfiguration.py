@@ -1,7 +1,7 @@
 """Cluster membership changes (§6, thesis chapter 4).
 
-A new server is a learner until it catches up. After four election timeouts, other changes proceed without it, unless
-half or more of the target voters are such learners.
+A new server is a learner until it catches up. After four election timeouts, other changes proceed without it, if
+the other target voters are a quorum.
 
 A new leader completes any membership change that is in its log. A server that missed its removal is notified when it
 asks for votes, and only `reconfigure` adds it again.
@@ -17,6 +17,7 @@ from msgspec import Struct
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.messages import AddServer, Removed
+from scenarios.raft.protocol.rules import log_rank
 
 if TYPE_CHECKING:
     from scenarios.raft.protocol.server import Server
@@ -66,7 +67,7 @@ def notify_removed(server: Server, peer: int) -> None:
 def on_removed(server: Server, sender: int, notice: Removed) -> None:
     """Stop campaigning and asking to join. The notice stops applying if a leader adds this server again."""
     was_removed = server.is_removed
-    server.removed_as_of = max(server.removed_as_of, (notice.commit_term, notice.commit_index))
+    server.removed_as_of = max(server.removed_as_of, (notice.commit_term, notice.commit_index), key=log_rank)
     if server.is_removed and not was_removed:
         server.become_follower(server.term, "it was removed from the cluster")
         server.ctx.note(notes.LearnsOfRemoval(sender))

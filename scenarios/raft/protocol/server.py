@@ -9,7 +9,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.log import Entry, Log
 from engine.protocols.store import Command
-from scenarios.raft.protocol import former_names, notes, reads, reconfiguration, snapshots, transfer
+from scenarios.raft.protocol import former_names, notes, reads, reconfiguration, rules, snapshots, transfer
 from scenarios.raft.protocol.client import NOBODY, Answer, Ask, Redirect
 from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.protocol.messages import (
@@ -23,6 +23,7 @@ from scenarios.raft.protocol.messages import (
     commands_in,
 )
 from scenarios.raft.protocol.params import RaftParams
+from scenarios.raft.protocol.rules import QUORUM
 
 RaftState = Literal["follower", "pre-candidate", "candidate", "leader"]
 
@@ -163,9 +164,9 @@ class Server(Agent):
         self.rejections = set()
         self.reset_election_timer()
         self.ctx.note(notes.Stands(election_term, pre_vote))
-        last_term = self.log.term_at(self.log.last)
+        last_term, last_index = self.last_entry
         is_transfer = transfer_deadline > 0
-        request = RequestVote(election_term, self.log.last, last_term, pre_vote, is_transfer, transfer_deadline)
+        request = RequestVote(election_term, last_index, last_term, pre_vote, is_transfer, transfer_deadline)
         for peer in self.members.servers:
             if peer != self.id and self.members.has_vote(peer):
                 self.ctx.send(peer, request)
@@ -190,7 +191,12 @@ class Server(Agent):
 
     def is_up_to_date(self, request: RequestVote) -> bool:
         """Return whether the log of the candidate that sent `request` is at least as up-to-date as ours (§5.4.1)."""
-        return (request.last_term, request.last_index) >= (self.log.term_at(self.log.last), self.log.last)
+        return rules.is_up_to_date((request.last_term, request.last_index), self.last_entry)
+
+    @property
+    def last_entry(self) -> rules.LastEntry:
+        """The term and the index of the last entry in the log."""
+        return self.log.term_at(self.log.last), self.log.last
 
     def is_disruptive(self, candidate: int, request: RequestVote) -> bool:
         """Return whether to disregard `request` because the current leader is active.
@@ -323,7 +329,7 @@ class Server(Agent):
         if self.params.check_quorum:
             has_lost_quorum = self.quorum_ack_time() + self.max_election_timeout < self.ctx.steady
             if self.ctx.choose("step down", has_lost_quorum):
-                self.become_follower(self.term, "no response from a majority")
+                self.become_follower(self.term, f"no response from a {QUORUM}")
                 return
         self.ctx.set_timer("heartbeat", self.heartbeat_interval)
         self.send_heartbeats()
@@ -466,12 +472,11 @@ class Server(Agent):
     # Committing and applying entries (§5.3, §5.4)
 
     def advance_commit_index(self) -> None:
-        """Commit the highest entry that a quorum has stored, if it is from the current term.
-
-        An entry from an earlier term can be overwritten even after a quorum has stored it (§5.4.2, Figure 8).
-        """
+        """Commit the highest entry that a quorum has stored, if it is from the current term (§5.4.2)."""
         index = self.members.quorum_value(self.match_index)
-        if index > self.commit_index and self.ctx.choose("is committed", self.log.term_at(index) == self.term):
+        if index <= self.commit_index:
+            return
+        if self.ctx.choose("is committed", rules.counts_replicas(self.log.term_at(index), self.term)):
             self.commit_to(index)
 
     def commit_to(self, index: int) -> None:
@@ -501,7 +506,7 @@ class Server(Agent):
     @property
     def is_removed(self) -> bool:
         """Whether this server knows that its removal is committed, from its log or from another server."""
-        if (self.log.term_at(self.log.last), self.log.last) <= self.removed_as_of:
+        if rules.is_up_to_date(self.removed_as_of, self.last_entry):
             return True
         return self.id in self.members.removed and self.members_index <= self.commit_index
 

@@ -11,6 +11,7 @@ from engine.declarations.profile_spec import ProfileSpec
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol.client import Answer, Answered, Ask, Redirect
 from scenarios.raft.protocol.params import RaftParams
+from scenarios.raft.protocol.rules import servers_to_tolerate
 from scenarios.raft.protocol.server import Server
 
 PROTOCOL = ProtocolSpec(
@@ -27,7 +28,12 @@ PROTOCOL = ProtocolSpec(
 
 PROFILE = ProfileSpec(
     job="consensus",
-    params=lambda load: {"servers": 2 * load.f + 1, "clients": load.clients, "requests": 1, "rate": 1000.0},
+    params=lambda load: {
+        "servers": servers_to_tolerate(load.f),
+        "clients": load.clients,
+        "requests": 1,
+        "rate": 1000.0,
+    },
     replica_role="server",
     client_role="client",
     leader_title="leader",

@@ -7,8 +7,8 @@ from engine.base.viewdata.main_view import Countdown
 from engine.runtime.topology.latency import FileLatency
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import timeout_countdown
+from scenarios.raft.protocol import rules
 from scenarios.raft.protocol.client import NOBODY
-from scenarios.raft.protocol.membership import majority
 from scenarios.raft.protocol.params import timeout_advice
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.run import RaftRun
@@ -54,13 +54,12 @@ def vote_counts(sim: RaftRun, server: Server) -> tuple[int, int, int]:
     """Return the votes granted, rejected and needed; all 0 unless the server is a candidate or pre-candidate."""
     if not server.raft_state.endswith("candidate") or not sim.lifecycle.is_up(server.id):
         return 0, 0, 0
-    return len(server.votes), len(server.rejections - server.votes), majority(len(server.members.voters))
+    return len(server.votes), len(server.rejections - server.votes), server.members.quorum_size
 
 
-def last_entry(server: Server) -> tuple[int, int]:
-    """Return the term and index of the last entry of `server`. The greater of two is more up-to-date (§5.4.1)."""
-    log = server.log
-    return log.term_at(log.last), log.last
+def log_rank(server: Server) -> tuple[int, ...]:
+    """Return the key that sorts servers by how up-to-date their logs are."""
+    return rules.log_rank(server.last_entry)
 
 
 def reachable_members(sim: RaftRun, leader: Server) -> list[Server]:

@@ -10,6 +10,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words
 from engine.protocols.store import Command
 from scenarios.raft.protocol.client import Client
+from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.cluster import servers
 from scenarios.raft.queries.run import RaftRun
@@ -40,7 +41,7 @@ def _state(sim: RaftRun, client: Client, serial: int) -> tuple[str, Tone]:
         return f"unanswered; in the {noun_for(len(holders), 'log')} of {names}, not known to be committed", "warn"
     readers = [server.id for server in servers(sim) if client.command in [one.command for one in server.pending_reads]]
     if readers:
-        return f"unanswered; the read waits at {format_agents(readers, sim.name_of)} for a majority", "warn"
+        return f"unanswered; the read waits at {format_agents(readers, sim.name_of)} for a {QUORUM}", "warn"
     return "unanswered; in no server's log", "warn"
 
 

@@ -7,6 +7,7 @@ from engine.base.viewdata.activities import BEHIND, CUT_OFF, Activity, cut_off, 
 from scenarios.common.activities import has_queued, has_repair_since, is_separated, isolated, unanswered, waits_for
 from scenarios.common.silence import is_silent
 from scenarios.raft.protocol.client import NOBODY, Client
+from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.cluster import election_timer, vote_counts
@@ -97,7 +98,7 @@ def _leader(sim: RaftRun, leader: Server) -> Activity:
         return waits(f"transfers leadership to {target}", f"hands over to {target}")
     if cluster.can_commit(sim, leader):
         return ordinary("leader", f"leads term {leader.term}, replicates its log", f"leads term {leader.term}")
-    return differs("no quorum", f"leads term {leader.term} without a majority", "leads, no majority", "leads")
+    return differs("no quorum", f"leads term {leader.term} without a {QUORUM}", f"leads, no {QUORUM}", "leads")
 
 
 def _candidate(sim: RaftRun, server: Server) -> Activity:

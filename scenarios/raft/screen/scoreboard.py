@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from engine.declarations.scoreboard import AgentMargin, PresentCount, ScoreboardSpec
 from scenarios.common.quorum_margin import quorum_margin
-from scenarios.raft.protocol.membership import majority
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.run import RaftRun
 
 
 def _margin(sim: RaftRun) -> AgentMargin:
     """Count the voters of the leader's configuration, or else of the most up-to-date server's."""
-    server = cluster.current_leader(sim) or max(cluster.servers_ever(sim), key=cluster.last_entry)
-    voters = server.members.voters
-    return quorum_margin(sim, "servers", voters, majority(len(voters)))
+    server = cluster.current_leader(sim) or max(cluster.servers_ever(sim), key=cluster.log_rank)
+    return quorum_margin(sim, "servers", server.members.voters, server.members.quorum_size)
 
 
 def _term(sim: RaftRun) -> int:

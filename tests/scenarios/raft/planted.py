@@ -10,7 +10,7 @@ from engine.protocols.log import Entry
 from engine.protocols.store import Command, Outcome
 from scenarios.raft.protocol import reads
 from scenarios.raft.protocol.client import NOBODY, Answer, Ask
-from scenarios.raft.protocol.membership import Membership, majority
+from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.protocol.messages import Appended, AppendEntries, RequestVote, Vote
 from scenarios.raft.protocol.server import Server
 from tests.support.planted import Planted, Reproduction
@@ -151,7 +151,7 @@ class LearnersConfirmReads(Server):
             return super().quorum_ack_time()
         self.last_ack[self.id] = self.ctx.steady
         times = sorted((self.last_ack.get(peer, 0) for peer in self.members.servers), reverse=True)
-        return times[majority(len(self.members.voters)) - 1]
+        return times[self.members.quorum_size - 1]
 
 
 class SnapshotsLatestMembers(Server):
@@ -237,7 +237,7 @@ class RemovedLeaderCountsItself(Server):
         super().advance_commit_index()
         if self.raft_state == "leader" and not self.members.has_vote(self.id):
             stored = sorted((self.match_index.get(peer, 0) for peer in (self.id, *self.members.voters)), reverse=True)
-            index = stored[majority(len(self.members.voters)) - 1]
+            index = stored[self.members.quorum_size - 1]
             if index > self.commit_index and self.log.term_at(index) == self.term:
                 self.commit_to(index)
 

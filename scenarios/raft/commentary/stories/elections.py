@@ -16,11 +16,11 @@ from scenarios.raft.commentary.stories.subject import (
     describe_ack_limit,
     describe_reach,
     describe_timeouts,
-    quorum_size,
     server_of,
 )
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Client
+from scenarios.raft.protocol.rules import LOG_AT_LEAST, QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import leaders_by_term
@@ -59,7 +59,7 @@ class Election(RaftStory):
         reach = describe_reach(sim, server)
         return StoryStop(
             f"{self.cause}. No leader can commit, but {reach} can reach each other, and an election needs "
-            f"{quorum_size(server):,} votes.",
+            f"{server.members.quorum_size:,} votes.",
             fitting_brief(f"{self.cause}. {reach} can elect a leader.", f"{reach} can elect a leader."),
         )
 
@@ -82,7 +82,7 @@ class Election(RaftStory):
             stands,
         )
 
-    @stage("Wait for the vote", "No candidate won a majority")
+    @stage("Wait for the vote", f"No candidate won a {QUORUM}")
     def vote(self, sim: RaftRun) -> StoryStop | None:
         elected = self.first(notes.Elected)
         if elected is None:
@@ -97,8 +97,8 @@ class Election(RaftStory):
         brief = f"{sim.names[elected.agent]} wins term {won.term:,} with {won.votes:,} of {won.voters:,} votes"
         return StoryStop(
             f"{rivalry}{brief}. A server votes once per term, and "
-            "only for a candidate whose log is at least as up to date as its own.",
-            f"{brief}, a majority.",
+            f"only for a candidate whose log is {LOG_AT_LEAST} its own.",
+            f"{brief}, a {QUORUM}.",
             elected,
         )
 
@@ -125,7 +125,7 @@ class Election(RaftStory):
         delay = format_span(self.first_commit.time - self.start)
         return self.conclude(
             sim,
-            "the majority that votes overlaps every majority that stored an entry",
+            f"the {QUORUM} that votes overlaps every {QUORUM} that stored an entry",
             f"It took {delay} until a new leader committed.",
             f"Commits resumed after {delay}.",
         )
@@ -157,7 +157,7 @@ class LeaderCutOff(Election):
 
     def open(self, sim: RaftRun) -> StoryStop:
         leader = server_of(sim, self.old)
-        reach, needed = describe_reach(sim, leader), quorum_size(leader)
+        reach, needed = describe_reach(sim, leader), leader.members.quorum_size
         return StoryStop(
             f"{self.cause}: its side has {reach}, and a commit needs {needed:,}. On the other side, no heartbeat "
             "resets the election timers.",
@@ -181,8 +181,8 @@ class LeaderCutOff(Election):
         unaware = f"{old.name} has not heard of term {self.term:,}, and still acts as the leader of term {old.term:,}."
         if not has_uncommitted:
             return StoryStop(
-                f"{unaware} That is harmless: without a majority, it cannot commit.",
-                f"{old.name} still acts as a leader, but cannot commit without a majority.",
+                f"{unaware} That is harmless: without a {QUORUM}, it cannot commit.",
+                f"{old.name} still acts as a leader, but cannot commit without a {QUORUM}.",
             )
         index = old.commit_index + 1
         self.mark_entry(index, f"{old.name} cannot commit it")

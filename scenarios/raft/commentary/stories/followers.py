@@ -9,8 +9,9 @@ from engine.base.plural import abbreviate_list, plural
 from engine.declarations.stories import StoryStop, stage
 from engine.runtime.events import SOURCE
 from scenarios.common.planned_story import fitting_brief
-from scenarios.raft.commentary.stories.subject import RaftStory, count_copies, describe_reach, quorum_size, server_of
+from scenarios.raft.commentary.stories.subject import RaftStory, count_copies, describe_reach, server_of
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.run import RaftRun
@@ -34,8 +35,8 @@ class FollowerLoss(RaftStory):
         reach = describe_reach(sim, leader)
         return StoryStop(
             f"{self.cause}. The leader {leader.name} still has {reach}, including itself, and a commit needs only "
-            f"{quorum_size(leader):,}.",
-            fitting_brief(f"{self.cause}. {reach} are still a majority.", f"{reach} are still a majority."),
+            f"{leader.members.quorum_size:,}.",
+            fitting_brief(f"{self.cause}. {reach} are still a {QUORUM}.", f"{reach} are still a {QUORUM}."),
         )
 
     @stage("Wait for a commit", "No new entry was committed")
@@ -48,14 +49,14 @@ class FollowerLoss(RaftStory):
         self.mark_entry(index, f"committed without {self.name}")
         copies = f"{count_copies(sim, leader, index):,} of {len(leader.members.voters):,}"
         brief = f"{leader.name} commits entry {index:,} without {self.name}: {copies} servers acknowledged it."
-        return StoryStop(f"{brief} A leader waits for a majority, and never for all followers.", brief, commit)
+        return StoryStop(f"{brief} A leader waits for a {QUORUM}, and never for all followers.", brief, commit)
 
     @stage("Check the outcome", "The leader did not respond")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         leader = server_of(sim, self.leader)
-        spare = max(0, len(cluster.supporters(sim, leader) & set(leader.members.voters)) - quorum_size(leader))
+        spare = max(0, len(cluster.supporters(sim, leader) & set(leader.members.voters)) - leader.members.quorum_size)
         margin = f"{plural(spare, 'more server')} may fail." if spare else "One more failure stops all commits."
-        return self.conclude(sim, "a majority has stored each", f"The margin is smaller: {margin.lower()}", margin)
+        return self.conclude(sim, f"a {QUORUM} has stored each", f"The margin is smaller: {margin.lower()}", margin)
 
 
 class Rejoin(RaftStory):

@@ -11,10 +11,10 @@ from scenarios.raft.commentary.stories.subject import (
     describe_ack_limit,
     describe_reach,
     describe_timeouts,
-    quorum_size,
     server_of,
 )
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import COMMITTED, outage_start
@@ -69,7 +69,7 @@ class NoMajority(Outage):
         if not running:
             self.omit("attempt")
         largest = max(running or cluster.servers(sim), key=lambda server: count_reachable(sim, server))
-        reach, needed = describe_reach(sim, largest), f"A majority needs {quorum_size(largest):,}."
+        reach, needed = describe_reach(sim, largest), f"A {QUORUM} needs {largest.members.quorum_size:,}."
         if not running:
             self.shortage = f"No server runs. {needed}"
         elif count_reachable(sim, largest) == len(running):
@@ -95,7 +95,7 @@ class NoMajority(Outage):
         if stands := self.first(notes.Stands):
             candidate = server_of(sim, stands.agent)
             self.server = candidate.id
-            votes = f"{count_reachable(sim, candidate):,} of the {quorum_size(candidate):,} votes that it needs"
+            votes = f"{count_reachable(sim, candidate):,} of the {candidate.members.quorum_size:,} votes that it needs"
             text = f"{candidate.name} asks for votes for term {stands.data.term:,}, but can get at most {votes}."
             return StoryStop(text, f"The candidate {candidate.name} can get at most {votes}.", stands)
         return self.pass_on(sim) if sim.now >= self.start + 2 * self.observed_time else None
@@ -105,7 +105,7 @@ class NoMajority(Outage):
         return self._ending(sim) if sim.now >= self.stalled_since + self.observed_time else None
 
     def _ending(self, sim: RaftRun) -> StoryStop:
-        return self.conclude_outage(sim, "without a majority, Raft stops rather than let the logs diverge")
+        return self.conclude_outage(sim, f"without a {QUORUM}, Raft stops rather than let the logs diverge")
 
     def restate(self, sim: RaftRun) -> StoryStop | None:
         return self._ending(sim) if self.is_over and self.lasts(sim) else None

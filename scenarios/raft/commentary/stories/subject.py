@@ -10,7 +10,6 @@ from engine.runtime.trace.trace import Noted
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY
-from scenarios.raft.protocol.membership import majority
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import COMMITTED, leaders_by_term
@@ -69,10 +68,6 @@ def describe_reach(sim: RaftRun, server: Server) -> str:
     return f"{count_reachable(sim, server):,} of {plural(len(server.members.voters), 'server')}"
 
 
-def quorum_size(server: Server) -> int:
-    return majority(len(server.members.voters))
-
-
 def count_copies(sim: RaftRun, leader: Server, index: int) -> int:
     """Return the number of voters that `leader` knows to have stored the entry `index`."""
     return sum([leader.match_index.get(voter, 0) >= index for voter in leader.members.voters])
@@ -92,7 +87,7 @@ def awaits_acks(sim: RaftRun, leader: Server) -> bool:
 
 def describe_ack_limit(sim: RaftRun, leader: Server, index: int) -> str:
     """Return why `leader` cannot commit the entry `index`, as in `it needs 3 acks, and can get only 2`."""
-    return f"it needs {quorum_size(leader):,} acks, and can get only {count_possible_acks(sim, leader, index):,}"
+    return f"it needs {leader.members.quorum_size:,} acks, and can get only {count_possible_acks(sim, leader, index):,}"
 
 
 def describe_timeouts(server: Server) -> str:

@@ -12,6 +12,7 @@ from scenarios.raft.commentary.why import clients, elections, replication, statu
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Client
+from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 
@@ -66,7 +67,7 @@ def stopped_agent(evidence: RaftEvidence, agent: Agent) -> Points:
     elif leader is None or not sim.lifecycle.is_up(leader.id):
         yield from status.no_leader(evidence, stopped=agent.id)
     elif not leader.members.has_vote(agent.id):
-        yield f"{agent.name} is not a voter, so no majority needs it."
+        yield f"{agent.name} is not a voter, so no {QUORUM} needs it."
     elif not leader.members.is_quorum(cluster.supporters(sim, leader)):
         yield from status.no_quorum(evidence, leader)
     else:

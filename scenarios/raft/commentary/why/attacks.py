@@ -10,6 +10,7 @@ from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.reason_facts import faults_of
 from scenarios.raft.checks.faults import LosesWrites
+from scenarios.raft.protocol.rules import QUORUM, QUORUMS
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
@@ -24,19 +25,19 @@ BROKEN_RULES = {
         "forgets its term and vote in a restart, so it can vote again",
     ),
     "forgets-log": (
-        "A committed entry survives because a majority keeps it.",
+        f"A committed entry survives because a {QUORUM} keeps it.",
         "forgets its log in a restart, so it can vote for a server that lacks the entry",
     ),
     "loses-writes": (
-        "A committed entry survives because a majority keeps it.",
+        f"A committed entry survives because a {QUORUM} keeps it.",
         f"loses its last {LosesWrites().lost} entries in a restart, although it has acknowledged them",
     ),
     "counts-old-terms": (
-        "An entry of an earlier term can be overwritten even if a majority has it.",
+        f"An entry of an earlier term can be overwritten even if a {QUORUM} has it.",
         "commits such an entry by counting its copies",
     ),
     "answers-alone": (
-        "A read is current only if a majority confirms the leader.",
+        f"A read is current only if a {QUORUM} confirms the leader.",
         "answers reads from its own state, which may lack the latest writes",
     ),
     "clings-to-power": (
@@ -44,7 +45,7 @@ BROKEN_RULES = {
         "ignores higher terms while it leads, and never lets its lease expire",
     ),
     "changes-at-once": (
-        "Majorities overlap only if each membership change commits before the next starts.",
+        f"{QUORUMS.capitalize()} overlap only if each membership change commits before the next starts.",
         "does not wait for that",
     ),
 }
@@ -60,7 +61,7 @@ def attack(evidence: RaftEvidence, agent: Agent) -> Points:
         restart = describe_restart(evidence, agent.id, spans[-1].start.time, sim.now)
         yield restart or f"{agent.name} has not restarted in this mode."
     elif agent.mode == "clings-to-power" and sim.params.reads != "lease":
-        yield by_rule(f"With reads={sim.params.reads}, a leader needs a majority for every reply.")
+        yield by_rule(f"With reads={sim.params.reads}, a leader needs a {QUORUM} for every reply.")
 
 
 def broken_rule(name: str, mode: str, *, has_ended: bool = False) -> Statement:

@@ -32,6 +32,7 @@ from scenarios.raft.commentary.why import replication
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY
+from scenarios.raft.protocol.rules import LOG_BEHIND
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import leaders_by_term
@@ -62,7 +63,7 @@ def timeout_rule(server: Server) -> str:
 def vote_rule(server: Server) -> str:
     """Return the sentence about the votes that `server` needs as a candidate."""
     kind = "pre-votes" if server.raft_state == "pre-candidate" else "votes"
-    return f"A candidate needs the {kind} of {replication.describe_quorum(server.members)}."
+    return f"A candidate needs the {kind} of {server.members.describe_quorum()}."
 
 
 def round_trip_rule(server: Server) -> str:
@@ -152,7 +153,7 @@ def election_start(evidence: RaftEvidence, note: Noted[notes.Stands]) -> Points:
         rule = "The target of a leadership transfer starts an election at once."
         yield by_rule(rule, f"{sim.names[event[SOURCE]]} told {server.name} to do so at {now}.")
     elif isinstance(event[MESSAGE], m.Vote):
-        quorum = replication.describe_quorum(server.members)
+        quorum = server.members.describe_quorum()
         rule = f"With PreVote, a server raises its term only if {quorum} would vote for it."
         yield by_rule(rule, f"{server.name} had those at {now}.")
         yield from earlier
@@ -287,7 +288,7 @@ def _refusals(evidence: RaftEvidence, requests: dict[int, MessageFate], answers:
         elif not request.tentative and _has_voted(evidence, voter, request.term, arrival(delivery)):
             rule = ONE_VOTE_RULE
         elif not server.is_up_to_date(request):
-            rule = "A server refuses a candidate whose log is less up-to-date than its own."
+            rule = f"A server refuses a candidate whose log is {LOG_BEHIND} its own."
         else:
             continue
         refusers.setdefault(rule, []).append(voter)

@@ -29,6 +29,7 @@ from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Answer, Answered, Ask, Client, Redirect
 from scenarios.raft.protocol.params import RaftParams
+from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.queries import cluster
 
 if TYPE_CHECKING:
@@ -43,7 +44,7 @@ STARTUP_TIMEOUTS = 2  # of a client, within which a run without faults has its f
 USUAL_DELAYS = 8  # message delays, within which a request is answered, even after a redirect
 PLACEMENT_RULE = "A follower places each entry by its index and term, and the store executes each command once."
 TOLERANCES = {
-    FaultKind.LOSS: "A commit needs only a majority. A leader resends lost entries if a follower rejects later ones.",
+    FaultKind.LOSS: f"A commit needs only a {QUORUM}. A leader resends lost entries if a follower rejects later ones.",
     FaultKind.DUPLICATE: PLACEMENT_RULE,
     FaultKind.REORDER: PLACEMENT_RULE,
     FaultKind.SKEW: "Raft's timeouts and leases measure durations, which the offset of a clock does not change.",
@@ -83,7 +84,7 @@ def no_harm(evidence: RaftEvidence) -> Points:
             server = leader or cluster.servers_ever(sim)[0]
             if cluster.slow_network_advice(sim):
                 yield by_rule(elections.round_trip_rule(server))
-            yield by_rule("A commit takes a round trip between the leader and the fastest majority of the voters.")
+            yield by_rule(f"A commit takes a round trip between the leader and the fastest {QUORUM} of the voters.")
             yield by_rule(elections.timeout_rule(server))
         elif span.kind not in (*ABSENT_KINDS, FaultKind.PARTITION):
             yield by_rule(TOLERANCES.get(span.kind, ""))
@@ -143,19 +144,19 @@ def _reply_rule(evidence: RaftEvidence, request: SlowRequest) -> str:
     """Return the sentence about what the leader needed before it answered `request`."""
     sim = evidence.sim
     if request.answer.data.call == "read" and sim.params.reads != "log":
-        return replication.read_rule(max(cluster.servers_ever(sim), key=cluster.last_entry).members)
-    return "A leader replies only once a majority has acknowledged the entry."
+        return replication.read_rule(max(cluster.servers_ever(sim), key=cluster.log_rank).members)
+    return f"A leader replies only once a {QUORUM} has acknowledged the entry."
 
 
 def _leaderless_waits(evidence: RaftEvidence, client: int, start: int, end: int) -> list[Statement | Noted[Any]]:
     """Return at most two points about the time without a leader in a wait of `client` from `start` to `end` (µs)."""
     sim = evidence.sim
-    members = max(cluster.servers_ever(sim), key=cluster.last_entry).members
+    members = max(cluster.servers_ever(sim), key=cluster.log_rank).members
     # The leader may have failed before the request, and a client may only learn of its successor a timeout later.
     elected = evidence.notes(notes.Elected, max(_startup(evidence) + 1, start - sim.params.request_timeout), end)[-1:]
     lost = describe_lost_quorum(evidence, members.servers, members.is_quorum, start, end)
     if lost and not evidence.notes(notes.Changes, since=start):
-        rule = f"Elections and commits both need {replication.describe_quorum(members)}."
+        rule = f"Elections and commits both need {members.describe_quorum()}."
         return [by_rule(rule, lost), *[note for note in elected if note.time > start]]
     first_attempt = evidence.fates(Ask, since=start, senders=[client]).messages[:1]
     for note in elected:

@@ -21,7 +21,8 @@ from scenarios.common.quorum_reasons import (
 from scenarios.common.reason_facts import describe_spans, faults_of, from_disturbed_senders, to_disturbed_receivers
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.membership import Membership, majority
+from scenarios.raft.protocol.membership import Membership
+from scenarios.raft.protocol.rules import counts_replicas, is_up_to_date
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 
@@ -36,23 +37,15 @@ CONFLICT_RULE = "A follower replaces an entry that conflicts with the leader's, 
 LEARNER_RULE = "A new server is a learner, and gets a vote only when it has caught up."
 
 
-def describe_quorum(members: Membership) -> str:
-    """Return a phrase such as `3 of the 5 voters`."""
-    if members.old:
-        return "a majority of both the old and the new voters"
-    count = len(members.voters)
-    return "the only voter" if count == 1 else f"{majority(count)} of the {count} voters"
-
-
 def commit_rule(members: Membership) -> str:
     """Return the sentence about the commit of an entry."""
-    return f"A leader commits an entry once it is stored on {describe_quorum(members)}."
+    return f"A leader commits an entry once it is stored on {members.describe_quorum()}."
 
 
 def read_rule(members: Membership) -> str:
     """Return the sentence about a read that bypasses the log."""
     return (
-        f"A leader answers a read only when {describe_quorum(members)} have confirmed that it leads, and its first "
+        f"A leader answers a read only when {members.describe_quorum()} have confirmed that it leads, and its first "
         "entry is committed."
     )
 
@@ -95,7 +88,8 @@ def commit_wait(evidence: RaftEvidence, leader: Server) -> Points:
     if leader.commit_index >= leader.log.last:
         yield by_rule(rule, f"{leader.name} has committed all its entries, up to index {leader.commit_index:,}.")
         return
-    index = max(leader.commit_index + 1, leader.term_start_index)
+    uncommitted = range(leader.commit_index + 1, leader.log.last + 1)
+    index = next((one for one in uncommitted if counts_replicas(leader.log.term_at(one), leader.term)), uncommitted[-1])
     stored = [one for one, match in leader.match_index.items() if match >= index and leader.members.has_vote(one)]
     holders = "only its own copy" if stored == [leader.id] else f"the copies on {evidence.names(stored) or 'no voter'}"
     yield by_rule(rule, f"For entry {index:,}, {leader.name} knows of {holders}.")
@@ -142,7 +136,7 @@ def conflict(evidence: RaftEvidence, leader: Server, server: Server) -> list[Sta
 def follower_lag(evidence: RaftEvidence, leader: Server, follower: Server) -> Points:
     """Say why `follower` lacks entries of `leader`, if it does."""
     peer = follower.id
-    if peer not in leader.next_index or cluster.last_entry(follower) >= cluster.last_entry(leader):
+    if peer not in leader.next_index or is_up_to_date(follower.last_entry, leader.last_entry):
         return
     since = recent_start(evidence, leader)
     answers = delivered(evidence.fates(m.Appended, since=since, senders=[peer], to=leader.id))

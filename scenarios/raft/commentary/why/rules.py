@@ -15,8 +15,10 @@ from scenarios.common.quorum_reasons import describe_timer_fault, own_notes, sen
 from scenarios.raft.commentary.why import elections, replication, status
 from scenarios.raft.protocol import messages as m
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.membership import JOINT_RULE
 from scenarios.raft.protocol.params import RaftParams
 from scenarios.raft.protocol.reconfiguration import MAX_CATCH_UP_ROUNDS
+from scenarios.raft.protocol.rules import NO_OP_RULE, QUORUMS
 from scenarios.raft.protocol.server import Server
 
 if TYPE_CHECKING:
@@ -38,7 +40,7 @@ def _steps_down(evidence: RaftEvidence, note: Noted[notes.StepsDown]) -> Points:
         since = max(0, note.time - server.max_election_timeout)
         yield by_rule(
             f"With CheckQuorum, a leader steps down after {brief_duration(server.max_election_timeout)} without "
-            f"replies from {replication.describe_quorum(server.members)}, counting itself.",
+            f"replies from {server.members.describe_quorum()}, counting itself.",
             f"{server.name} did so at {now}.",
             describe_timer_fault(evidence, server.id, since),
         )
@@ -77,10 +79,7 @@ def _step_down_rule(params: RaftParams) -> str:
 
 def _entry_appended(evidence: RaftEvidence, note: Noted[notes.Received]) -> Points:
     leader, index = one_of(Server, evidence.sim, note.agent), note.data.entry
-    if index == leader.term_start_index:
-        rule = "A new leader appends an empty entry, because only an entry of its own term can commit earlier ones."
-    else:
-        rule = replication.commit_rule(leader.members)
+    rule = NO_OP_RULE if index == leader.term_start_index else replication.commit_rule(leader.members)
     yield by_rule(rule, f"{leader.name} appended entry {index:,} at {format_moment(note.time)}.")
 
 
@@ -117,12 +116,12 @@ def _configuration_changed(evidence: RaftEvidence, note: Noted[notes.Changes]) -
     if learners := leader.members.learners:
         yield by_rule(replication.LEARNER_RULE, f"That applied to {evidence.names(learners)} at {now}.")
     if leader.params.membership == "joint":
-        rule = "A leader changes the voters through a joint configuration, which needs the old and the new majority."
+        rule = JOINT_RULE
     elif leader.params.membership == "single":
-        rule = "A leader adds or removes one voter at a time, so that the old and the new majorities overlap."
+        rule = f"A leader adds or removes one voter at a time, so that the old and the new {QUORUMS} overlap."
     else:
         rule = ""
-    yield by_rule(rule, f"From {now} on, a quorum needed {replication.describe_quorum(leader.members)}.")
+    yield by_rule(rule, f"From {now} on, a quorum needed {leader.members.describe_quorum()}.")
 
 
 def _transfer_started(evidence: RaftEvidence, note: Noted[notes.HandsOver]) -> Points:

@@ -52,7 +52,7 @@ def no_leader(evidence: RaftEvidence, stopped: int = NOBODY) -> Points:
     """Say why no server has become the leader yet. The reader already knows of the server `stopped`."""
     sim = evidence.sim
     voters = [server for server in running(sim, Server) if server.can_campaign]
-    newest = max(voters or cluster.servers_ever(sim), key=cluster.last_entry)
+    newest = max(voters or cluster.servers_ever(sim), key=cluster.log_rank)
     candidates = cluster.running_candidates(sim) or [one for one in voters if one.raft_state == "pre-candidate"]
     if not newest.members.is_quorum([server.id for server in voters]):
         count = f"Only {evidence.names([server.id for server in voters])}" if voters else "No server"
