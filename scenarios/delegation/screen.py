@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import isqrt
 
 from msgspec.structs import replace
 
@@ -50,7 +51,7 @@ def central_main_view(sim: Simulation, batch_size: int, chart: StageView) -> Sta
         _progress_row(scheduler.workload.generated, done, unreported, total),
         _top_row(sim, SCHEDULER, central_waiting(sim), unreported),
     ]
-    rows += _team_rows(TableCell(), cells, round(sim.params.workers**0.5))
+    rows += _team_rows(TableCell(), cells, isqrt(sim.params.workers))
     return _table_view(rows, len(workers), chart)
 
 
