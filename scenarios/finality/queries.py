@@ -10,6 +10,7 @@ from engine.views.memoize import memoize
 from scenarios.finality.protocol.payments import Client, PayingMiner, PayingValidator, Payment, payment_schedule
 from scenarios.hybrid.protocol.node import Node
 from scenarios.pbft.queries import cluster
+from scenarios.pow.protocol.confirmations import count_confirmations
 from scenarios.pow.protocol.miner import Miner
 
 NEVER_SENT, PENDING, IN_BLOCK, SETTLED, REVERTED, REINCLUDED, RESETTLED = range(7)
@@ -48,7 +49,9 @@ def chain_states(sim: Simulation) -> PaymentStates:
         # A Casper FFG node never leaves a block that it has finalized, so its reorgs revert no settled payment.
         reverted = set() if isinstance(node, Node) else _reverted_transfers(node, sim.params.confirmations)
         ever_reverted |= reverted.intersection(transfer_ids)
-        required = node.tree.tip.height - node.final.height + 1 if isinstance(node, Node) else sim.params.confirmations
+        required = sim.params.confirmations
+        if isinstance(node, Node):
+            required = count_confirmations(node.final.height, node.tree.tip.height)
         states = [
             _payment_state(depths.get(transfer_id, 0), required, transfer_id in reverted) if transfer_id else NEVER_SENT
             for transfer_id in transfer_ids
@@ -94,12 +97,12 @@ def _confirmation_depths(node: Miner, since: int) -> dict[str, int]:
     """Return the confirmations of each transfer in the node's active blocks from the time `since` (µs) on."""
     tree = node.tree
     depths: dict[str, int] = {}
-    for depth, block_id in enumerate(reversed(tree.active), 1):
+    for block_id in reversed(tree.active):
         record = tree.records[block_id]
         if record.times[-1] < since:
             break
         for transfer in record.body.transfers:
-            depths[transfer.id] = depth
+            depths[transfer.id] = count_confirmations(record.height, tree.tip.height)
     return depths
 
 
@@ -108,14 +111,10 @@ def _reverted_transfers(node: Miner, confirmations: int, since: int = 0) -> set[
 
     Reorgs before the time `since` (µs) are left out.
     """
-    transfer_ids = set()
-    for reorg in [reorg for reorg in node.reorgs if reorg.time >= since]:
-        block_id = reorg.left
-        for depth in range(1, reorg.depth + 1):
-            record = node.tree.records.get(block_id)
-            if record is None:
-                break
-            if depth >= confirmations:
-                transfer_ids |= {transfer.id for transfer in record.body.transfers}
-            block_id = record.parent
+    transfer_ids: set[str] = set()
+    for reorg in node.reorgs:
+        if reorg.time >= since and (left := node.tree.records.get(reorg.left)):
+            for record in node.tree.ancestors(left, reorg.depth):
+                if count_confirmations(record.height, left.height) >= confirmations:
+                    transfer_ids.update([transfer.id for transfer in record.body.transfers])
     return transfer_ids

@@ -1,9 +1,12 @@
 """Both ends of every parameter's range run, unless a message says which other parameter rules the value out."""
 
+import re
+from itertools import product
+
 import pytest
 
 from engine.base.errors import ParameterError
-from engine.declarations.params import specs
+from engine.declarations.params import read_params, specs
 from scenarios.common.side_by_side import SideBySide
 from scenarios.launch import launch, launch_sides
 from scenarios.registry import find
@@ -50,3 +53,25 @@ def test_the_ends_of_every_range_run(name):
                 run(name, {spec.name: value})
             except ParameterError as error:
                 assert spec.name in str(error) and not str(error).endswith(f"must be {spec.range_text}")
+
+
+def unstated_limits(name):
+    """Return the errors for the ends of ranges that one choice refuses, if no help names both parameters."""
+    kind, errors = find(name), set()
+    parameters = specs(kind.Params)
+    choices = [(spec, choice) for spec in parameters if not spec.accepts_file for choice in spec.choices]
+    for spec in parameters:
+        for value, (other, choice) in product(ends(spec), choices):
+            try:
+                kind(read_params(kind.Params, {other.name: choice, spec.name: value}))
+            except ParameterError as error:
+                named = [one for one in parameters if one is not spec and re.search(rf"\b{one.name}\b", str(error))]
+                if not any(f"{one.name}=" in spec.help or f"{spec.name}=" in one.help for one in named):
+                    errors.add(f"{spec.name}={value}: {error}")
+    return sorted(errors)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", ["pow", "hybrid", "finality"])
+def test_the_help_states_each_limit_that_is_narrower_than_the_range(name):
+    assert unstated_limits(name) == []

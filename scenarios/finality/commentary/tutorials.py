@@ -2,6 +2,7 @@
 
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
+from scenarios.pow.protocol.params import DEFAULT_FORK_CHOICE
 
 FIRST_PAYMENTS = Step(
     goal="payments settle",
@@ -21,9 +22,9 @@ CUT = Experiment(
     title="A partition of four and three",
     watch=(
         "From 60 s to 150 s, neither side of the partition has the five votes that PBFT needs. Its chain stops, and "
-        "resumes after the heal. Proof of work continues on both sides, so its chain forks, and the side with less "
-        "work reverts its blocks after the heal. The hybrid also forks, but settles nothing meanwhile, so it reverts "
-        "no settled payment."
+        "resumes after the heal. Proof of work continues on both sides, so its chain forks, and the side with "
+        f"{DEFAULT_FORK_CHOICE.words.less} reverts its blocks after the heal. The hybrid also forks, but settles "
+        "nothing meanwhile, so it reverts no settled payment."
     ),
     params={},
     script="at 60s partition node-[1-4] | node-[5-7]\nat 150s heal",

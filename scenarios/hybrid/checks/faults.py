@@ -81,11 +81,11 @@ def _vote_on_any_branch(node: GadgetNode) -> list[Vote]:
 
 
 class RewriteStrategy(PrivateMining):
-    """Private mining that publishes once the branch has more work and conflicts with a finalized block."""
+    """Private mining that publishes once the branch outweighs the public one and conflicts with a finalized block."""
 
     def block_found(self, miner: Any, block: Block) -> None:
         self.extend_private_branch(miner, miner.store_mined(block))
-        if miner.tree.tip.work > miner.visible_tip().work and not miner.tree.is_active(miner.final):
+        if miner.fork_choice.outweighs(miner.tree.tip, miner.visible_tip()) and not miner.tree.is_active(miner.final):
             self.publish_private_blocks(miner)
             self.follow_public_chain(miner)
 

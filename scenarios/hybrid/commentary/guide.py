@@ -8,14 +8,16 @@ from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
 from scenarios.hybrid.commentary.stories import Stall, is_finality_current
+from scenarios.pow.protocol.params import DEFAULT_FORK_CHOICE
 
 LEAD_IN_EPOCHS = 20
 
 GUIDE = Guide(
     summary=(
         "Hybrid consensus adds finality to proof of work. Miners propose blocks, and a Byzantine fault tolerant "
-        "protocol finalizes them. An honest node never reverts a finalized block, even for a branch with more "
-        "work. By default, validators vote for links between checkpoints, as in Casper FFG."
+        "protocol finalizes them. An honest node never reverts a finalized block, even for a branch with "
+        f"{DEFAULT_FORK_CHOICE.words.more}. By default, validators vote for links between checkpoints, as in "
+        "Casper FFG."
     ),
     main_view=(
         "The block tree marks checkpoints and finality. A table shows who signed each link or batch. The chart "

@@ -2,6 +2,7 @@
 
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
+from scenarios.pow.protocol.params import DEFAULT_FORK_CHOICE
 
 FAST_BLOCKS = {"interval": 5.0, "transactions": 0.1, "mining": "sampled"}
 PARTITION = "partition miner-1,miner-2,v1 | miner-3,miner-4,v2"
@@ -60,8 +61,8 @@ EXPERIMENTS = (
         name="majority",
         title="A majority of the hash power",
         watch=(
-            "miner-4 has 70% of the hash power and publishes a private branch with more work. In plain proof of work, "
-            "every miner would switch to it. Here none does."
+            f"miner-4 has 70% of the hash power and publishes a private branch with {DEFAULT_FORK_CHOICE.words.more}. "
+            "In plain proof of work, every miner would switch to it. Here none does."
         ),
         params=FAST_BLOCKS,
         script="at 0s hashpower miner-4 0.7\nat 0s byzantine miner-4 rewriter",

@@ -6,6 +6,7 @@ from typing import Any, ClassVar, Generic
 from engine.declarations.display import AgentDisplay
 from engine.protocols.authentication import is_proven, make_authenticator
 from scenarios.hybrid.protocol import former_names, notes
+from scenarios.hybrid.protocol.fork_choice import OVERRULED
 from scenarios.hybrid.protocol.params import HybridParams
 from scenarios.hybrid.protocol.statements import GetStatements, S, Statements
 from scenarios.pow.protocol.chain import Block, BlockRecord, short_id
@@ -14,11 +15,10 @@ from scenarios.pow.protocol.strategy import StrategyFactory
 
 
 class Node(Miner, Generic[S]):
-    """A miner that follows the most work among the branches that contain `justified`, a descendant of `final`."""
+    """A miner that follows the best of the branches that contain `justified`, a descendant of `final`."""
 
     durable: ClassVar[tuple[str, ...]] = (*Miner.durable, "statements", "justified", "final", "offences")
     display = AgentDisplay(formats={"agent": "signer holders", "agent: _": "offences cast highest"})
-    fetches_lighter = True
     params: HybridParams
     weights: Mapping[int, int]  # current voting weight by agent id
 
@@ -59,13 +59,10 @@ class Node(Miner, Generic[S]):
         height = epoch * self.params.checkpoint_every
         return next(record for record in self.tree.ancestors(self.visible_tip()) if record.height == height)
 
-    def fork_choice_key(self, record: BlockRecord) -> tuple[int, int]:
-        """Prefer the chain with the highest justified checkpoint, then the most work (Casper §2.2)."""
-        return self.justified.height if self.tree.descends_from(record, self.justified) else -1, record.work
-
     def apply_fork_choice(self, record: BlockRecord, sender: int) -> None:
-        if record.work > self.tree.tip.work and not self.tree.descends_from(record, self.justified):
-            self.ctx.note_once(notes.Spurned(self.justified.height))
+        rule = self.fork_choice
+        if rule.outweighs(record, self.tree.tip) and rule.priority(self, record) == OVERRULED:
+            self.ctx.note_once(notes.Spurned(self.justified.height, rule.words.more))
         super().apply_fork_choice(record, sender)
 
     def update_finality(self) -> None:

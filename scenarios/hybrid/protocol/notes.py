@@ -33,14 +33,15 @@ class Finalised(Note):
 
 
 class Spurned(Note):
-    """A node ignored a branch with more work that lacks its justified checkpoint."""
+    """A node ignored a branch that outweighs its own, but lacks its justified checkpoint."""
 
     height: int
-    event_text = "{who} ignores a branch with more work: it lacks the justified checkpoint at height {height}."
-    key_event = "⊘ more work cannot revert height {height}"
+    advantage: str  # of that branch, in the words of the fork choice
+    event_text = "{who} ignores a branch with {advantage}: it lacks the justified checkpoint at height {height}."
+    key_event = "⊘ {advantage} cannot revert height {height}"
     tone = "good"
 
-    display = NoteDisplay(label="branch-ignored")
+    display = NoteDisplay(label="branch-ignored", hidden=("advantage",))
 
 
 class Caught(Note):

@@ -5,6 +5,9 @@ from typing import Annotated, Literal
 from engine.declarations.ignored_params import Ignored
 from engine.declarations.params import param
 from scenarios.hybrid.protocol.casper import equal_stakes
+from scenarios.hybrid.protocol.fork_choice import CheckpointFirst
+from scenarios.pow.protocol.confirmations import blocks_to_confirm
+from scenarios.pow.protocol.fork_choice import ForkChoice
 from scenarios.pow.protocol.params import PowParams
 
 
@@ -28,6 +31,11 @@ class HybridParams(PowParams, frozen=True, kw_only=True):
     )
 
     @property
+    def fork_choice(self) -> ForkChoice:
+        """The rule of proof of work, after the justified checkpoint."""
+        return CheckpointFirst(self)
+
+    @property
     def stakes(self) -> dict[int, int]:
         """The deposit of each validator by agent id. Validators' ids follow the miners'."""
         return equal_stakes(self.miners, self.validators if self.mode == "gadget" else 0)
@@ -45,4 +53,4 @@ class HybridParams(PowParams, frozen=True, kw_only=True):
     @property
     def min_finality_lag(self) -> int:
         """The minimum number of blocks after a checkpoint before it can be finalized."""
-        return self.checkpoint_every if self.mode == "gadget" else self.confirmations - 1
+        return self.checkpoint_every if self.mode == "gadget" else blocks_to_confirm(self.confirmations)

@@ -28,9 +28,9 @@ from scenarios.pow.protocol.chain import (
     Block,
     BlockRecord,
     block_id_of,
-    expected_hashes,
     short_id,
 )
+from scenarios.pow.protocol.confirmations import count_confirmations
 from scenarios.pow.protocol.messages import Order
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.params import PowParams
@@ -48,19 +48,20 @@ GIVE_UP_PROBABILITY = 1e-6  # an attacker abandons a double spend below this cha
 class GammaTieBreaker(Strategy):
     """An honest strategy that models Eyal and Sirer's γ.
 
-    In a tie, a selfish miner's block reaches the fraction `gamma` of the honest hash power first.
+    In a tie, a selfish miner's block reaches the fraction `gamma` of the honest hash power first. That has no
+    effect if the fork choice ranks the two blocks differently.
     """
 
     gamma: float = 0.0
 
     def consider_block(self, miner: Miner, record: BlockRecord, sender: int) -> None:
         """In a tie, switch to the selfish miner's block with probability `gamma`."""
-        tip = miner.tree.tip
+        rule, tip = miner.fork_choice, miner.tree.tip
         miner_id = record.body.miner  # unverified: a block can name any miner
         agents = world_of(miner).agents
         is_selfish = 0 <= miner_id < len(agents) and agents[miner_id].mode == "selfish"
-        is_tie = record.work == tip.work and is_selfish and tip.body.miner != miner_id
-        if is_tie and miner.rng.chance(self.gamma) and miner.fork_choice_key(record) == miner.fork_choice_key(tip):
+        is_tie = rule.is_tie(record, tip) and is_selfish and tip.body.miner != miner_id
+        if is_tie and miner.rng.chance(self.gamma) and rule.rank_at(miner, record) == rule.rank_at(miner, tip):
             miner.switch_to_tip(record, sender)
         else:
             super().consider_block(miner, record, sender)
@@ -85,15 +86,15 @@ class PrivateMining(Strategy):
         miner.public_tip = miner.tree.tip
 
     def deactivate(self, miner: Miner) -> None:
-        """Publish the private branch if it has more work, and abandon it otherwise."""
-        if miner.tree.tip.work > miner.visible_tip().work:
+        """Publish the private branch if it outweighs the public one, and abandon it otherwise."""
+        if miner.fork_choice.outweighs(miner.tree.tip, miner.visible_tip()):
             self.publish_private_blocks(miner)
         else:
             self.follow_public_chain(miner)
         super().deactivate(miner)
 
     def consider_block(self, miner: Miner, record: BlockRecord, sender: int) -> None:
-        if miner.fork_choice_key(record) > miner.fork_choice_key(miner.visible_tip()):
+        if miner.fork_choice.prefers(miner, record, miner.visible_tip()):
             miner.public_tip = record
             miner.relay_tip(record, sender)
             self.public_chain_grew(miner)
@@ -120,14 +121,16 @@ class PrivateMining(Strategy):
         miner.ctx.note(notes.Revealed(self.reveals, len(revealed), short_id(last.id), last.height))
         for record in revealed:
             miner.publish_block(record)
-        if miner.fork_choice_key(last) > miner.fork_choice_key(miner.visible_tip()):
+        if miner.fork_choice.prefers(miner, last, miner.visible_tip()):
             miner.public_tip = last
 
     def follow_public_chain(self, miner: Miner) -> None:
         """Abandon the private branch and switch to the public tip."""
         miner.hidden.clear()
         while miner.visible_tip().id != miner.tree.tip.id and not miner.adopt_tip(miner.visible_tip()):
-            miner.public_tip = max(miner.tree.records.values(), key=lambda record: (record.work, record.id))
+            miner.public_tip = max(
+                miner.tree.records.values(), key=lambda record: (miner.fork_choice.rank(record), record.id)
+            )
 
 
 class Selfish(PrivateMining):
@@ -255,9 +258,8 @@ class DoubleSpender(PrivateMining):
         public = miner.visible_tip()
         private = miner.tree.tip.height - self.fork_height
         honest = public.height - self.fork_height
-        # After a retarget, a longer branch can have less work.
-        missing_work = (public.work - miner.tree.tip.work) / expected_hashes(public.next_target)
-        deficit = missing_work if private > honest else honest - private
+        # After a retarget, a longer branch can have a lower weight.
+        deficit = miner.fork_choice.lead(public, miner.tree.tip) if private > honest else honest - private
         confirmations = self.count_confirmations(miner) if deficit < 0 else 0
         if confirmations and confirmations >= self.confirmations:
             miner.ctx.note(notes.DoubleSpendWins(payment_id, private, honest))
@@ -281,7 +283,7 @@ class DoubleSpender(PrivateMining):
     def count_confirmations(self, miner: Miner) -> int:
         """Return the confirmations of the payment on the public branch, or 0 if that branch lacks the payment."""
         paid_at = self.payment_height(miner)
-        return 0 if paid_at is None else miner.visible_tip().height - paid_at + 1
+        return 0 if paid_at is None else count_confirmations(paid_at, miner.visible_tip().height)
 
     def _finish_attempt(self, miner: Miner) -> None:
         self.payment = None

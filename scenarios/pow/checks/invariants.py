@@ -14,6 +14,7 @@ from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.runtime.trace.trace import Noted
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import BLOCK_REWARD, INITIAL_BALANCE, MAX_BLOCK_TRANSFERS, short_id, validate_block
+from scenarios.pow.protocol.confirmations import count_confirmations
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.params import PowParams
 from scenarios.pow.protocol.tree import BlockTree
@@ -148,7 +149,7 @@ class PowInvariants(Scenario):
         node = miner(sim, noted.agent)
         sale = next(reversed(node.merchant.shipped.values()))
         is_active = node.tree.is_active_id(sale.block, sale.height)
-        confirmations = node.tree.tip.height - sale.height + 1 if is_active else 0
+        confirmations = count_confirmations(sale.height, node.tree.tip.height) if is_active else 0
         if confirmations >= max(1, sale.confirmations):
             return ""
         return f"{node.name} ships after {confirmations} of {sale.confirmations} confirmations"
@@ -173,16 +174,17 @@ class PowInvariants(Scenario):
             for node in miners(sim)
             if sim.lifecycle.is_up(node.id) and node.mode in ("honest", "invalid-transactions") and not node.eclipsed_by
         ]
-        work = {node.tree.tip.id: node.tree.tip.work for node in honest}
-        if len(work) < 2:
+        blocks = {node.tree.tip.id: node.tree.tip for node in honest}
+        if len(blocks) < 2:
             return ""
         reach = sim.reachability()
         groups: dict[int, dict[bytes, list[str]]] = {}
         for node in honest:
             groups.setdefault(reach.group_of(node.id), {}).setdefault(node.tree.tip.id, []).append(node.name)
         for tips in groups.values():
-            # After the last block, a tie can remain, because only another block would break it.
-            if len(tips) > 1 and not (self.is_enough(sim) and len({work[tip_id] for tip_id in tips}) == 1):
+            # After the last block, tips of equal rank can remain, because only another block would decide between them.
+            ranks = {self.params.fork_choice.rank(blocks[tip_id]) for tip_id in tips}
+            if len(tips) > 1 and not (self.is_enough(sim) and len(ranks) == 1):
                 tip_id, minority = min(tips.items(), key=lambda item: (len(item[1]), item[0]))
                 have = "has" if len(minority) == 1 else "have"
                 return (

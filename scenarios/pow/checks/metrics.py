@@ -20,6 +20,7 @@ from engine.runtime.trace.trace import Noted
 from engine.views.main_metrics import with_secondary
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import expected_hashes, short_id
+from scenarios.pow.protocol.confirmations import blocks_to_confirm
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.params import PowParams
 from scenarios.pow.queries import cluster, counters
@@ -60,7 +61,9 @@ class PowMetrics(Scenario):
         behind = max(tree.tip.height for tree in trees) - height
         is_partitioned = bool(sim.network.cuts)
         rival = short_id(other.block_at(height).id)
-        sim.note(noted.agent, notes.Fork(times, mined.block, height, rival, behind, mined.hidden, is_partitioned))
+        outlook = self.params.fork_choice.describe_end_of_tie()
+        fork = notes.Fork(times, mined.block, height, rival, behind, mined.hidden, is_partitioned, outlook)
+        sim.note(noted.agent, fork)
 
     @hears(notes.Adopted, notes.Aside)
     def record_propagation_time(self, sim: PowRun, noted: Noted[notes.Adopted | notes.Aside]) -> None:
@@ -89,12 +92,8 @@ class PowMetrics(Scenario):
             if not _was_just_reported(sim, data):
                 times = counters.REPORTED_REORGS.per(data.depth).add(sim)
                 node = miner(sim, noted.agent)
-                old_priority, old_work = node.fork_choice_key(node.tree.records[node.reorgs[-1].left])
-                new_priority, new_work = node.fork_choice_key(node.tree.tip)
                 _count_reverted_blocks(sim, node, data.depth)
-                kind = notes.Reorg if new_priority == old_priority else notes.Overruled
-                reorg = kind(times, data.left, data.joined, data.depth, data.height, has_more_work=new_work > old_work)
-                sim.note(noted.agent, reorg)
+                sim.note(noted.agent, _describe_reorg(node, data, times))
 
     @hears(notes.RefusedBlock)
     def report_rejected_block(self, sim: PowRun, noted: Noted[notes.RefusedBlock]) -> None:
@@ -199,7 +198,7 @@ class PowMetrics(Scenario):
     def tx_confirmed(self, sim: PowRun) -> int:
         """transactions on the canonical chain with the required confirmations"""
         chain = cluster.canonical_chain(sim)
-        height = chain.tip.height - self.params.confirmations + 1
+        height = chain.tip.height - blocks_to_confirm(self.params.confirmations)
         return chain.miner.tree.block_at(height).transfers if height > 0 else 0
 
     @metric(unit="tx", row=Row("unconfirmed", place=9, summary_place=2))
@@ -281,6 +280,14 @@ class PowMetrics(Scenario):
         }
         with_luck = [replace(row, luck="mining") for row in rows.values()]
         return with_secondary(with_luck, [name for name in applies if not applies[name]])
+
+
+def _describe_reorg(node: Miner, switch: notes.LeftBranch, times: int) -> notes.Reorg:
+    """Return the note for the latest reorg of `node`, with the reason that its fork choice gives."""
+    rule, left, joined = node.fork_choice, node.tree.records[node.reorgs[-1].left], node.tree.tip
+    kind = notes.Reorg if rule.priority(node, joined) == rule.priority(node, left) else notes.Overruled
+    reason = rule.describe_switch(node, left, joined)
+    return kind(times, switch.left, switch.joined, switch.depth, switch.height, rule.outweighs(joined, left), reason)
 
 
 def _was_just_reported(sim: PowRun, reorg: notes.LeftBranch) -> bool:

@@ -13,7 +13,7 @@ from typing import Any
 from engine.base.viewdata.formatting import format_decimal, format_metric
 from engine.declarations.theory import Theory, broken_premise, first_false_premise
 from scenarios.pow.checks import faults, formulas
-from scenarios.pow.protocol.chain import success_probability, target_for_bits
+from scenarios.pow.protocol.chain import success_probability
 from scenarios.pow.protocol.params import PowParams
 from scenarios.pow.queries import cluster, counters
 from scenarios.pow.queries.run import PowRun
@@ -45,7 +45,7 @@ RELAY_HOPS = 3  # message delays per relayed block: inv, get-data, block
 
 def theories(sim: PowRun, measured: Mapping[str, Any]) -> Mapping[str, Theory]:
     """Return the theoretical value of each metric that has one, by metric name."""
-    constant = Theory(1.0 / success_probability(target_for_bits(sim.params.bits)))
+    constant = Theory(1.0 / success_probability(sim.params.consensus_rules.target))
     return {
         **dict(zip(("stale_rate", "heights_forked", "mean_block_interval"), _fork_theories(sim), strict=True)),
         "rival_share": rival_share(sim),
@@ -77,6 +77,8 @@ def attacker_revenue(sim: PowRun) -> Theory:
     if params.attacker != "selfish":
         return Theory(withheld="it assumes attacker=selfish" if cluster.attackers(sim) else "")
     withheld = _violated_attack_assumption(sim)
+    if not params.fork_choice.keeps_first_in_tie:
+        withheld = "it assumes that a tie goes to the block that arrives first, which gamma models"
     if not withheld and params.attacker_share >= 0.5:
         withheld = "with half of the hash power or more, the attacker's lead grows without bound and stays private"
     return Theory(None if withheld else formulas.selfish_revenue(params.attacker_share, params.gamma), withheld)
@@ -120,7 +122,7 @@ def _fork_theories(sim: PowRun) -> list[Theory]:
         return [Theory(withheld=withheld or changed)] * 3
     find_interval = params.interval
     if params.retarget:
-        minus_one = params.retarget_intervals == "minus-one"
+        minus_one = params.consensus_rules.minus_one
         _, find_interval = formulas.retargeted_intervals(shares, find_interval, delay, params.retarget, minus_one)
     elif changed:
         find_interval /= math.fsum([node.power for node in cluster.miners(sim) if sim.lifecycle.is_alive(node.id)])

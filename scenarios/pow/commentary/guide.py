@@ -10,6 +10,7 @@ from engine.declarations.stories import StoryStep
 from scenarios.pow.commentary.stories.double_spend import DoubleSpend
 from scenarios.pow.commentary.stories.partition import Partition
 from scenarios.pow.commentary.stories.slow_network import SlowNetwork
+from scenarios.pow.protocol.params import DEFAULT_FORK_CHOICE
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
 
@@ -19,8 +20,8 @@ MAJORITY, SMALL_SHARE = 0.8, 0.15  # of the hash power
 GUIDE = Guide(
     summary=(
         "Miners collect signed transactions into blocks and search for a nonce that makes the block's hash meet a "
-        "target. Every node follows the valid branch with the most work. When a competing branch overtakes its "
-        "own, a node reorganizes (a reorg), and the reverted blocks become stale."
+        f"target. Every node follows the valid branch with the {DEFAULT_FORK_CHOICE.words.most}. When a competing "
+        "branch overtakes its own, a node reorganizes (a reorg), and the reverted blocks become stale."
     ),
     main_view=(
         "The block tree shows canonical, stale, private and invalid blocks, and each miner's tip. A private block "
@@ -61,7 +62,7 @@ def faults_to_try(sim: PowRun) -> Iterator[FaultToTry]:
         then=StoryStep(
             title="Heal",
             command="heal",
-            effect="One side reverts its blocks. Its branch has less work by then.",
+            effect=f"One side reverts its blocks. Its branch has {params.fork_choice.losing} by then.",
             causes=f"reorg and max_reorg_depth >= 3{agreement}",
             timeout=timeout,
         ),

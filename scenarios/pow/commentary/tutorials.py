@@ -1,7 +1,11 @@
-"""Tutorials for the proof-of-work scenario."""
+"""Tutorials for the proof-of-work scenario.
+
+Their texts and answers are fixed. One that teaches a part of the fork choice must set each parameter that changes it.
+"""
 
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
+from scenarios.pow.protocol.params import DEFAULT_FORK_CHOICE
 
 FORK = Experiment(
     name="fork",
@@ -76,8 +80,8 @@ PARTITION = Experiment(
     title="A partition forks the chain",
     watch=(
         "From 60 s, five miners are partitioned from the other three. Neither side notices, and each extends its own "
-        "branch more slowly than before. After the heal at 260 s, the side with less work reverts every block since "
-        "the split. Its transactions return to the mempools and go into later blocks."
+        f"branch more slowly than before. After the heal at 260 s, the side with {DEFAULT_FORK_CHOICE.words.less} "
+        "reverts every block since the split. Its transactions return to the mempools and go into later blocks."
     ),
     params={"transactions": 1.0, "retarget": 0},
     script="at 60s partition miner-1,miner-2,miner-3,miner-4,miner-5 | miner-6,miner-7,miner-8\nat 260s heal",

@@ -15,6 +15,8 @@ from typing import Annotated
 from msgspec import Meta, Struct
 from msgspec.structs import replace
 
+from engine.base.duration import brief_duration
+from engine.base.plural import plural
 from engine.base.portable_math import exp
 from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.declarations.message_words import called
@@ -95,9 +97,11 @@ class Block(Struct, frozen=True, cache_hash=True):
         ),
         Field("nonce", "the value that the miner varied", "header.nonce", summary=False),
         Field("coinbase", "the account that receives the reward", "reward_to", summary=False),
-        rule="Check the proof of work and the contents, and store the block. If its branch has more work than "
-        "the active chain, switch to it, announce it and mine on it; in a tie, keep the first. If its "
-        "parent is unknown, keep it as an orphan and request headers.",
+        rule=lambda params: (
+            "Check the proof of work and the contents, and store the block. "
+            f"{params.fork_choice.describe_new_block()} If its parent is unknown, keep it as an orphan and "
+            "request headers."
+        ),
     )
 
     @property
@@ -136,7 +140,7 @@ class BlockRecord(Struct, frozen=True, cache_hash=True):
 
 
 class ConsensusRules(Struct, frozen=True, cache_hash=True):
-    """The parameters that all nodes share.
+    """The parameters that all nodes share, and the rule by which they adjust the difficulty.
 
     `interval` is in µs. `retarget` is the period in blocks, or 0 for a constant difficulty. With `minus_one`, a period
     of N blocks is timed over its N−1 inner intervals, as in Bitcoin.
@@ -147,6 +151,33 @@ class ConsensusRules(Struct, frozen=True, cache_hash=True):
     interval: int
     retarget: int
     minus_one: bool = False
+
+    @property
+    def period_duration(self) -> int:
+        """The time (µs) that a retarget period should take."""
+        return self.retarget * self.interval
+
+    def measure_period(self, parent: BlockRecord, header: Header) -> int:
+        """Return the time (µs) that the retarget period has taken up to `header`, a child of `parent`."""
+        return header.time - parent.anchor
+
+    def adjust_difficulty(self, parent: BlockRecord, header: Header) -> tuple[int, int]:
+        """Return the target that follows `header`, a child of `parent`, and the start (µs) of its retarget period."""
+        height = parent.height + 1
+        if self.retarget and height % self.retarget == 0:
+            took = self.measure_period(parent, header)
+            return adjusted_target(header.target, took, self.period_duration), header.time
+        if self.minus_one and self.retarget and height % self.retarget == 1:
+            return header.target, header.time
+        return header.target, parent.anchor
+
+    def describe_retarget(self) -> str:
+        """Say how the difficulty adjusts."""
+        timed = "all but the first" if self.minus_one else "they"
+        return (
+            f"Every {plural(self.retarget, 'block')}, the difficulty adjusts so that {timed} take "
+            f"{brief_duration(self.period_duration)}, by a factor of at most {MAX_RETARGET_FACTOR}."
+        )
 
 
 # --- targets --------------------------------------------------------------------------------------
@@ -283,13 +314,7 @@ def validate_header(rules: ConsensusRules, parent: BlockRecord, header: Header) 
     elif int.from_bytes(block_id, "big") > decode_target(header.target):
         return "its hash does not meet the target"
     height = parent.height + 1
-    next_target = header.target
-    anchor = parent.anchor
-    if rules.retarget and height % rules.retarget == 0:
-        next_target = adjusted_target(next_target, header.time - anchor, rules.retarget * rules.interval)
-        anchor = header.time
-    elif rules.minus_one and rules.retarget and height % rules.retarget == 1:
-        anchor = header.time
+    next_target, anchor = rules.adjust_difficulty(parent, header)
     times = (*parent.times[1 - MEDIAN_TIME_SPAN :], header.time)
     return BlockRecord(
         block_id, parent.id, height, parent.work + expected_hashes(header.target), next_target, anchor, times

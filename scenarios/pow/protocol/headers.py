@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING
 from msgspec import Struct, field
 
 from scenarios.pow.protocol.chain import BlockRecord, Header, block_id_of, validate_header
+from scenarios.pow.protocol.fork_choice import ForkChoice
 from scenarios.pow.protocol.messages import MAX_HEADERS, GetData, GetHeaders, Headers, NotFound
 from scenarios.pow.protocol.requests import MAX_ATTEMPTS, Requests
 from scenarios.pow.protocol.tree import subtree
@@ -51,9 +52,9 @@ class PendingHeaders(dict[bytes, PendingHeader]):
         """Return whether another pending header builds on `block_id`."""
         return block_id in self and any(pending.record.parent == block_id for pending in self.values())
 
-    def most_work_header(self) -> BlockRecord | None:
-        """Return the header with the most work, preferring the first received."""
-        return max((pending.record for pending in self.values()), key=lambda record: record.work, default=None)
+    def best_header(self, rule: ForkChoice) -> BlockRecord | None:
+        """Return the header that `rule` ranks highest, or the earliest of several."""
+        return max((pending.record for pending in self.values()), key=rule.rank, default=None)
 
     def remove_with_descendants(self, block_id: bytes) -> list[bytes]:
         """Remove a header and its descendants, and return their ids."""
@@ -83,7 +84,8 @@ class Downloader(Struct):
         self.header_attempts += 1
         self.header_peer = peer
         self.header_start_height = 0 if after is None else after.height
-        ahead = [record.id for record in (after, self.pending_headers.most_work_header()) if record is not None]
+        best = self.pending_headers.best_header(node.fork_choice)
+        ahead = [record.id for record in (after, best) if record is not None]
         known = [block_id for block_id in node.tree.locator() if block_id not in node.hidden]
         node.ctx.send(peer, GetHeaders((*ahead, *known)))
         self.start_retry_timer(node)
@@ -106,13 +108,14 @@ class Downloader(Struct):
             last = record
         if last is None:
             return
+        rule = node.fork_choice
         if more and last.height > self.header_start_height:
-            # Continue even if all were known: a long branch with less work so far may end with more.
+            # Continue even if all were known: a long branch that is worse so far may end up better.
             self._send_get_headers(node, sender, last)
         elif (
-            not node.fetches_lighter
-            and (best := self.pending_headers.most_work_header())
-            and best.work <= node.visible_tip().work
+            not rule.fetches_lighter
+            and (best := self.pending_headers.best_header(rule))
+            and not rule.beats(best, node.visible_tip())
         ):
             self.pending_headers = PendingHeaders()  # no pending branch beats the best public chain
         self.request_pending_blocks(node)

@@ -11,6 +11,7 @@ from engine.base.bounded import Recent
 from engine.protocols.ledger import Transfer
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import BlockRecord
+from scenarios.pow.protocol.confirmations import count_confirmations
 from scenarios.pow.protocol.messages import Order
 from scenarios.pow.protocol.tree import TipChange
 
@@ -76,7 +77,7 @@ class Merchant(Struct):
 
     def _ship_orders(self, node: FullNode) -> None:
         for payment_id, sale in list(self.sales.items()):
-            depth = node.tree.tip.height - sale.height + 1
+            depth = count_confirmations(sale.height, node.tree.tip.height)
             if self._is_double_spent(node, sale):
                 del self.sales[payment_id]
             elif node.tree.is_active_id(sale.block, sale.height) and depth >= sale.confirmations:

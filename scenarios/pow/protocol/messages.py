@@ -58,8 +58,9 @@ class Inv(Message):
         BLOCKS,
         TRANSACTIONS,
         about=PAYMENT_NAMES,
-        rule="Request the unknown blocks and transactions with getdata. If a known block has less work than the "
-        "own tip, announce the tip to the sender.",
+        rule=lambda params: (
+            f"Request the unknown blocks and transactions with getdata. {params.fork_choice.describe_known_block()}"
+        ),
     )
 
 
@@ -116,8 +117,10 @@ class Headers(Message):
     display = MessageDisplay(
         "headers",
         Field("count", "the block headers, oldest first", "headers", count=True),
-        rule="Check the proof of work of each header in order. Request more if the reply was full, and download "
-        "the blocks of a branch with more work than the active chain.",
+        rule=lambda params: (
+            "Check the proof of work of each header in order. Request more if the reply was full, "
+            f"and download the blocks of {params.fork_choice.describe_download()}."
+        ),
     )
 
 

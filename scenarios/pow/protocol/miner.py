@@ -15,7 +15,7 @@ from scenarios.pow.protocol.chain import Block, BlockRecord, short_id
 from scenarios.pow.protocol.merchant import Merchant
 from scenarios.pow.protocol.messages import GetData, Inv, Order
 from scenarios.pow.protocol.mining import BlockSearch
-from scenarios.pow.protocol.params import PowParams
+from scenarios.pow.protocol.params import DEFAULT_FORK_CHOICE, PowParams
 from scenarios.pow.protocol.relay import FullNode
 from scenarios.pow.protocol.strategy import Strategy, StrategyFactory
 from scenarios.pow.protocol.transactions import TransferRelay
@@ -42,7 +42,7 @@ class Miner(FullNode):
     )
     wallet_class: ClassVar[type[Wallet]] = Wallet
     display = AgentDisplay(
-        Field("tip", "the end of its chain with the most work", "tree.tip"),
+        Field("tip", f"the end of its chain with the {DEFAULT_FORK_CHOICE.words.most}", "tree.tip"),
         Field("hashPower", "its share of the initial hash rate", "power", "percent"),
         Field("mempool", "valid transactions not in its chain yet", count=True),
         Field("balance", "its coins on the active chain", lambda agent: agent.tree.ledger.balance(agent.address)),

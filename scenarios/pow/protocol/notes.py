@@ -358,6 +358,7 @@ class Fork(CountedNote):
     behind: int
     hidden: bool
     cut: bool
+    outlook: str = ""  # what will end a tie, in the words of the fork choice
     key_event = "Ψ fork at height {height}"
     tone = "warn"
 
@@ -365,6 +366,7 @@ class Fork(CountedNote):
         Field("blocksBehind", "the lead of the longest branch", "behind"),
         Field("withheld", "the miner does not publish the block", "hidden"),
         Field("partitioned", "the network is partitioned", "cut"),
+        hidden=("outlook",),
     )
 
     def get_event_text(self) -> str:
@@ -374,7 +376,7 @@ class Fork(CountedNote):
         if self.behind:
             return f"{mined}, {plural(self.behind, 'block')} behind the longest branch."
         state = "the chain forks" if self.times else "the branches are tied"
-        outlook = "" if self.cut else ", and the next block breaks the tie"
+        outlook = ", and {outlook}" if self.outlook and not self.cut else ""
         return f"{mined}, competing with {{rival}}: {state}{outlook}."
 
 
@@ -386,16 +388,17 @@ class Reorg(CountedNote):
     depth: int
     height: int
     has_more_work: bool = False
+    reason: str = ""  # in the words of the fork choice
     key_event = "↶ reorg of {many} at {height}"
 
     display = NoteDisplay(
         Field("oldTip", "the tip before the switch", "left"),
         Field("newTip", "the tip after the switch", "joined"),
-        hidden=("has_more_work",),
+        hidden=("has_more_work", "reason"),
     )
 
     def get_event_text(self) -> str:
-        reason = ", because that branch has more work" if self.has_more_work else ""
+        reason = ", {reason}" if self.reason else ""
         return f"Reorg on {{who}}: {{left}} → {{joined}}, depth {{depth}}{reason}."
 
     @property
@@ -409,10 +412,7 @@ class Reorg(CountedNote):
 
 
 class Overruled(Reorg):
-    """A reorg caused by a justified checkpoint instead of more work."""
-
-    def get_event_text(self) -> str:
-        return "Reorg on {who}: {left} → {joined}, depth {depth}, to follow the justified checkpoint."
+    """A reorg to a branch with a higher priority, such as one with a justified checkpoint."""
 
 
 class Refusal(Note):

@@ -6,9 +6,12 @@ import math
 from functools import lru_cache
 from typing import Annotated, ClassVar, Literal
 
+from engine.base.duration import SECOND
 from engine.declarations.ignored_params import Ignored
 from engine.declarations.params import NetworkParams, param
 from scenarios.common.overridden import overridden_warning
+from scenarios.pow.protocol.chain import ConsensusRules, target_for_bits
+from scenarios.pow.protocol.fork_choice import ForkChoice
 
 CLOSE_RACE_SHARE = 0.47  # from this share, a losing double spender mines for some 2,000 blocks before it gives up
 MAX_REAL_BITS = 26  # a real search takes about half a minute per block at this difficulty
@@ -28,14 +31,23 @@ class PowParams(NetworkParams, frozen=True, kw_only=True):
         ),
     ] = "real"
     bits: Annotated[
-        float, param("initial difficulty: a block takes 2^bits hashes on average; may be fractional", low=1, high=40)
+        float,
+        param(
+            "initial difficulty: a block takes 2^bits hashes on average; may be fractional; "
+            f"at most {MAX_REAL_BITS} with mining=real",
+            low=1,
+            high=40,
+        ),
     ] = 12.0
     retarget: Annotated[
         int, param("blocks between difficulty adjustments; 0 keeps the difficulty constant", low=0, high=100_000)
     ] = 0
     retarget_intervals: Annotated[
         Literal["all", "minus-one"],
-        param("all: time all N intervals of a retarget period; minus-one: time only N−1, as Bitcoin does"),
+        param(
+            "all: time all N intervals of a retarget period; minus-one: time only N−1, as Bitcoin does, "
+            "which rules out retarget=1"
+        ),
     ] = "all"
     blocks: Annotated[
         int, param("end the run after this many blocks, including stale ones; 0 for no limit", low=0, high=10_000_000)
@@ -77,6 +89,22 @@ class PowParams(NetworkParams, frozen=True, kw_only=True):
         Ignored("gamma", unless={"attacker": "selfish"}, commands=("byzantine",)),
     )
 
+    @property
+    def fork_choice(self) -> ForkChoice:
+        """The rule by which a node chooses among branches."""
+        return ForkChoice(self)
+
+    @property
+    def consensus_rules(self) -> ConsensusRules:
+        """The rules that make a block valid."""
+        return ConsensusRules(
+            sampled=self.mining == "sampled",
+            target=target_for_bits(self.bits),
+            interval=round(self.interval * SECOND),
+            retarget=self.retarget,
+            minus_one=self.retarget_intervals == "minus-one",
+        )
+
     def hash_power_of(self, number: int) -> float:
         """Return a miner's hash power as a fraction of the initial total. Miners that join later get the average."""
         count = self.miners
@@ -109,6 +137,10 @@ class PowParams(NetworkParams, frozen=True, kw_only=True):
             f"attacker_share={self.attacker_share:g} gives the attacker at least half of the hash power, so it can "
             "revert any block, and transactions may never be confirmed",
         )
+
+
+DEFAULT_FORK_CHOICE = PowParams().fork_choice
+"""The rule for texts that are written before a run exists, such as the guide and the tutorials."""
 
 
 @lru_cache(maxsize=16)

@@ -1,8 +1,9 @@
-"""A full node: peer selection, block relay and fork choice (Nakamoto 2008, section 5)."""
+"""A full node: peer selection, block relay and reorgs (Nakamoto 2008, section 5)."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import partial
 from itertools import takewhile
 from typing import Any, ClassVar, Self
 
@@ -17,14 +18,13 @@ from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import (
     Block,
     BlockRecord,
-    ConsensusRules,
     Header,
     block_id_of,
     mutation_error,
     short_id,
-    target_for_bits,
     validate_block,
 )
+from scenarios.pow.protocol.fork_choice import ForkChoice
 from scenarios.pow.protocol.headers import MAX_ORPHANS, Downloader
 from scenarios.pow.protocol.messages import GetData, GetHeaders, Headers, Inv, NotFound
 from scenarios.pow.protocol.params import PowParams
@@ -58,7 +58,7 @@ class PastReorg(Struct, frozen=True):
 
 
 class FullNode(Agent):
-    """A node that validates, stores and announces blocks, and follows the branch with the most work."""
+    """A node that validates, stores and announces blocks, and follows the branch that its `fork_choice` prefers."""
 
     durable: ClassVar[tuple[str, ...]] = (
         "eclipsed_by",
@@ -69,20 +69,13 @@ class FullNode(Agent):
         "arrivals",
         "reorgs",
     )
-    fetches_lighter: ClassVar[bool] = False  # whether to download branches with less work than the active chain
 
     def __init__(self, params: PowParams) -> None:
         self.params = params
         self.eclipsed_by: tuple[int, ...] = ()  # during an eclipse, its only peers
         self.eclipse_victims: tuple[int, ...] = ()  # nodes that it helps to eclipse, and so ignores
         self.chosen_peers: list[int] = []  # the sample used when it has more than MAX_PEERS neighbours
-        self.rules = ConsensusRules(
-            sampled=params.mining == "sampled",
-            target=target_for_bits(params.bits),
-            interval=round(params.interval * SECOND),
-            retarget=params.retarget,
-            minus_one=params.retarget_intervals == "minus-one",
-        )
+        self.rules = params.consensus_rules
         self.tree = BlockTree(BlockRecord(b"", b"", 0, 0, self.rules.target, 0, (0,)), {})  # replaced by `init_chain`
         self.hidden: list[bytes] = []  # ids of its unpublished blocks, oldest first
         self.public_tip: BlockRecord | None = None  # the best public tip, while it mines a private branch
@@ -94,6 +87,11 @@ class FullNode(Agent):
         self.next_tip_notice: dict[int, int] = {}  # earliest time (µs) to send a lagging peer the tip again
         self._sync_interval = sync_interval(params)
         self.downloader = Downloader(timeout=round(max(1.0, 8.0 * params.latency) * SECOND))
+
+    @property
+    def fork_choice(self) -> ForkChoice:
+        """The rule by which this node chooses among branches."""
+        return self.params.fork_choice
 
     def visible_tip(self) -> BlockRecord:
         """Return the best tip that is not private."""
@@ -171,7 +169,8 @@ class FullNode(Agent):
         for block_id in inv.blocks:
             record = self.tree.records.get(block_id)
             if record is not None:
-                behind |= record.work < self.visible_tip().work
+                tip = self.visible_tip()
+                behind |= block_id != tip.id and self.fork_choice.beats(tip, record)
             elif block_id in self.orphans:
                 self.downloader.request_headers(self, sender)
             elif block_id not in self.invalid_blocks:
@@ -290,13 +289,9 @@ class FullNode(Agent):
 
     # Fork choice
 
-    def fork_choice_key(self, record: BlockRecord) -> tuple[int, int]:
-        """Return the fork choice key of a tip: a priority that subclasses may set, then cumulative work."""
-        return 0, record.work
-
     def apply_fork_choice(self, record: BlockRecord, sender: int) -> None:
-        """Switch to a received block if it outranks the tip. In a tie, the first block seen wins."""
-        if self.fork_choice_key(record) > self.fork_choice_key(self.tree.tip):
+        """Switch to a received block if the fork choice prefers it to the tip."""
+        if self.fork_choice.prefers(self, record, self.tree.tip):
             self.switch_to_tip(record, sender)
 
     def switch_to_tip(self, record: BlockRecord, sender: int) -> None:
@@ -310,9 +305,9 @@ class FullNode(Agent):
         while True:
             best = max(
                 [record for record in self.tree.records.values() if record.id not in self.hidden],
-                key=self.fork_choice_key,
+                key=partial(self.fork_choice.rank_at, self),
             )
-            if self.fork_choice_key(best) <= self.fork_choice_key(self.tree.tip):
+            if not self.fork_choice.prefers(self, best, self.tree.tip):
                 return
             if self.adopt_tip(best):
                 self.relay_tip(best, self.id)

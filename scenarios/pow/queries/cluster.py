@@ -33,7 +33,7 @@ class FoundBlock(Struct, frozen=True):
 
 
 class CanonicalChain(Struct, frozen=True):
-    """The public chain with the most work among running nodes, and a miner that has it."""
+    """The best public chain among running nodes, and a miner that has it."""
 
     miner: Miner
     tip: BlockRecord
@@ -141,7 +141,8 @@ def blocks_behind(sim: PowRun, node: Miner) -> int:
 
 def _best_node(nodes: list[Miner]) -> Miner:
     """Return the first of `nodes` whose visible tip ranks highest. Ties go to the tip that most of them follow."""
-    keys = [node.fork_choice_key(node.visible_tip()) for node in nodes]
+    rule = nodes[0].fork_choice
+    keys = [rule.rank_at(node, node.visible_tip()) for node in nodes]
     tips = [node.tree.tip.id for node in nodes]
     if tips.count(tips[0]) == len(tips):  # the usual case
         return nodes[keys.index(max(keys))]

@@ -13,6 +13,7 @@ from engine.base.viewdata.main_view import (
 )
 from engine.protocols.ledger import account_of
 from scenarios.pow.protocol.chain import BLOCK_REWARD, ID_SIZE, Block, decode_target, expected_hashes, short_id
+from scenarios.pow.protocol.confirmations import count_confirmations
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
@@ -84,7 +85,7 @@ def _block_status(sim: PowRun, block_id: bytes, height: int, mined: cluster.Foun
     if height < canonical.miner.tree.root.height:
         return "pruned: only nodes that have left still store it", "dim"
     if canonical.holds(block_id, height):
-        return f"canonical, {plural(canonical.tip.height - height + 1, 'confirmation')}", "good"
+        return f"canonical, {plural(count_confirmations(height, canonical.tip.height), 'confirmation')}", "good"
     return "stale: not on the canonical chain", "dim"
 
 

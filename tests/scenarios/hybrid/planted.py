@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from scenarios.hybrid.protocol.casper import CheckpointLink, Vote
+from scenarios.hybrid.protocol.fork_choice import CheckpointFirst
 from scenarios.hybrid.protocol.gadget import GadgetNode
 from scenarios.hybrid.protocol.statements import GetStatements
 from scenarios.pow.protocol.chain import BlockRecord
+from scenarios.pow.protocol.fork_choice import ForkChoice
 from tests.support.planted import without
 
 
@@ -21,10 +23,16 @@ class ForgetsTheTally(GadgetNode):
     durable = without(GadgetNode, "tally")
 
 
+class WithoutLighterBranches(CheckpointFirst, frozen=True):
+    fetches_lighter = False
+
+
 class IgnoresLighterBranches(GadgetNode):
     """blocks of a branch with less work are never fetched, though it may be the justified one"""
 
-    fetches_lighter = False
+    @property
+    def fork_choice(self) -> ForkChoice:
+        return WithoutLighterBranches(self.params)
 
 
 class VotesAgain(GadgetNode):
@@ -44,11 +52,16 @@ class HalfIsEnough(GadgetNode):
         return self.slasher.check_vote(statement)
 
 
+class WithoutPriority(ForkChoice, frozen=True):
+    fetches_lighter = True
+
+
 class FollowsWork(GadgetNode):
     """the most work wins, whatever is justified"""
 
-    def fork_choice_key(self, record: BlockRecord) -> tuple[int, int]:
-        return 0, record.work
+    @property
+    def fork_choice(self) -> ForkChoice:
+        return WithoutPriority(self.params)
 
 
 class SendsVotesOnce(GadgetNode):

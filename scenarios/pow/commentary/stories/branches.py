@@ -11,6 +11,7 @@ from engine.base.plural import plural
 from engine.protocols.ledger import Transfer
 from engine.views.memoize import memoize
 from scenarios.pow.protocol.chain import BlockRecord
+from scenarios.pow.protocol.confirmations import count_confirmations
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster, counters
 from scenarios.pow.queries.run import PowRun
@@ -45,7 +46,7 @@ class Branch(NamedTuple):
     def confirmations(self, payment: str) -> int:
         """Return the confirmations of the transfer with the id `payment`, or 0 if the branch lacks it."""
         block = self.block_with(payment)
-        return self.tip.height - block.height + 1 if block else 0
+        return count_confirmations(block.height, self.tip.height) if block else 0
 
     def transfers(self) -> list[Transfer]:
         """Return the transfers in its blocks, oldest first."""
@@ -93,10 +94,10 @@ def descendants(sim: PowRun, root: BlockRecord) -> dict[bytes, BlockRecord]:
 
 
 def best_tip(sim: PowRun, records: Iterable[BlockRecord]) -> BlockRecord:
-    """Return the one of `records` with the most work. In a tie, that is the tip of most running miners."""
-    candidates = list(records)
-    most = max([record.work for record in candidates])
-    best = list({record.id: record for record in candidates if record.work == most}.values())
+    """Return the one of `records` that ranks highest. Of several, that is the tip of most running miners."""
+    candidates, rank = list(records), sim.params.fork_choice.rank
+    highest = max(map(rank, candidates))
+    best = list({record.id: record for record in candidates if rank(record) == highest}.values())
     if len(best) == 1:
         return best[0]
     tips = [node.tree.tip.id for node in cluster.running_miners(sim)]

@@ -15,6 +15,7 @@ from scenarios.pow.commentary.stories.base import MiningStory, unless_violated
 from scenarios.pow.commentary.stories.branches import Branches, best_tip, branches_to, descendants, mined_records
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import BlockRecord
+from scenarios.pow.protocol.confirmations import DEFINITION, count_confirmations
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
@@ -148,8 +149,7 @@ class DoubleSpend(MiningStory):
         if shipped := self._about_payment(notes.Shipped):
             count = plural(shipped.data.confirmations, "confirmation")
             return StoryStop(
-                f"{merchant} ships the goods after {count} of the payment. A confirmation is the payment's block "
-                "or a later one, on the merchant's own chain.",
+                f"{merchant} ships the goods after {count} of the payment. {DEFINITION}, on the merchant's own chain.",
                 f"{merchant} ships the goods after {count} of the payment.",
                 shipped,
             )
@@ -174,8 +174,9 @@ class DoubleSpend(MiningStory):
         if self._is_published():
             has_waited = self.first(notes.DoubleSpendWins, lambda note: note.agent == self.attacker)
             reason = f"saw {plural(self.confirmations, 'confirmation')}" if has_waited else "was made honest"
+            more = sim.params.fork_choice.words.more
             return StoryStop(
-                f"{attacker} {reason} while its private branch had more work, so it published that{score}{since}.",
+                f"{attacker} {reason} while its private branch had {more}, so it published that{score}{since}.",
                 f"{attacker} published its private branch{score}.",
                 tone="warn",
             )
@@ -203,10 +204,11 @@ class DoubleSpend(MiningStory):
                 "The attack fails: the public branch wins, so the payment stands.",
                 tone="good",
             )
+        words = sim.params.fork_choice.words
         return StoryStop(
-            f"The miners follow the most work, so they switched to the branch of {self.attacker_name}. The payment is "
-            f"reverted, and {self.attacker_name} has both the coins and the goods.",
-            "The miners switch to the branch with more work. The payment is reverted.",
+            f"The miners follow the {words.most}, so they switched to the branch of {self.attacker_name}. The payment "
+            f"is reverted, and {self.attacker_name} has both the coins and the goods.",
+            f"The miners switch to the branch with {words.more}. The payment is reverted.",
             fraud,
             "bad",
         )
@@ -265,7 +267,7 @@ class DoubleSpend(MiningStory):
         if is_reverted:
             state, brief = "REVERTED" + ", but the goods are gone" * is_shipped, "REVERTED"
         else:
-            count = merchant.tree.tip.height - block.height + 1 if merchant.tree.is_active(block) else 0
+            count = count_confirmations(block.height, merchant.tree.tip.height) if merchant.tree.is_active(block) else 0
             seen = plural(count, "confirmation")
             state, brief = f"it sees {seen}" + ", GOODS SHIPPED" * is_shipped, "GOODS SHIPPED" if is_shipped else seen
         paid = f"{AMOUNT} to the merchant"

@@ -106,9 +106,9 @@ class Partition(_TwoSides):
         branches = self.branches
         if not branches or not all(one.blocks and found_at(sim, one.tip) >= self.start for one in branches):
             return None
-        height = branches[0].base.height
+        height, most = branches[0].base.height, sim.params.fork_choice.words.most
         return StoryStop(
-            f"The chain forks after block #{height}. Each miner extends the branch with the most work that it knows, "
+            f"The chain forks after block #{height}. Each miner extends the branch with the {most} that it knows, "
             "and knows only that of its own side.",
             f"The chain forks after #{height}: each side extends the only branch it knows.",
         )
@@ -172,7 +172,7 @@ class Partition(_TwoSides):
 
 
 class Heal(_TwoSides):
-    """The side with less work reverts its branch, and the payment in that branch is mined again."""
+    """The side that loses the fork choice reverts its branch, and the payment in that branch is mined again."""
 
     def __init__(self, sim: PowRun, sides: Sides, previous: Story | None) -> None:
         super().__init__(sim, sides)
@@ -198,7 +198,7 @@ class Heal(_TwoSides):
         lengths = f"{first.length} against {len(second.blocks)}"
         return StoryStop(
             f"The network is healed, and the fork now has {lengths}. A miner keeps extending its own branch until a "
-            "peer announces and sends it one with more work.",
+            f"peer announces and sends it one with {sim.params.fork_choice.winning}.",
             f"Healed: {lengths}. Miners must first fetch the other branch.",
         )
 
@@ -235,17 +235,22 @@ class Heal(_TwoSides):
         if all(is_followed):
             return None
         self.loser = is_followed.index(False)
-        self.reverted = lost = (self._branches(sim) or self.at_heal)[self.loser]
+        branches = self._branches(sim) or self.at_heal
+        self.reverted = lost = branches[self.loser]
         payment = self.payments[self.loser]
         if payment and not lost.block_with(payment.id):
             payment = self.payments[self.loser] = None
         effect = f"{lost.length} and the ${payment.amount} payment" if payment else lost.length
         growth = lost.tip.height - self.at_heal[self.loser].tip.height
         grew = f"grew by {plural(growth, 'block')} after the heal, but " if growth > 0 else ""
+        rule = sim.params.fork_choice
+        verdict, loser = f"has {rule.words.less}", f"with {rule.words.less}"
+        if rule.is_tie(branches[0].tip, branches[1].tip) and not rule.keeps_first_in_tie:
+            verdict, loser = "lost the tie-break", "that lost the tie"
         return StoryStop(
-            f"The branch of {self.names[self.loser]} {grew}has less work, so its miners left it. "
+            f"The branch of {self.names[self.loser]} {grew}{verdict}, so its miners left it. "
             f"The switch, a reorg, reverts {effect}.",
-            f"The branch with less work loses {effect}.",
+            f"The branch {loser} loses {effect}.",
             tone="warn",
         )
 

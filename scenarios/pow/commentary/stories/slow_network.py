@@ -69,7 +69,7 @@ class SlowNetwork(MiningStory):
 
 
 class RestoredNetwork(MiningStory):
-    """The miners hear of the branch with the most work, and all switch to it."""
+    """The miners hear of the best branch, and all switch to it."""
 
     def __init__(self, sim: PowRun, fault: FaultSpan) -> None:
         super().__init__(sim)
@@ -78,10 +78,11 @@ class RestoredNetwork(MiningStory):
     def open(self, sim: PowRun) -> StoryStop:
         count = len(competing_trees(sim))
         branches = f"{count} branches" if count > 1 else "one branch"
+        rule = sim.params.fork_choice
         return StoryStop(
             f"The delay is removed, and the miners follow {branches}. Each miner switches as soon as it receives a "
-            "branch with more work.",
-            f"The delay is removed. The miners follow {branches}; most work wins.",
+            f"branch with {rule.winning}.",
+            f"The delay is removed. The miners follow {branches}; {rule.words.most} wins.",
         )
 
     def restate(self, sim: PowRun) -> StoryStop | None:

@@ -78,14 +78,14 @@ def _explain_double_spend(evidence: PowEvidence, node: Miner, attack: faults.Dou
     lead = node.tree.tip.height - node.visible_tip().height
     score = f"{plural(abs(lead), 'block')} {'ahead' if lead > 0 else 'behind'}" if lead else "tied"
     race = f"It is {score}, and sees {plural(confirmations, 'confirmation')}."
-    yield by_rule(publication_rule(node.name, attack.confirmations), race)
+    yield by_rule(publication_rule(node, attack.confirmations), race)
     yield by_rule(endurance_rule(node, attack.confirmations))
 
 
-def publication_rule(attacker: str, confirmations: int) -> str:
+def publication_rule(attacker: Miner, confirmations: int) -> str:
     """Return the rule by which a double spender publishes its branch."""
     return (
-        f"{attacker} publishes its branch when that has more work and the payment has "
+        f"{attacker.name} publishes its branch when that has {attacker.fork_choice.words.more} and the payment has "
         f"{plural(confirmations, 'confirmation')}."
     )
 

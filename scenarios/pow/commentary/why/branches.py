@@ -24,7 +24,6 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.pow.queries.run import PowEvidence
 
-WORK_RULE = "A node follows the branch with the most work among the blocks that it has."
 BUILD_RULE = "A miner builds on the best block that it has."
 
 
@@ -32,7 +31,7 @@ def explain_fork(evidence: PowEvidence, trees: Sequence[BlockTree]) -> Points:
     """Yield why the competing branches of `trees` have not merged."""
     sim = evidence.sim
     nodes = [node for node in running_miners(sim) if any(node.tree is tree for tree in trees)]
-    leader, *rivals = nodes = sorted(nodes, key=lambda node: -node.tree.tip.work)
+    leader, *rivals = nodes = sorted(nodes, key=lambda node: node.fork_choice.rank(node.tree.tip), reverse=True)
     side_of = {agent: side[0] for side in partition_sides(sim) for agent in side}
     if cut_off := [rival for rival in rivals if side_of.get(rival.id) != side_of.get(leader.id)]:
         yield from describe_sides(evidence, [leader.id, cut_off[0].id])
@@ -53,22 +52,23 @@ def explain_fork(evidence: PowEvidence, trees: Sequence[BlockTree]) -> Points:
 
 
 def describe_lag(node: Miner, tree: BlockTree, tip: BlockRecord) -> Statement:
-    """Compare the branch of `node` with that of `tip` in `tree`, which has at least as much work."""
-    own, other = node.tree.tip, short_id(tip.id)
-    if own.work == tip.work:
+    """Compare the branch of `node` with that of `tip` in `tree`, which ranks at least as high."""
+    rule, own, other = node.fork_choice, node.tree.tip, short_id(tip.id)
+    if rule.rank(own) == rule.rank(tip):
         had_own_first = node.arrivals.get(own.id, 0) <= node.arrivals.get(tip.id, NEVER)
         return by_rule(
-            "In a tie, a node keeps the branch that it had first." if had_own_first else "",
-            f"{node.name} stays on {short_id(own.id)}, which has as much work as {other}.",
+            rule.describe_tie() if had_own_first == rule.keeps_first_in_tie else "",
+            f"{node.name} stays on {short_id(own.id)}, which has {rule.words.as_much} as {other}.",
         )
     first = first_missing_block(node, tree, tip)
     position = f"{node.name} is at height {own.height:,}{'' if tree.is_active(own) else ' on another branch'}"
     if first is None:
         return Statement(f"{position}, although it has {other} (height {tip.height:,}).")
+    reason = rule.describe_tie() if rule.is_tie(own, tip) else rule.describe()
     if first.id == tip.id:
-        return by_rule(WORK_RULE, f"{position}, and lacks {other} (height {tip.height:,}).")
+        return by_rule(reason, f"{position}, and lacks {other} (height {tip.height:,}).")
     blocks = f"{short_id(first.id)} (height {first.height:,}), which leads to {other} (height {tip.height:,})"
-    return by_rule(WORK_RULE, f"{position}, and lacks {blocks}.")
+    return by_rule(reason, f"{position}, and lacks {blocks}.")
 
 
 def first_missing_block(node: Miner, tree: BlockTree, tip: BlockRecord) -> BlockRecord | None:
@@ -79,7 +79,7 @@ def first_missing_block(node: Miner, tree: BlockTree, tip: BlockRecord) -> Block
 
 def explain_lag(evidence: PowEvidence, node: Miner, tree: BlockTree, tip: BlockRecord) -> Points:
     """Yield how a tie has begun, or else why `node` lacks a block of the better branch."""
-    if tip.work == node.tree.tip.work:
+    if node.fork_choice.rank(tip) == node.fork_choice.rank(node.tree.tip):
         height = fork_height_of([node.tree, tree]) + 1
         yield from _explain_split(evidence, node.tree.block_at(height), tree.block_at(height))
     elif block := first_missing_block(node, tree, tip):
@@ -110,17 +110,17 @@ def describe_origin(evidence: PowEvidence, block: BlockRecord, time: int) -> str
 
 def explain_reorg(evidence: PowEvidence, node: Miner, reorg: PastReorg) -> Points:
     """Yield why `node` has switched its branch in `reorg`, and why it had followed the other one."""
-    sim, tree = evidence.sim, node.tree
+    sim, tree, rule = evidence.sim, node.tree, node.fork_choice
     if reorg.left not in tree.records or reorg.joined not in tree.records:
         return
     left, joined = tree.records[reorg.left], tree.records[reorg.joined]
     height = left.height - reorg.depth
-    if joined.work <= left.work:
+    if not rule.outweighs(joined, left):
         yield _describe_switch_without_gain(evidence, node, left, joined, reorg.time)
         return
-    easier = "" if joined.height > left.height else " with less work"
+    easier = "" if joined.height > left.height else f" with {rule.words.less}"
     yield by_rule(
-        "A node switches to a branch that has more work.",
+        f"A node switches to a branch that has {rule.words.more}.",
         f"At {format_moment(reorg.time)}, {node.name} switched to the branch of {short_id(joined.id)}, which had "
         f"{plural(joined.height - height, 'block')} since height {height:,}. Its own had {reorg.depth:,}{easier}.",
     )
@@ -137,21 +137,26 @@ def explain_reorg(evidence: PowEvidence, node: Miner, reorg: PastReorg) -> Point
 def _describe_switch_without_gain(
     evidence: PowEvidence, node: Miner, left: BlockRecord, joined: BlockRecord, time: int
 ) -> Statement:
-    """Say why `node` has switched at `time` (µs) from `left` to `joined`, which has no more work."""
+    """Say why `node` has switched at `time` (µs) from `left` to `joined`, which does not outweigh it."""
+    rule, words = node.fork_choice, node.fork_choice.words
     if has_ended_attack(evidence, node.id, time):
-        rule = "An attacker that turns honest keeps its branch only if it has more work."
-        return by_rule(rule, f"The branch of {node.name} had no more work than the public one.")
+        return by_rule(
+            f"An attacker that turns honest keeps its branch only if it has {words.more}.",
+            f"The branch of {node.name} had no {words.more} than the public one.",
+        )
     finder, gamma = evidence.sim.agents[joined.body.miner], evidence.sim.params.gamma
     attacks = faults_of(evidence, finder.id, time, FaultKind.BYZANTINE)
     was_selfish = any(span.value == "selfish" and span.start.time <= time for span in attacks)
-    if gamma and was_selfish and joined.work == left.work and node.arrivals.get(joined.id) == time:
+    is_tie, has_won_tie = rule.is_tie(joined, left), rule.beats(joined, left)
+    if gamma and was_selfish and is_tie and not has_won_tie and node.arrivals.get(joined.id) == time:
         return by_rule(
             f"In a tie, a node switches to a selfish miner's block with the probability gamma={gamma:g}.",
             f"{node.name} switched to {short_id(joined.id)} of {finder.name}.",
         )
-    return Statement(
+    return by_rule(
+        rule.describe_tie() if has_won_tie else "",
         f"At {format_moment(time)}, {node.name} switched from {short_id(left.id)} to {short_id(joined.id)}, which had "
-        f"{'as much' if joined.work == left.work else 'less'} work."
+        f"{words.as_much if is_tie else words.less}.",
     )
 
 

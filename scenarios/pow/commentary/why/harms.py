@@ -146,7 +146,7 @@ def _describe_stale_blocks(evidence: PowEvidence, period: HarmPeriod) -> Iterato
     start, blocks = delays.blocks_between(evidence.sim, period.start, period.end)
     if wasted := sum([not chain.holds(block.id, block.height) for block in blocks]):
         yield by_rule(
-            "Only the branch with the most work counts.",
+            f"Only the branch with the {evidence.sim.params.fork_choice.words.most} counts.",
             f"It lacks {wasted:,} of the {plural(len(blocks), 'block')} found from {format_moment(start)} to "
             f"{format_moment(period.end)}.",
         )

@@ -76,7 +76,7 @@ def describe_sides(evidence: PowEvidence, agents: Collection[int] = ()) -> Itera
     rule = PARTITION_RULE
     if any(cut.one_way for cut in sim.network.cuts):
         rule = "A download needs both directions, so no block crosses the one-way partition."
-    trees = [max([miner(sim, agent) for agent in side], key=_public_work).tree for side in sides]
+    trees = [max([miner(sim, agent) for agent in side], key=_public_rank).tree for side in sides]
     height = fork_height_of(competing_trees(sim) if len(competing_trees(sim)) > 1 else trees)
     names, shares = [sim.names[side[0]] for side in sides], [format_share(sim, side) for side in sides]
     lengths = [max(0, tree.tip.height - height) for tree in trees]
@@ -87,5 +87,5 @@ def describe_sides(evidence: PowEvidence, agents: Collection[int] = ()) -> Itera
     yield by_rule(rule, branches if any(lengths) else "")
 
 
-def _public_work(node: Miner) -> tuple[bool, int]:
-    return node.public_tip is None, node.tree.tip.work
+def _public_rank(node: Miner) -> tuple[bool, tuple[int, int]]:
+    return node.public_tip is None, node.fork_choice.rank(node.tree.tip)

@@ -15,7 +15,8 @@ from scenarios.pow.commentary.why import attacks, branches, hash_power
 from scenarios.pow.commentary.why.delays import ECLIPSE_RULE, announcement_rule, explain_delay
 from scenarios.pow.commentary.why.hash_power import format_share
 from scenarios.pow.protocol import notes
-from scenarios.pow.protocol.chain import MAX_RETARGET_FACTOR, BlockRecord, expected_hashes, short_id
+from scenarios.pow.protocol.chain import BlockRecord, expected_hashes, short_id
+from scenarios.pow.protocol.confirmations import describe_confirmation
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries.cluster import miner, running_miners
 
@@ -83,12 +84,9 @@ def _reorg(evidence: PowEvidence, noted: Noted[notes.Reorg]) -> Points:
 def _retarget(evidence: PowEvidence, noted: Noted[notes.Retarget]) -> Points:
     node = miner(evidence.sim, noted.agent)
     block = _latest_block(node)
-    period, took = node.rules.retarget, block.body.header.time - node.tree.records[block.parent].anchor
-    timed = "all but the first" if node.rules.minus_one else "they"
+    took = node.rules.measure_period(node.tree.records[block.parent], block.body.header)
     yield by_rule(
-        f"Every {plural(period, 'block')}, the difficulty adjusts so that {timed} take "
-        f"{brief_duration(period * node.rules.interval)}, by a factor of at most {MAX_RETARGET_FACTOR}.",
-        f"By their timestamps, the last period took {brief_duration(max(0, took))}.",
+        node.rules.describe_retarget(), f"By their timestamps, the last period took {brief_duration(max(0, took))}."
     )
 
 
@@ -112,7 +110,9 @@ def _revealed(evidence: PowEvidence, noted: Noted[notes.Revealed]) -> Points:
     if wins:
         yield wins[-1]
     elif branches.has_ended_attack(evidence, node.id, noted.time):
-        yield by_rule("When an attack ends, its miner publishes a private branch that has more work.")
+        yield by_rule(
+            f"When an attack ends, its miner publishes a private branch that has {node.fork_choice.words.more}."
+        )
     elif not isinstance(node.strategy, faults.Selfish):
         yield progress
     elif node.hidden:
@@ -120,7 +120,7 @@ def _revealed(evidence: PowEvidence, noted: Noted[notes.Revealed]) -> Points:
             "While a selfish miner is well ahead, it answers each public block with a rival, and keeps its lead.",
             f"{node.name} kept {plural(len(node.hidden), 'block')} private at {format_moment(noted.time)}.",
         )
-    elif _has_rival(node, noted.data.height):
+    elif _has_stale_block(node, noted.data.height):
         yield by_rule(
             "When the others catch up with a selfish miner, it publishes its branch and starts a race.",
             f"They reached height {noted.data.height:,}, and {node.name} learned of it at {format_moment(noted.time)}.",
@@ -137,24 +137,18 @@ def _has_stale_block(node: Miner, height: int) -> bool:
     return any(block.height == height and not node.tree.is_active(block) for block in node.tree.records.values())
 
 
-def _has_rival(node: Miner, height: int) -> bool:
-    """Return whether the public tip that `node` knows is another miner's block at `height`."""
-    public = node.visible_tip()
-    return public.height >= height and public.id != node.tree.tip.id
-
-
 def _double_spend(evidence: PowEvidence, noted: Noted[notes.DoubleSpend]) -> Points:
     node = miner(evidence.sim, noted.agent)
     yield by_rule(attacks.PRIVATE_BRANCH_RULE)
-    yield by_rule(attacks.publication_rule(node.name, noted.data.confirmations))
+    yield by_rule(attacks.publication_rule(node, noted.data.confirmations))
     yield by_rule(attacks.endurance_rule(node, noted.data.confirmations))
 
 
 def _double_spend_wins(evidence: PowEvidence, noted: Noted[notes.DoubleSpendWins]) -> Points:
     sim, race, start = evidence.sim, noted.data, _start_of_attempt(evidence, noted)
-    name = sim.names[noted.agent]
+    node = miner(sim, noted.agent)
     yield by_rule(
-        attacks.publication_rule(name, start.data.confirmations) if start else attacks.PRIVATE_BRANCH_RULE,
+        attacks.publication_rule(node, start.data.confirmations) if start else attacks.PRIVATE_BRANCH_RULE,
         f"With {format_share(sim, [noted.agent])} of the hash power, it had {plural(race.blocks, 'block')} against "
         f"{race.against:,} at {format_moment(noted.time)}.",
     )
@@ -188,7 +182,7 @@ def _defrauded(evidence: PowEvidence, noted: Noted[notes.Defrauded]) -> Points:
     for one in shipments[-1:]:
         shipped = f"shipped at {format_moment(one.time)}, after {plural(one.data.confirmations, 'confirmation')}"
     yield by_rule(
-        "A node follows the most work, even if that reverts a confirmed payment.",
+        f"A node follows the {evidence.sim.params.fork_choice.words.most}, even if that reverts a confirmed payment.",
         f"{name} {shipped}. At {format_moment(noted.time)}, it switched to a branch without the payment.",
     )
     yield from [one for one in evidence.notes(notes.DoubleSpendWins) if one.data.payment == fraud.payment][-1:]
@@ -212,11 +206,8 @@ def _hashpower(evidence: PowEvidence, noted: Noted[notes.Hashpower]) -> Points:
 
 
 def _pays(evidence: PowEvidence, noted: Noted[notes.Pays]) -> Points:
-    confirmations = plural(evidence.sim.params.confirmations, "block")
-    yield by_rule(
-        "A payment waits in the mempools until a miner includes it in a block. It counts as confirmed after "
-        f"{confirmations}, counting that one."
-    )
+    confirmation = describe_confirmation(evidence.sim.params.confirmations)
+    yield by_rule(f"A payment waits in the mempools until a miner includes it in a block. {confirmation}")
 
 
 RULES: Mapping[type[Note], Rule] = {

@@ -155,9 +155,9 @@ def test_a_reply_counts_only_up_to_its_first_invalid_header(defect: str, monkeyp
     assert receive(node, PEER, Headers((first.body.header, invalid, second.body.header))) == [GetData((first.id,))]
 
 
-def test_a_node_that_fetches_lighter_branches_downloads_one() -> None:
+def test_a_node_that_fetches_lighter_branches_downloads_one(monkeypatch) -> None:
     node = idle_miner()
-    node.fetches_lighter = True
+    monkeypatch.setattr(type(node.fork_choice), "fetches_lighter", True)
     rival = child_of(node, node.tree.tip, miner=2)
     receive_blocks(node, child_of(node, node.tree.tip))
     assert receive(node, PEER, headers_of([rival])) == [GetData((rival.id,))]

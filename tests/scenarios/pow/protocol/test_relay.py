@@ -25,6 +25,7 @@ from scenarios.pow.protocol.chain import (
 from scenarios.pow.protocol.headers import MAX_ORPHANS, PendingHeaders
 from scenarios.pow.protocol.messages import GetData, GetHeaders, Headers, Inv, NotFound
 from scenarios.pow.protocol.miner import Miner
+from scenarios.pow.protocol.params import DEFAULT_FORK_CHOICE
 from scenarios.pow.queries.cluster import miners
 from tests.scenarios.pow.support import (
     PEER,
@@ -54,7 +55,7 @@ def test_abandoning_a_header_removes_its_descendants() -> None:
     assert ahead.has_child(b"\x01") and not ahead.has_child(b"\x02")
     assert sorted(ahead.remove_with_descendants(b"\x03")) == [b"\x03", b"\x04"]
     assert len(ahead) == 3 and ahead.remove_with_descendants(b"\x09") == []
-    best = ahead.most_work_header()
+    best = ahead.best_header(DEFAULT_FORK_CHOICE)
     assert best is not None and best.id == b"\x05"
 
 
