@@ -196,9 +196,11 @@ class Heal(_TwoSides):
             return StoryStop("The network is healed before the chain has forked.")
         first, second = self._branches(sim) or self.at_heal
         lengths = f"{first.length} against {len(second.blocks)}"
+        rule = sim.params.fork_choice
+        better = f"one with {rule.words.more}" if rule.keeps_first_in_tie else "a better one"
         return StoryStop(
             f"The network is healed, and the fork now has {lengths}. A miner keeps extending its own branch until a "
-            f"peer announces and sends it one with {sim.params.fork_choice.winning}.",
+            f"peer announces and sends it {better}.",
             f"Healed: {lengths}. Miners must first fetch the other branch.",
         )
 
