@@ -14,13 +14,12 @@ from engine.declarations.work import LONGEST_EXPONENTIAL, Harm, Work
 from engine.protocols.sequences import Numbers
 from engine.runtime.observers.invariants import NOT_CHECKED
 from engine.runtime.trace.trace import Noted
-from scenarios.scaling.checks import metrics
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.protocol.client import Client
-from scenarios.scaling.protocol.coordinator import Coordinator
+from scenarios.scaling.protocol.manager.coordinator import Coordinator
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.worker import Worker
-from scenarios.scaling.queries import cluster
+from scenarios.scaling.queries import cluster, task_times
 from scenarios.scaling.queries.run import ScalingRun
 
 MAX_SUBMISSION_DELAY = 10 * SECOND  # far more than a slow clock can explain
@@ -43,7 +42,7 @@ def measure_work(sim: ScalingRun) -> Work:
         Harm(*SHED_TASKS, cluster.coordinator(sim).shed),
         Harm(*TIMEOUTS, sim.meters.value("timed-out")),
     )
-    verb, done = "completed", metrics.count_done(sim)
+    verb, done = "completed", task_times.count_done(sim)
     if sim.params.has_client_timeout:
         verb, done = "completed in time", sim.meters.value("succeeded")
     return Work("task", verb, done, waiting, gap, harms, delay="latency", open_arrivals=cluster.open_arrivals)
@@ -155,7 +154,7 @@ def _missing_tasks(sim: ScalingRun) -> str:
     """Describe any difference between the tasks that have arrived and those that are accounted for."""
     arrived, coordinator = cluster.clients(sim).arrived, cluster.coordinator(sim)
     at_clients = cluster.count_unaccepted(sim)
-    ended = metrics.count_done(sim) + sim.meters.value("dead-letter") + coordinator.shed
+    ended = task_times.count_done(sim) + sim.meters.value("dead-letter") + coordinator.shed
     if (accounted := ended + len(coordinator.open) + at_clients) != arrived:
         return f"{arrived} tasks arrived, but {accounted} are accounted for"
     known = len(coordinator.accepted) + at_clients

@@ -8,8 +8,8 @@ from typing import cast
 from engine.base.duration import SECOND
 from engine.views.memoize import memoize
 from scenarios.scaling.protocol.client import Client
-from scenarios.scaling.protocol.coordinator import Coordinator
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.manager.agent import Manager
+from scenarios.scaling.protocol.manager.coordinator import Coordinator
 from scenarios.scaling.protocol.messages import COORDINATOR, NO_WORKER
 from scenarios.scaling.protocol.records import WorkerRecord
 from scenarios.scaling.protocol.worker import Worker

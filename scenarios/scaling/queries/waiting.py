@@ -8,7 +8,7 @@ from engine.base.duration import ceil_div
 from engine.base.viewdata.main_view import Countdown, Wait
 from engine.views.parts.countdowns import deadline_countdown, soonest, timer_countdown
 from scenarios.common.silence import is_silent
-from scenarios.scaling.protocol.manager import Manager, overdue_limit
+from scenarios.scaling.protocol.manager.agent import Manager, overdue_limit
 from scenarios.scaling.protocol.records import WorkerRecord
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun

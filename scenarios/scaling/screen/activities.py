@@ -12,7 +12,7 @@ from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.formatting import format_decimal
 from scenarios.common.activities import is_separated
 from scenarios.scaling.protocol.client import Client
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.notes import format_tenths
 from scenarios.scaling.protocol.records import NOTABLE_PACE, WorkerRecord

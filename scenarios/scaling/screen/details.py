@@ -10,7 +10,7 @@ from engine.base.viewdata.main_view import Words
 from engine.views.stopped import stopped_state
 from scenarios.common.traces import PRIORITIES
 from scenarios.scaling.protocol import notes
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.notes import format_tenths
 from scenarios.scaling.protocol.records import Task
 from scenarios.scaling.protocol.worker import Worker

@@ -29,15 +29,14 @@ from engine.declarations.agent import Agent
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.parts.lifelines import TimelineSamples, lifelines, samples_since, with_faults
 from engine.views.rows import row_of
-from scenarios.scaling.checks import metrics
 from scenarios.scaling.commentary.stories.load import SpikeStory, can_shed, shedding_threshold
-from scenarios.scaling.protocol.adaptive import AdaptiveRouting
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.manager.adaptive import AdaptiveRouting
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR, PRIORITY_NAMES
 from scenarios.scaling.protocol.notes import format_tenths
 from scenarios.scaling.protocol.records import WorkerRecord
 from scenarios.scaling.protocol.worker import Worker
-from scenarios.scaling.queries import arrivals, cluster, waiting
+from scenarios.scaling.queries import arrivals, cluster, task_times, waiting
 from scenarios.scaling.queries.run import ScalingRun
 from scenarios.scaling.screen import subject
 from scenarios.scaling.screen.worker_status import running_status, suspicion_level, worker_status
@@ -119,7 +118,7 @@ def agent_row(sim: ScalingRun, agent: Agent) -> AgentRow:
     if not (agent.degraded or agent.has_central_queue):  # the rows of its workers or leads show their queues
         waiting = agent.waiting
         state = f"{waiting} queued" if waiting else "routing"
-    done = metrics.count_done(sim) if agent.id == COORDINATOR else 0
+    done = task_times.count_done(sim) if agent.id == COORDINATOR else 0
     tone: Tone = "warn" if agent.degraded else "accent"
     category = "queued" if waiting and not agent.degraded else state
     row = row_of(sim, agent, state, {"tasks": len(agent.open), "done": done or ""}, tone=tone, category=category)

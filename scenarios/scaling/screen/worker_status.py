@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from engine.base.tone import Health, Tone
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.notes import format_tenths
 from scenarios.scaling.protocol.records import WorkerRecord
 from scenarios.scaling.protocol.worker import Worker

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from scenarios.scaling.protocol import messages
 from scenarios.scaling.protocol.client import Client
-from scenarios.scaling.protocol.coordinator import Coordinator
+from scenarios.scaling.protocol.manager.coordinator import Coordinator
 from scenarios.scaling.protocol.records import Task, WorkerRecord
 from scenarios.scaling.protocol.worker import Worker
 from tests.support.planted import without

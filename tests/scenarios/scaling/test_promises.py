@@ -4,7 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from scenarios.scaling.protocol.client import Client
-from scenarios.scaling.protocol.coordinator import Coordinator
+from scenarios.scaling.protocol.manager.coordinator import Coordinator
 from tests.support.planted import Planted, assert_violates
 
 pytestmark = pytest.mark.integration

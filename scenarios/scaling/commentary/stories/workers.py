@@ -15,7 +15,7 @@ from scenarios.common.planned_story import fitting_brief, fitting_text
 from scenarios.scaling.checks.faults import SLOWDOWN
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool
 from scenarios.scaling.protocol import notes
-from scenarios.scaling.protocol.manager import MAX_OVERDUE_STREAK
+from scenarios.scaling.protocol.manager.agent import MAX_OVERDUE_STREAK
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun

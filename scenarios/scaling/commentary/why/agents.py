@@ -15,7 +15,7 @@ from scenarios.scaling.commentary.why import autoscaler, health, load, obstacles
 from scenarios.scaling.commentary.why.names import manager_name
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.client import Client
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster

@@ -8,9 +8,9 @@ from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.scaling.checks.faults import RESULT_COPIES
 from scenarios.scaling.commentary.why import autoscaler, health, tasks
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.autoscaler.sizer import mean_utilization, utilization_reports
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
-from scenarios.scaling.protocol.sizing import mean_utilization, utilization_reports
 from scenarios.scaling.protocol.worker import Worker
 
 if TYPE_CHECKING:

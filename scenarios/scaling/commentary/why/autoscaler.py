@@ -15,9 +15,9 @@ from scenarios.common.reason_facts import clock_moment, faults_of, latest_note
 from scenarios.scaling.commentary.why import load, obstacles
 from scenarios.scaling.commentary.why.names import manager_name
 from scenarios.scaling.protocol import notes
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.autoscaler.policies import TOLERANCE
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
-from scenarios.scaling.protocol.policies import TOLERANCE
 from scenarios.scaling.queries import waiting
 
 if TYPE_CHECKING:

@@ -19,7 +19,7 @@ from scenarios.scaling.checks.invariants import DEAD_LETTERS, SHED_TASKS, TIMEOU
 from scenarios.scaling.commentary.why import agents, attacks, autoscaler, health, load, obstacles, status, tasks
 from scenarios.scaling.commentary.why.names import manager_name
 from scenarios.scaling.protocol import messages, notes
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster

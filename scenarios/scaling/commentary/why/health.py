@@ -23,7 +23,13 @@ from scenarios.common.reason_facts import (
 from scenarios.scaling.commentary.why import autoscaler, tasks
 from scenarios.scaling.commentary.why.names import manager_name
 from scenarios.scaling.protocol import messages, notes
-from scenarios.scaling.protocol.manager import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK, MIN_RESULTS, Manager, overdue_limit
+from scenarios.scaling.protocol.manager.agent import (
+    MAX_DEATH_STREAK,
+    MAX_OVERDUE_STREAK,
+    MIN_RESULTS,
+    Manager,
+    overdue_limit,
+)
 from scenarios.scaling.protocol.records import LASTING_SAMPLES
 
 if TYPE_CHECKING:

@@ -10,8 +10,8 @@ from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.reason_facts import latest_note
 from scenarios.scaling.protocol import messages, notes
-from scenarios.scaling.protocol.coordinator import SHED_NORMAL_FACTOR
-from scenarios.scaling.protocol.manager import RECOVERY_SHARE, Manager
+from scenarios.scaling.protocol.manager.agent import RECOVERY_SHARE, Manager
+from scenarios.scaling.protocol.manager.coordinator import SHED_NORMAL_FACTOR
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.screen.views import SPIKE_FACTOR
 

@@ -22,7 +22,7 @@ from scenarios.scaling.queries import cluster
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.scaling.commentary.why.obstacles import ScaleUpObstacle
-    from scenarios.scaling.protocol.manager import Manager
+    from scenarios.scaling.protocol.manager.agent import Manager
     from scenarios.scaling.protocol.records import WorkerRecord
     from scenarios.scaling.queries.run import ScalingEvidence
 

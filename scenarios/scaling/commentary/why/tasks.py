@@ -15,7 +15,7 @@ from scenarios.common.reason_facts import faults_of, is_disturbed, is_over, late
 from scenarios.scaling.checks.faults import SLOWDOWN
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.client import resend_timeout
-from scenarios.scaling.protocol.manager import Manager, overdue_limit
+from scenarios.scaling.protocol.manager.agent import Manager, overdue_limit
 from scenarios.scaling.queries import cluster
 
 if TYPE_CHECKING:

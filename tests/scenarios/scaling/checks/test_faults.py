@@ -12,7 +12,7 @@ from engine.declarations.params import read_params
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.scaling.protocol.coordinator import Coordinator
+from scenarios.scaling.protocol.manager.coordinator import Coordinator
 from scenarios.scaling.protocol.messages import Result
 from scenarios.scaling.protocol.notes import Done
 from scenarios.scaling.protocol.params import ScalingParams

@@ -19,7 +19,13 @@ from scenarios.scaling.checks.theory import (
     squared_variation,
     wait_percentile,
 )
-from scenarios.scaling.protocol.policies import Autoscaler, RatePolicy, ScalingBehaviour, Stabiliser, desired_size
+from scenarios.scaling.protocol.autoscaler.policies import (
+    Autoscaler,
+    RatePolicy,
+    ScalingBehaviour,
+    Stabiliser,
+    desired_size,
+)
 from swarmscope import simulate
 from tests.support.bulk_runs import finished_run
 from tests.support.fidelity import Row, agree, mean

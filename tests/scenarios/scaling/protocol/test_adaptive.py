@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from scenarios.scaling.protocol import messages
-from scenarios.scaling.protocol.adaptive import MAX_REWARD, RULES, AdaptiveRouting
+from scenarios.scaling.protocol.manager.adaptive import MAX_REWARD, RULES, AdaptiveRouting
 from scenarios.scaling.protocol.messages import NORMAL
 from scenarios.scaling.protocol.records import Task
 from swarmscope import simulate

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from scenarios.scaling.protocol.forecast import MIN_RATE, Forecast
+from scenarios.scaling.protocol.autoscaler.forecast import MIN_RATE, Forecast
 
 
 def test_the_forecast_starts_again_if_its_expected_level_is_zero() -> None:

@@ -12,7 +12,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine.base.duration import SECOND
-from scenarios.scaling.protocol.policies import Autoscaler, RatePolicy, ScalingBehaviour, Select, desired_size
+from scenarios.scaling.protocol.autoscaler.policies import (
+    Autoscaler,
+    RatePolicy,
+    ScalingBehaviour,
+    Select,
+    desired_size,
+)
 
 TARGETS = (Fraction(1, 2), Fraction(7, 10), Fraction(1), Fraction(3, 2))
 LOADS = tuple([Fraction(tenth, 20) for tenth in range(0, 41, 2)])

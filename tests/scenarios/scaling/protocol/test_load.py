@@ -10,7 +10,7 @@ import pytest
 
 from scenarios.launch import launch
 from scenarios.scaling.checks.theory import erlang_c, mean_time_with_choices, mean_wait, squared_variation
-from scenarios.scaling.protocol.forecast import MIN_RATE, Forecast
+from scenarios.scaling.protocol.autoscaler.forecast import MIN_RATE, Forecast
 from scenarios.scaling.queries import cluster
 
 

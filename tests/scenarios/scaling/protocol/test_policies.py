@@ -10,8 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine.base.duration import SECOND
-from scenarios.scaling.protocol.params import ScalingParams
-from scenarios.scaling.protocol.policies import (
+from scenarios.scaling.protocol.autoscaler.policies import (
     Autoscaler,
     RateLimiter,
     RatePolicy,
@@ -22,6 +21,7 @@ from scenarios.scaling.protocol.policies import (
     size_for_queue,
     size_for_rate,
 )
+from scenarios.scaling.protocol.params import ScalingParams
 
 MINUTE = 60 * SECOND
 SHRINK = (RatePolicy("pods", 4, MINUTE), RatePolicy("percent", 10, MINUTE))

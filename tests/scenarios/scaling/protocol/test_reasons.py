@@ -6,8 +6,8 @@ from fractions import Fraction
 
 import pytest
 
-from scenarios.scaling.protocol.policies import desired_size
-from scenarios.scaling.protocol.reasons import utilization_reason
+from scenarios.scaling.protocol.autoscaler.policies import desired_size
+from scenarios.scaling.protocol.autoscaler.reasons import utilization_reason
 
 TARGET = Fraction(7, 10)
 

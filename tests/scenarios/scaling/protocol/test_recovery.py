@@ -12,7 +12,7 @@ from engine.base.streams import Stream
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.scaling.protocol import messages
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.queries import cluster
 from tests.scenarios.scaling.support import SETTINGS, random_command, undo_faults
 from tests.support.commands import try_command

@@ -9,10 +9,10 @@ import pytest
 from engine.base.duration import SECOND
 from engine.base.streams import Stream
 from scenarios.scaling.protocol import messages, notes
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.autoscaler.sizer import PoolObservation, PoolSizer
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.records import WorkerRecord
-from scenarios.scaling.protocol.sizing import PoolObservation, PoolSizer
 from scenarios.scaling.protocol.worker import Worker
 from swarmscope import simulate
 from tests.scenarios.scaling.support import busy_coordinator, idle_agent, submit_at

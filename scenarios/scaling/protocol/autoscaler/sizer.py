@@ -23,10 +23,16 @@ from typing import NamedTuple
 
 from engine.base.duration import SECOND, ceil_div, format_duration
 from engine.base.plural import plural
-from scenarios.scaling.protocol import notes, policies, reasons
-from scenarios.scaling.protocol.forecast import Forecast
+from scenarios.scaling.protocol import notes
+from scenarios.scaling.protocol.autoscaler import policies, reasons
+from scenarios.scaling.protocol.autoscaler.forecast import Forecast
+from scenarios.scaling.protocol.autoscaler.policies import (
+    Autoscaler,
+    RatePolicy,
+    ScalingBehaviour,
+    StabilisedRecommendation,
+)
 from scenarios.scaling.protocol.params import ScalingParams
-from scenarios.scaling.protocol.policies import Autoscaler, RatePolicy, ScalingBehaviour, StabilisedRecommendation
 from scenarios.scaling.protocol.records import WorkerRecord
 
 BACKLOG_INTERVALS = 4  # the predictive policy plans to clear the backlog within this many intervals

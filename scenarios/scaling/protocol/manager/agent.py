@@ -38,7 +38,9 @@ from engine.protocols.detectors import PhiAccrualDetector, TimeoutDetector
 from engine.protocols.leases import Leases
 from scenarios.common.timers import unknown_timer
 from scenarios.scaling.protocol import former_names, messages, notes
-from scenarios.scaling.protocol.adaptive import AdaptiveRouting
+from scenarios.scaling.protocol.autoscaler.sizer import PoolObservation, PoolSizer
+from scenarios.scaling.protocol.manager.adaptive import AdaptiveRouting
+from scenarios.scaling.protocol.manager.removal import REMOVAL_ORDER, RemovalRank, explain_removal
 from scenarios.scaling.protocol.messages import COORDINATOR, NO_WORKER
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.records import (
@@ -49,8 +51,6 @@ from scenarios.scaling.protocol.records import (
     Task,
     WorkerRecord,
 )
-from scenarios.scaling.protocol.removal import REMOVAL_ORDER, RemovalRank, explain_removal
-from scenarios.scaling.protocol.sizing import PoolObservation, PoolSizer
 
 MAX_BACKOFF_DOUBLINGS = 10
 MAX_OVERDUE_STREAK = 2  # consecutive overdue tasks after which a live worker is ejected

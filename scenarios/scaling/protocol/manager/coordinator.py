@@ -8,7 +8,7 @@ from engine.base.bounded import Recent
 from engine.base.duration import MILLISECOND
 from engine.protocols.sequences import Numbers
 from scenarios.scaling.protocol import messages, notes
-from scenarios.scaling.protocol.manager import Manager
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR, LOW, NO_WORKER, NORMAL
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.records import Task, WorkerRecord

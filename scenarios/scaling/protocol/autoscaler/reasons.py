@@ -9,7 +9,7 @@ from math import ceil, floor
 
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
-from scenarios.scaling.protocol.policies import (
+from scenarios.scaling.protocol.autoscaler.policies import (
     TOLERANCE,
     affordable_size,
     assumed_metric,
