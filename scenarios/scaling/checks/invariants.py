@@ -39,7 +39,7 @@ def measure_work(sim: ScalingRun) -> Work:
     gap = sim.params.startup + LONGEST_EXPONENTIAL / sim.params.service_rate
     harms = (
         Harm(*DEAD_LETTERS, sim.meters.value("dead-letter")),
-        Harm(*SHED_TASKS, cluster.coordinator(sim).shed),
+        Harm(*SHED_TASKS, cluster.coordinator(sim).sizing.shed),
         Harm(*TIMEOUTS, sim.meters.value("timed-out")),
     )
     verb, done = "completed", task_times.count_done(sim)
@@ -60,7 +60,7 @@ class ScalingInvariants(Scenario):
         """only accepted tasks end, each at most once; a task may still run again if its result is lost or late"""
         task = noted.data.task
         coordinator = cluster.coordinator(sim)
-        if task not in coordinator.accepted:
+        if task not in coordinator.intake.accepted:
             return f"task {task} ended but was never accepted"
         if task in coordinator.open:
             return f"task {task} ended but is still open"
@@ -107,8 +107,8 @@ class ScalingInvariants(Scenario):
         for manager in cluster.managers(sim):
             open_tasks = [manager.open[task] for task in noted.data.held if task in manager.open]
             assigned = {task.id for task in open_tasks if task.worker == noted.agent}
-            if noted.agent in manager.records:
-                assigned |= manager.records[noted.agent].tasks.keys()
+            if noted.agent in manager.plans:
+                assigned |= manager.plans[noted.agent].tasks.keys()
             if assigned:
                 return f"{sim.names[noted.agent]} leaves with {plural(len(assigned), 'task')} from {manager.name}"
         return ""
@@ -127,7 +127,7 @@ class ScalingInvariants(Scenario):
     def state_is_durable(self, sim: ScalingRun, agent: Agent) -> Iterator[str]:
         """the coordinator keeps its tasks and workers in a crash, and the clients their unanswered tasks"""
         if isinstance(agent, Coordinator):
-            yield f"the ids of {plural(len(agent.accepted), 'accepted task')}"
+            yield f"the ids of {plural(len(agent.intake.accepted), 'accepted task')}"
             yield from [f"task {task}" for task in agent.open]
             yield from [f"its record of {worker.name}" for worker in agent.records.values()]
         elif isinstance(agent, Client):
@@ -154,8 +154,8 @@ def _missing_tasks(sim: ScalingRun) -> str:
     """Describe any difference between the tasks that have arrived and those that are accounted for."""
     arrived, coordinator = cluster.clients(sim).arrived, cluster.coordinator(sim)
     at_clients = cluster.count_unaccepted(sim)
-    ended = task_times.count_done(sim) + sim.meters.value("dead-letter") + coordinator.shed
+    ended = task_times.count_done(sim) + sim.meters.value("dead-letter") + coordinator.sizing.shed
     if (accounted := ended + len(coordinator.open) + at_clients) != arrived:
         return f"{arrived} tasks arrived, but {accounted} are accounted for"
-    known = len(coordinator.accepted) + at_clients
+    known = len(coordinator.intake.accepted) + at_clients
     return "" if known == arrived else f"{arrived} tasks arrived, but {known} are accepted or at the clients"

@@ -52,7 +52,7 @@ def _binding_limit(sim: ScalingRun, workers: int) -> tuple[str, float] | None:
         cost_at_horizon = cluster.total_worker_time(sim) / SECOND + workers * (params.horizon - sim.seconds)
         if (
             cost_at_horizon > params.budget
-            or coordinator.sizer.max_affordable_size(coordinator.observe_pool()) <= workers < params.max_workers
+            or coordinator.sizer.max_affordable_size(coordinator.sizing.observe_pool()) <= workers < params.max_workers
         ):
             return "budget", min(LARGEST_BUDGET, 2 * params.budget)
     parameter = "workers" if coordinator.sizer.policy == "fixed" else "max_workers"

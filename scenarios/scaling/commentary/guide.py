@@ -10,6 +10,7 @@ from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
 from scenarios.scaling.commentary.stories.load import Burst, Overload
 from scenarios.scaling.commentary.stories.workers import SlowWorker, WorkerCrash
+from scenarios.scaling.protocol.manager.silence import SilenceRule
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.queries import arrivals, cluster
 from scenarios.scaling.queries.run import ScalingRun
@@ -28,8 +29,7 @@ GUIDE = Guide(
         "Clients submit tasks to a coordinator, which queues them and assigns them to workers. An autoscaler sets "
         "the pool size, but a new worker helps only after its start-up time. The default policy is the Kubernetes "
         "Horizontal Pod Autoscaler, with its tolerance, stabilization window and rate limits.\n\n"
-        "Workers send heartbeats. A suspected worker gets no new tasks, and its tasks are retried once its lease "
-        "expires."
+        f"Workers send heartbeats. {SilenceRule.SUMMARY}"
     ),
     main_view=(
         "The first line compares the measured arrival rate with the capacity of the ready workers. If there is room, "

@@ -92,10 +92,9 @@ def _describe_pool(sim: ScalingRun) -> str:
 
 def _backlog_causes(sim: ScalingRun) -> tuple[tuple[str, ...], Reason, Wait | None]:
     """Return the texts that say why the queue is long, longest first, their reason, and the wait for a decision."""
-    ready, size = cluster.records_in_state(sim, "ready"), cluster.pool_size(sim)
-    if overdue := [record for record in ready if record.stalled]:
-        cause = f"results overdue from {len(overdue):,}/{size:,} workers"
-        return (cause,), partial(status.overdue_results, records=overdue), None
+    if overdue := cluster.overdue_plans(sim):
+        cause = f"results overdue from {len(overdue):,}/{cluster.pool_size(sim):,} workers"
+        return (cause,), partial(status.overdue_results, plans=overdue), None
     manager = cluster.busiest_manager(sim)
     pool = _describe_pool(sim)
     if not sim.lifecycle.is_up(manager.id):

@@ -253,6 +253,11 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
         """The end of the warm-up in µs."""
         return round(self.warmup * self.horizon * SECOND) if self.policy == "fixed" else 0
 
+    @property
+    def slack(self) -> int:
+        """The µs by which a result may miss its manager's plan."""
+        return round(8 * self.latency * SECOND) + 20_000
+
     def manager_of_worker(self, worker: int) -> int:
         """Return the id of the coordinator or lead that manages the worker with this number."""
         return 1 + (worker - 1) % self.lead_count if self.lead_count else 0

@@ -1,4 +1,7 @@
-"""A manager's records of tasks and workers. Times are true µs."""
+"""A manager's records of tasks and workers. Times are true µs.
+
+`Health` changes the records of workers, and `Dispatcher` changes all others.
+"""
 
 from __future__ import annotations
 
@@ -9,6 +12,7 @@ from msgspec import Struct, field
 
 from engine.protocols.detectors import PhiAccrualDetector, TimeoutDetector
 from scenarios.scaling.protocol.messages import NO_WORKER
+from scenarios.scaling.protocol.params import ScalingParams
 
 ACTIVE_STATES = frozenset({"ready", "suspected", "starting"})  # they count towards the pool size
 DELAY_SAMPLES = 20  # the latest heartbeats, from which the manager estimates the network delay
@@ -43,35 +47,50 @@ class Task(Struct):
 
 
 class WorkerRecord(Struct):
-    """A manager's record of one worker or team lead."""
+    """What the part `Health` knows about one worker or team lead."""
 
     id: int
     name: str
     state: str  # starting, ready, suspected, draining or leaving
     detector: TimeoutDetector | PhiAccrualDetector
+    busy: int | None = None  # its smoothed utilization in this session, in thousandths
+    saturated: bool = False
+    session: int = 0
+    is_removed_suspect: bool = False  # whether it was scaled down while suspected, and has been silent since
+    is_heard: bool = True  # false from a restart of the manager or a change of detector until the worker is heard
+
+
+class WorkerPlan(Struct):
+    """What the part `Dispatcher` knows about one worker or team lead: its tasks, and when they should end."""
+
+    id: int
+    name: str
     kind: int
     speed: int  # thousandths
     free_at: int  # the planned end of its last task
+    is_ready: bool = False  # whether it may get new tasks
     tasks: dict[int, Task] = field(default_factory=dict)  # assigned and without a result, in the planned order
     ends: deque[int] = field(default_factory=deque)  # their planned ends
     pace: int = 1000  # recent task durations, in thousandths of the expected ones
-    busy: int | None = None  # its smoothed utilization in this session, in thousandths
     capacity: int = 1
-    saturated: bool = False
-    session: int = 0
     registered_at: int = 0  # the start of this session
     assignments: int = 0  # in this session
     done: int = 0
     overdue_streak: int = 0  # consecutive tasks that were reclaimed as overdue
     stalled: bool = False  # whether it is behind the plan, and so gets nothing from the central queue
-    is_removed_suspect: bool = False  # whether it was scaled down while suspected, and has been silent since
-    is_heard: bool = True  # false from a restart of the manager or a change of detector until the worker is heard
     delays: deque[int] = field(default_factory=lambda: deque(maxlen=DELAY_SAMPLES))  # of its latest heartbeats
 
-    @property
-    def is_reusable(self) -> bool:
-        """Whether the worker is healthy enough for a scale-up to take it back while it drains."""
-        return self.pace < 2000 and not self.is_removed_suspect
+    def predict_end(self, params: ScalingParams, task: Task, now: int) -> int:
+        """Return when the worker would finish `task`, after its other tasks and at its recent pace."""
+        work = params.work_time(task.work, self.speed, is_specialist=task.kind == self.kind)
+        return max(now, self.free_at) + max(1, work * self.pace // 1000)
+
+    def update_pace(self, params: ScalingParams, task: Task, worked: int) -> None:
+        """Average the worker's pace with the slowdown of `task`, which took `worked` µs."""
+        expected = params.work_time(task.work, self.speed, is_specialist=task.kind == self.kind)
+        if worked != expected or self.pace != 1000:
+            pace = (self.pace + min(1_000_000, 1000 * worked // max(1, expected))) // 2
+            self.pace = 1000 if abs(pace - 1000) < 20 else max(1, pace)
 
     def load(self, now: int, slack: int) -> int:
         """Return the planned number of waiting and running tasks, or all unfinished ones if the worker is behind."""

@@ -11,6 +11,7 @@ from scenarios.scaling.queries.run import ScalingRun
 
 ARRIVED = "arrived"
 """The key of the tasks that have arrived so far, in the tail of the series."""
+SPIKE_FACTOR = 1.5  # a load of at least this multiple of the usual one is a spike
 RATE_STEPS = 12  # of the tail, which is nearly four seconds
 UPDATE_STEPS = 3  # a figure that changed at every step could not be read
 

@@ -11,7 +11,7 @@ from scenarios.scaling.protocol.client import Client
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.manager.coordinator import Coordinator
 from scenarios.scaling.protocol.messages import COORDINATOR, NO_WORKER
-from scenarios.scaling.protocol.records import WorkerRecord
+from scenarios.scaling.protocol.records import WorkerPlan, WorkerRecord
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries.run import ScalingRun
 
@@ -52,6 +52,11 @@ def find_record(sim: ScalingRun, worker: int) -> tuple[Manager, WorkerRecord] | 
     return next(((manager, manager.records[worker]) for manager in managers(sim) if worker in manager.records), None)
 
 
+def overdue_plans(sim: ScalingRun) -> list[WorkerPlan]:
+    """Return the plans of the ready workers that have fallen behind them."""
+    return [plan for manager in managers(sim) for plan in manager.plans.values() if plan.is_ready and plan.stalled]
+
+
 def records_in_state(sim: ScalingRun, state: str) -> list[WorkerRecord]:
     return [record for manager in managers(sim) for record in manager.records.values() if record.state == state]
 
@@ -68,7 +73,7 @@ def starting_workers(sim: ScalingRun) -> list[WorkerRecord]:
 
 def pool_size(sim: ScalingRun) -> int:
     """Return the number of ready, starting and suspected workers."""
-    return sum(manager.pool_size() for manager in managers(sim))
+    return sum(manager.health.pool_size() for manager in managers(sim))
 
 
 def desired_size(sim: ScalingRun) -> int:
@@ -77,15 +82,15 @@ def desired_size(sim: ScalingRun) -> int:
 
 def total_worker_time(sim: ScalingRun) -> int:
     """Return the total worker time so far in µs, including start-up."""
-    return sum(manager.total_worker_time(sim.now) for manager in managers(sim))
+    return sum(manager.health.total_worker_time(sim.now) for manager in managers(sim))
 
 
 @memoize()
 def count_waiting(sim: ScalingRun) -> int:
     """Return the number of waiting tasks: in the queues and, according to the plan, at the workers."""
     now = sim.now
-    loads = [record.peek_load(now, manager.slack) for manager, record in worker_records(sim)]
-    queued = sum(manager.waiting for manager in {*managers(sim), coordinator(sim)})
+    loads = [plan.peek_load(now, one.dispatcher.slack) for one in managers(sim) for plan in one.plans.values()]
+    queued = sum(manager.dispatcher.waiting for manager in {*managers(sim), coordinator(sim)})
     return queued + sum(load - 1 for load in loads if load)
 
 
@@ -95,14 +100,15 @@ def count_queued(sim: ScalingRun) -> int:
     The plan behind `count_waiting` ignores network delay. Without a central queue, the rows show the workers' own
     queues, so count those. The plan still applies to a worker whose row shows no queue, such as a crashed one.
     """
-    if coordinator(sim).has_central_queue:
+    if coordinator(sim).dispatcher.has_central_queue:
         return count_waiting(sim)
-    queued = sum(manager.waiting for manager in {*managers(sim), coordinator(sim)})
+    queued = sum(manager.dispatcher.waiting for manager in {*managers(sim), coordinator(sim)})
     for manager, record in worker_records(sim):
-        if record.state == "ready" and not record.stalled and sim.lifecycle.is_up(record.id):
+        plan = manager.plans[record.id]
+        if plan.is_ready and not plan.stalled and sim.lifecycle.is_up(record.id):
             queued += len(cast("Worker", sim.agents[record.id]).waiting)
         else:
-            queued += max(0, record.peek_load(sim.now, manager.slack) - 1)
+            queued += max(0, plan.peek_load(sim.now, manager.dispatcher.slack) - 1)
     return queued
 
 
@@ -113,13 +119,13 @@ def oldest_arrival(sim: ScalingRun) -> int:
 
 def count_unaccepted(sim: ScalingRun) -> int:
     """Return the number of due tasks that have not reached the coordinator."""
-    accepted = coordinator(sim).accepted
+    accepted = coordinator(sim).intake.accepted
     return sum(task not in accepted for task in clients(sim).pending)
 
 
 def count_stranded(sim: ScalingRun) -> int:
     """Return the number of unaccepted tasks that are too old to be merely in flight."""
-    accepted = coordinator(sim).accepted
+    accepted = coordinator(sim).intake.accepted
     pending = clients(sim).pending.values()
     return sum(submit.task not in accepted and sim.now - submit.arrived > MAX_TRANSIT_US for submit in pending)
 
@@ -137,12 +143,12 @@ def is_finished(sim: ScalingRun) -> bool:
 
 def routing(sim: ScalingRun) -> str:
     """Return the current routing rule, which all managers share."""
-    return managers(sim)[0].routing
+    return managers(sim)[0].dispatcher.routing
 
 
 def open_arrivals(sim: ScalingRun) -> list[int]:
     """Return when each unfinished task was due (µs), including those that the coordinator has not accepted."""
-    accepted = coordinator(sim).accepted
+    accepted = coordinator(sim).intake.accepted
     unaccepted = [submit.arrived for task, submit in clients(sim).pending.items() if task not in accepted]
     return [task.since for task in coordinator(sim).open.values()] + unaccepted
 
@@ -158,5 +164,7 @@ def waiting_arrivals(sim: ScalingRun) -> list[int]:
     ids = [task.id for task in first.open.values() if task.worker == NO_WORKER]
     for manager in managers(sim):
         ids += [task.id for task in manager.open.values() if task.worker == NO_WORKER or task.start > now]
-    resent = [one.arrived for task, one in clients(sim).pending.items() if one.waited and task not in first.accepted]
+    resent = [
+        one.arrived for task, one in clients(sim).pending.items() if one.waited and task not in first.intake.accepted
+    ]
     return [first.open[task].arrived for task in dict.fromkeys(ids) if task in first.open] + resent

@@ -109,7 +109,7 @@ def share_of_workers_with(sim: ScalingRun, tasks: int) -> float | None:
     """Return the time-averaged share of workers that have at least `tasks` tasks (2 or 3)."""
     worker_time = loaded_time = 0
     for manager in cluster.managers(sim):
-        plans = [record.ends for record in manager.records.values()]
-        worker_time += manager.occupancy.measured_duration(sim.now) * max(1, len(plans))
-        loaded_time += manager.occupancy.time_with_tasks(tasks, sim.now, plans)
+        plans = [plan.ends for plan in manager.plans.values()]
+        worker_time += manager.dispatcher.occupancy.measured_duration(sim.now) * max(1, len(plans))
+        loaded_time += manager.dispatcher.occupancy.time_with_tasks(tasks, sim.now, plans)
     return max(0.0, loaded_time / worker_time) if worker_time > 0 else None

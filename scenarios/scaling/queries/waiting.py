@@ -8,7 +8,7 @@ from engine.base.duration import ceil_div
 from engine.base.viewdata.main_view import Countdown, Wait
 from engine.views.parts.countdowns import deadline_countdown, soonest, timer_countdown
 from scenarios.common.silence import is_silent
-from scenarios.scaling.protocol.manager.agent import Manager, overdue_limit
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.records import WorkerRecord
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
@@ -35,15 +35,16 @@ def lease_wait(sim: ScalingRun, manager: Manager, record: WorkerRecord) -> Wait 
     if not sim.lifecycle.is_up(manager.id) or record.state == "starting":
         return None
     found = []
-    lease = manager.leases.held.get(record.id)
+    lease = manager.health.leases.held.get(record.id)
     is_unheard = record.state == "suspected" or is_silent(sim, record.id, manager.id)
     if lease is not None and (record.is_removed_suspect or (record.state != "leaving" and is_unheard)):
-        timer = deadline_countdown(manager, lease.expires - manager.leases.length, lease.expires)
+        timer = deadline_countdown(manager, lease.expires - manager.health.rule.lease, lease.expires)
         texts = f"no heartbeat: {record.name}'s lease expires in", f"{record.name} silent: lease expires in"
         found.append(Wait(texts, _until_noticed(manager, CHECK_TIMER, timer)))
-    if record.stalled and record.tasks:
-        task = next(iter(record.tasks.values()))
-        grace = overdue_limit(manager) + 1
+    plan = manager.plans[record.id]
+    if plan.stalled and plan.tasks:
+        task = next(iter(plan.tasks.values()))
+        grace = manager.health.overdue_limit + 1
         timer = _until_noticed(manager, CHECK_TIMER, Countdown(max(0, task.end + grace - sim.now), grace))
         brief = f"task {task.id} times out in"
         found.append(Wait((f"no result from {record.name}: {brief}", f"no result: {brief}"), timer))

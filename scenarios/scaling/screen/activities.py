@@ -15,7 +15,7 @@ from scenarios.scaling.protocol.client import Client
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.notes import format_tenths
-from scenarios.scaling.protocol.records import NOTABLE_PACE, WorkerRecord
+from scenarios.scaling.protocol.records import NOTABLE_PACE, WorkerPlan, WorkerRecord
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster, waiting
 from scenarios.scaling.queries.run import ScalingRun
@@ -66,14 +66,14 @@ def _manager(sim: ScalingRun, manager: Manager) -> Activity:
         who = join_with_and(list(late)) if len(late) <= MAX_NAMED else count
         remaining = format_remaining(max(1, min([wait.timer.remaining for wait in late.values()])))
         return waits(f"waits for {who}, times out in {remaining}", f"waits for {who}", f"awaits {who}")
-    if manager.degraded:
+    if manager.sizing.degraded:
         return differs("saturated", "saturated, sheds load")
-    queued = cluster.count_queued(sim) if manager.id == COORDINATOR else manager.waiting
+    queued = cluster.count_queued(sim) if manager.id == COORDINATOR else manager.dispatcher.waiting
     if not any(record.state == "ready" for record in manager.records.values()):
         return waits(f"has no ready worker, {queued:,} queued", f"no worker, {queued:,} queued", "no worker")
     if not manager.open and all(_is_idle(sim, one) for one in map(sim.agent, sim.present()) if isinstance(one, Worker)):
         return ordinary("idle", "has no task")
-    if not manager.has_central_queue and not manager.waiting:
+    if not manager.dispatcher.has_central_queue and not manager.dispatcher.waiting:
         return ordinary("routing", "routes tasks")
     texts = f"assigns tasks, {queued:,} queued", f"{plural(queued, 'task')} queued", f"{queued:,} queued"
     return ordinary("assigning", *texts)
@@ -90,12 +90,12 @@ def _worker(sim: ScalingRun, worker: Worker) -> Activity:
         return waits(f"waits for {sim.names[worker.manager]}", f"awaits {sim.names[worker.manager]}")
     if entry is None:
         return differs("not in the pool", "runs, but is not in the pool", "not in pool")
-    _, record = entry
+    manager, record = entry
     if record.state == "starting":
         return differs(status, "ready, but not registered") if status == "unregistered" else ordinary("starting")
     if record.state in ("draining", "leaving"):
         return ordinary("draining", status)
-    if trouble := _trouble(record):
+    if trouble := _trouble(record, manager.plans[worker.id]):
         return trouble
     return ordinary("idle", "has no task") if _is_idle(sim, worker) else ordinary("serving", "serves tasks")
 
@@ -108,13 +108,13 @@ def _is_idle(sim: ScalingRun, worker: Worker) -> bool:
     return last is None or sim.now - (worker.started_at + last.worked) > IDLE_AFTER_US
 
 
-def _trouble(record: WorkerRecord) -> Activity | None:
+def _trouble(record: WorkerRecord, plan: WorkerPlan) -> Activity | None:
     if record.state == "suspected":
         return differs("suspected", "suspected, its heartbeats are missing", "alive but suspected")
-    if record.stalled:
-        tasks = [f"task {task} is overdue" for task in record.tasks][:1]
+    if plan.stalled:
+        tasks = [f"task {task} is overdue" for task in plan.tasks][:1]
         return differs("overdue", *tasks, "task overdue")
-    if record.pace >= NOTABLE_PACE:
-        factor = f"{format_decimal(record.pace / 1000)}x"
+    if plan.pace >= NOTABLE_PACE:
+        factor = f"{format_decimal(plan.pace / 1000)}x"
         return differs("slow", f"its tasks take {factor} as long", f"takes {factor} as long", f"takes {factor}")
     return None

@@ -42,7 +42,7 @@ def detail(sim: ScalingRun, key: str) -> Words | None:
 
 def _state_outside_pool(sim: ScalingRun, task: int) -> tuple[str, Tone] | None:
     """Describe a task that has not reached the coordinator, or has ended recently. Return None for any other."""
-    if task not in cluster.coordinator(sim).accepted:
+    if task not in cluster.coordinator(sim).intake.accepted:
         is_pending = task in cluster.clients(sim).pending
         return ("unfinished: it has not reached the coordinator", "warn") if is_pending else None
     for noted in reversed(sim.trace.notes):
@@ -90,21 +90,22 @@ def _worker_lines(sim: ScalingRun, worker: Worker) -> Lines:
     if entry is None:
         return [*lines, ("not registered with a manager", "dim")]
     manager, record = entry
+    plan = manager.plans[worker.id]
     suspicion = suspicion_level(sim, manager, record)
     if suspicion is not None:
         clock = manager.ctx.steady
         silence = brief_duration(max(0, clock - record.detector.last))
-        measure = "φ" if manager.detector == "phi" else "share of the timeout"
+        measure = manager.health.rule.describe_level(manager.health.detector)
         tone: Tone = "warn" if record.state == "suspected" else "plain"
         lines.append((f"last heartbeat {silence} ago; {measure} {suspicion:.2f}", tone))
-        lines.append((f"{100 * manager.leases.left(record.id, clock):.0f}% of its lease is left", "plain"))
-    if record.pace != 1000:
-        lines.append((f"tasks take {format_decimal(record.pace / 1000)} times as long as expected", "warn"))
-    for task in list(record.tasks.values())[:MAX_LISTED_TASKS]:
+        lines.append((f"{100 * manager.health.leases.left(record.id, clock):.0f}% of its lease is left", "plain"))
+    if plan.pace != 1000:
+        lines.append((f"tasks take {format_decimal(plan.pace / 1000)} times as long as expected", "warn"))
+    for task in list(plan.tasks.values())[:MAX_LISTED_TASKS]:
         progress = _planned_progress(task, sim.now) if is_up else "stalled"
         lines.append((f"task {task.id}: {progress}, attempt {task.attempts}", "plain"))
-    if len(record.tasks) > MAX_LISTED_TASKS:
-        lines.append((f"and {len(record.tasks) - MAX_LISTED_TASKS} more", "dim"))
+    if len(plan.tasks) > MAX_LISTED_TASKS:
+        lines.append((f"and {len(plan.tasks) - MAX_LISTED_TASKS} more", "dim"))
     return lines
 
 
@@ -117,10 +118,12 @@ def _planned_progress(task: Task, now: int) -> str:
 
 
 def _manager_lines(sim: ScalingRun, manager: Manager) -> Lines:
-    lines: Lines = [(f"{plural(len(manager.open), 'open task')}, {manager.waiting:,} queued", "accent")]
+    lines: Lines = [(f"{plural(len(manager.open), 'open task')}, {manager.dispatcher.waiting:,} queued", "accent")]
     if not manager.has_leads:
         policy = f"{manager.sizer.policy}, {manager.sizer.min_size} to {manager.sizer.max_size}"
-        lines.append((f"{plural(manager.pool_size(), 'worker')}, {manager.sizer.desired} desired ({policy})", "plain"))
+        lines.append(
+            (f"{plural(manager.health.pool_size(), 'worker')}, {manager.sizer.desired} desired ({policy})", "plain")
+        )
     lines.append((plural(sim.meters.value(f"retry by {manager.id}"), "retry"), "plain"))
     for task in list(manager.open.values())[:MAX_LISTED_TASKS]:
         lines.append((f"task {task.id}: {_task_location(sim, task)}, {PRIORITIES[task.priority]} priority", "plain"))

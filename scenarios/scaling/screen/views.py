@@ -48,7 +48,6 @@ TERMINATED_ROW_US = 3 * SECOND  # a healthy worker keeps its row for this long a
 MAX_PREFERRED_DEAD = 2  # up to this many workers that are declared dead keep their rows
 FAULTY_WEIGHT = 4  # above the claim to a row of any healthy worker
 SUBJECT_WEIGHT = 6  # above the claim of any faulty worker
-SPIKE_FACTOR = 1.5  # a load of at least this multiple of the usual one is marked
 IDLE, BUSY, STARTING, DRAINING, SUSPECTED, DOWN, OVERDUE, FROZEN = range(1, 9)
 STATES = (
     LifeState("▁", "idle", "dim"),
@@ -92,7 +91,7 @@ def states(sim: ScalingRun) -> bytes:
                 result[worker] = FROZEN
             elif record.state != "ready":
                 result[worker] = STATE_OF_RECORD[record.state]
-            elif record.stalled:
+            elif manager.plans[worker].stalled:
                 result[worker] = OVERDUE
             else:
                 result[worker] = BUSY if vars(agents[worker])["task"] is not None else IDLE
@@ -112,15 +111,19 @@ def agent_row(sim: ScalingRun, agent: Agent) -> AgentRow:
     if not isinstance(agent, Manager):
         state = "finished" if cluster.all_arrived(sim) else "submitting"
         return replace(row_of(sim, agent, state, tone="accent"), is_first=True)
-    waiting = cluster.count_waiting(sim) if agent.id == COORDINATOR else agent.waiting  # a lead shows its team's
+    waiting = (
+        cluster.count_waiting(sim) if agent.id == COORDINATOR else agent.dispatcher.waiting
+    )  # a lead shows its team's
     queue = f"{waiting} queued" if waiting else "no queue"
-    state = selector_state = "saturated" if agent.degraded else queue
-    if not (agent.degraded or agent.has_central_queue):  # the rows of its workers or leads show their queues
-        waiting = agent.waiting
+    state = selector_state = "saturated" if agent.sizing.degraded else queue
+    if not (
+        agent.sizing.degraded or agent.dispatcher.has_central_queue
+    ):  # the rows of its workers or leads show their queues
+        waiting = agent.dispatcher.waiting
         state = f"{waiting} queued" if waiting else "routing"
     done = task_times.count_done(sim) if agent.id == COORDINATOR else 0
-    tone: Tone = "warn" if agent.degraded else "accent"
-    category = "queued" if waiting and not agent.degraded else state
+    tone: Tone = "warn" if agent.sizing.degraded else "accent"
+    category = "queued" if waiting and not agent.sizing.degraded else state
     row = row_of(sim, agent, state, {"tasks": len(agent.open), "done": done or ""}, tone=tone, category=category)
     return replace(row, is_first=True, selector_state=selector_state)
 
@@ -137,8 +140,8 @@ def _worker_row(sim: ScalingRun, worker: Worker) -> AgentRow:
             busy = f"{100 * load:.0f}%"
         if (level := suspicion_level(sim, manager, record)) is not None:
             suspicion = f"{level:.1f}"
-        if record.pace != 1000:
-            pace = f"{format_decimal(record.pace / 1000)}x"
+        if (plan := manager.plans[worker.id]).pace != 1000:
+            pace = f"{format_decimal(plan.pace / 1000)}x"
     team = sim.names[worker.manager] if sim.params.lead_count else ""
     cells = {
         "tasks": len(worker.held),
@@ -181,7 +184,7 @@ def main_view(sim: ScalingRun) -> StageView:
     """
     parts: list[MainViewPart] = [timelines(sim)]
     if cluster.routing(sim) != "central" or sim.params.lead_count:
-        adaptive = cluster.managers(sim)[0].adaptive
+        adaptive = cluster.managers(sim)[0].dispatcher.adaptive
         parts.append(pool_view(sim) if adaptive is None or sim.params.lead_count else _rule_bars(adaptive))
     if cluster.managers(sim)[0].sizer.forecasts:
         parts.append(forecast_plot(sim))
@@ -285,12 +288,12 @@ def _row_label(sim: ScalingRun, agent: int) -> tuple[str, Tone]:
     health, text, tone, _ = worker_status(sim, worker)
     if entry is None:
         return text if sim.lifecycle.is_up(agent) else "declared dead", "dim"
-    _, record = entry
+    manager, record = entry
     if health == Health.FROZEN:
         return "frozen", "warn"
     if record.state == "suspected" or health == Health.CRASHED:
         return "no heartbeat", "warn"
-    if record.state == "ready" and record.stalled:
+    if record.state == "ready" and manager.plans[agent].stalled:
         return "result overdue", "warn"
     if tone == "good" and cluster.routing(sim) == "central":  # the timeline already shows that it is busy
         text = ""
@@ -322,7 +325,7 @@ def _spike_periods(sim: ScalingRun, samples: TimelineSamples) -> tuple[Period, .
     def command_time(point: tuple[int, float]) -> int | None:
         """Return the start of the commanded spike that covers a sample, −1 for any other spike, or None."""
         time, factor = point
-        if factor < SPIKE_FACTOR:
+        if factor < arrivals.SPIKE_FACTOR:
             return None
         return next((span.start.time for span in commanded if span.start.time <= time <= span.end_time), -1)
 
@@ -351,9 +354,9 @@ def pool_view(sim: ScalingRun) -> Pool:
             tiles.append(_worker_tile(sim, worker, *entry))
     size = cluster.pool_size(sim)
     manager = cluster.managers(sim)[0]
-    favourite = "" if manager.adaptive is None else f" ({manager.adaptive.describe()})"
+    favourite = "" if manager.dispatcher.adaptive is None else f" ({manager.dispatcher.adaptive.describe()})"
     return Pool(
-        title=f"Worker pool: {manager.routing} routing{favourite}, {manager.sizer.policy} policy",
+        title=f"Worker pool: {manager.dispatcher.routing} routing{favourite}, {manager.sizer.policy} policy",
         workers=tuple(sorted(tiles, key=lambda tile: (len(tile.group), tile.group, tile.id))),
         queue=cluster.count_queued(sim),
         queue_scale=max(20, 4 * size),
@@ -417,13 +420,15 @@ def _pool_warnings(sim: ScalingRun) -> list[tuple[str, Tone]]:
     coordinator = cluster.coordinator(sim)
     managers = [manager for manager in cluster.managers(sim) if sim.lifecycle.is_up(manager.id)]
     warnings: list[tuple[str, Tone]] = []
-    is_shedding = coordinator.degraded and sim.lifecycle.is_up(COORDINATOR)
+    is_shedding = coordinator.sizing.degraded and sim.lifecycle.is_up(COORDINATOR)
     if is_shedding:
         shed = [
             f"{sim.meters.value(f'shed with priority {number}'):,} {name}" for number, name in enumerate(PRIORITY_NAMES)
         ]
         warnings.append((f"saturated; tasks shed by priority: {', '.join(shed)}", "bad"))
-    elif saturated := [manager.name for manager in managers if manager.degraded]:  # only the coordinator sheds tasks
+    elif saturated := [
+        manager.name for manager in managers if manager.sizing.degraded
+    ]:  # only the coordinator sheds tasks
         warnings.append((f"saturated: {abbreviate_list(saturated)}", "warn"))
     elif _may_shed_soon(sim):
         warnings.append((f"the pool is full, and refuses some tasks if over {shedding_threshold(sim):,} wait", "warn"))
@@ -433,8 +438,8 @@ def _pool_warnings(sim: ScalingRun) -> list[tuple[str, Tone]]:
         warnings.append(_budget_note(sim))
     if cluster.clients(sim).closed:
         warnings.append((f"no more arrivals; {plural(len(coordinator.open), 'task')} left", "dim"))
-    if coordinator.shed and not is_shedding:
-        warnings.append((f"{plural(coordinator.shed, 'task')} shed (never accepted)", "plain"))
+    if coordinator.sizing.shed and not is_shedding:
+        warnings.append((f"{plural(coordinator.sizing.shed, 'task')} shed (never accepted)", "plain"))
     return warnings
 
 

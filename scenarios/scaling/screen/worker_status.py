@@ -41,7 +41,8 @@ def running_status(sim: ScalingRun, worker: Worker) -> WorkerStatus:
     entry = cluster.find_record(sim, worker.id)
     if entry is None:
         return WorkerStatus(health, "starting" if worker.status == "starting" else "not in the pool", "dim")
-    _, record = entry
+    manager, record = entry
+    plan = manager.plans[worker.id]
     is_running = health in (Health.UP, Health.SLOW)
     if record.state == "starting":
         text = f"starts in {format_tenths(worker.ready_at - sim.now)}" if worker.ready_at > sim.now else "starting"
@@ -49,11 +50,11 @@ def running_status(sim: ScalingRun, worker: Worker) -> WorkerStatus:
             text = "unregistered"
         return WorkerStatus(Health.STARTING if is_running else health, text, "dim")
     if record.state in ("draining", "leaving"):
-        text = f"draining, {len(record.tasks)} left" if record.tasks else "terminating"
-        return WorkerStatus(Health.DRAINING if is_running else health, text, "warn" if record.stalled else "dim")
+        text = f"draining, {len(plan.tasks)} left" if plan.tasks else "terminating"
+        return WorkerStatus(Health.DRAINING if is_running else health, text, "warn" if plan.stalled else "dim")
     if record.state == "suspected":
         return WorkerStatus(health, "suspected", "warn")
-    if record.stalled:
+    if plan.stalled:
         return WorkerStatus(health, "overdue", "warn")
     if worker.task is None:
         return WorkerStatus(health, "idle", "good")

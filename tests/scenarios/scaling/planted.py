@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from scenarios.scaling.protocol import messages
 from scenarios.scaling.protocol.client import Client
 from scenarios.scaling.protocol.manager.coordinator import Coordinator
-from scenarios.scaling.protocol.records import Task, WorkerRecord
+from scenarios.scaling.protocol.manager.dispatching import Dispatcher
+from scenarios.scaling.protocol.manager.health import Health
+from scenarios.scaling.protocol.manager.sizing import Sizing
+from scenarios.scaling.protocol.records import Task, WorkerPlan, WorkerRecord
 from scenarios.scaling.protocol.worker import Worker
 from tests.support.planted import without
 
@@ -22,11 +27,17 @@ class ForgetsWhatIsOpen(Coordinator):
     durable = without(Coordinator, "open", "queues")
 
 
+class ForgetfulDispatcher(Dispatcher):
+    def reclaim_task(self, ctx: Any, worker: WorkerPlan, task: Task, reason: str) -> None:
+        worker.tasks.pop(task.id, None)
+
+
 class GivesOutOnce(Coordinator):
     """never retries a task"""
 
-    def reclaim_task(self, record: WorkerRecord, task: Task, reason: str) -> None:
-        record.tasks.pop(task.id, None)
+    def start_timers(self) -> None:
+        self.dispatcher.__class__ = ForgetfulDispatcher  # the other parts refer to this object
+        super().start_timers()
 
 
 class ExpectsOneResult(Coordinator):
@@ -40,32 +51,52 @@ class ExpectsOneResult(Coordinator):
 class TrustsForEver(Coordinator):
     """never checks the health of its workers"""
 
-    def check_workers(self) -> None:
-        pass
+    def handle_timer(self, name: Any) -> None:
+        if name != ("check_workers",):
+            super().handle_timer(name)
+
+
+class TrustingDispatcher(Dispatcher):
+    def reconcile_tasks(self, ctx: Any, worker: WorkerPlan, heartbeat: messages.Heartbeat, lease: int) -> None:
+        worker.capacity = heartbeat.capacity
 
 
 class ChecksNothing(Coordinator):
     """never checks its workers or their lists of tasks"""
 
-    def check_workers(self) -> None:
-        pass
+    def start_timers(self) -> None:
+        self.dispatcher.__class__ = TrustingDispatcher
+        super().start_timers()
 
-    def reconcile_tasks(self, worker: WorkerRecord, heartbeat: messages.Heartbeat) -> None:
-        pass
+    def handle_timer(self, name: Any) -> None:
+        if name != ("check_workers",):
+            super().handle_timer(name)
+
+
+class UnlimitedSizing(Sizing):
+    def has_room(self) -> bool:
+        return True
 
 
 class TakesAnybodyIn(Coordinator):
     """registers any worker, even if the pool is full"""
 
-    def has_room(self) -> bool:
-        return True
+    def start_timers(self) -> None:
+        self.sizing.__class__ = UnlimitedSizing
+        super().start_timers()
+
+
+class ImpatientHealth(Health):
+    def drain_worker(self, ctx: Any, worker: WorkerRecord) -> None:
+        self.terminate_worker(ctx, worker)
 
 
 class LetsGoTooSoon(Coordinator):
     """terminates a worker without draining it"""
 
-    def drain_worker(self, record: WorkerRecord) -> None:
-        self.terminate_worker(record)
+    def start_timers(self) -> None:
+        self.health.__class__ = ImpatientHealth
+        super().start_timers()
 
 
 class SubmitsOnce(Client):
@@ -79,7 +110,7 @@ class AcceptsTwice(Coordinator):
     """does not deduplicate submissions"""
 
     def on_submit(self, sender: int, task: messages.Submit) -> None:
-        if task.task in self.accepted and task.task not in self.open:
+        if task.task in self.intake.accepted and task.task not in self.open:
             self.admit_or_shed(task)
         super().on_submit(sender, task)
 

@@ -13,7 +13,7 @@ from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.scaling.commentary.why.agents import running_agent, stopped_agent
 from scenarios.scaling.commentary.why.attacks import attack
 from scenarios.scaling.protocol.messages import NORMAL, Heartbeat, Result, Submit
-from scenarios.scaling.protocol.records import WorkerRecord
+from scenarios.scaling.protocol.records import WorkerPlan
 from tests.support.guilty_faults import history_of
 from tests.support.handlers import agent_named, receive, set_time, started_run
 from tests.support.stated_rules import text_of
@@ -155,7 +155,7 @@ def heartbeat_at(ms: int, *holds: int) -> Heartbeat:
     return Heartbeat(0, holds=holds, sent=ms * MILLISECOND)
 
 
-def single_worker(tasks: int, **params: Any) -> tuple[Any, WorkerRecord]:
-    """Return a coordinator that has assigned the tasks 1 to `tasks` to its only worker, and that worker's record."""
+def single_worker(tasks: int, **params: Any) -> tuple[Any, WorkerPlan]:
+    """Return a coordinator that has assigned the tasks 1 to `tasks` to its only worker, and that worker's plan."""
     coordinator = busy_coordinator(tasks, **{"workers": 1, "policy": "fixed", "routing": "random", **params})
-    return coordinator, coordinator.records[1]
+    return coordinator, coordinator.plans[1]

@@ -12,7 +12,7 @@ pytestmark = pytest.mark.integration
 
 class NeverRetries(Coordinator):
     def on_start(self):
-        self.params = replace(self.params, retries=0)
+        self.dispatcher._params = replace(self.params, retries=0)
         super().on_start()
 
 

@@ -181,7 +181,7 @@ class Burst(SpikeStory):
             limit = f"The autoscaler already asks for the limit of {plural(sizer.max_size, 'worker')}"
             return StoryStop(f"{limit}, so it cannot add any.", f"{limit}.")
         is_capped = sizer.policy == "budget" and sizer.is_capped
-        if is_capped and sizer.desired >= sizer.max_affordable_size(cluster.coordinator(sim).observe_pool()):
+        if is_capped and sizer.desired >= sizer.max_affordable_size(cluster.coordinator(sim).sizing.observe_pool()):
             self.omit("hold", "scale_down")
             limit = f"The budget limits the pool to {plural(sizer.desired, 'worker')}"
             return StoryStop(f"{limit}, although the autoscaler's formula gives more.", f"{limit}.")
@@ -273,7 +273,7 @@ class Overload(SpikeStory):
         coordinator = cluster.coordinator(sim)
         if coordinator.sizer.desired >= coordinator.sizer.max_size:
             self.omit("growth")
-        if coordinator.degraded:
+        if coordinator.sizing.degraded:
             self.omit("growth", "shedding")
 
     def open(self, sim: ScalingRun) -> StoryStop:
@@ -302,7 +302,7 @@ class Overload(SpikeStory):
 
     @stage("Wait for the spike's end", "The coordinator did not stop shedding")
     def relief(self, sim: ScalingRun) -> StoryStop | None:
-        if sim.now < self.end or cluster.coordinator(sim).degraded:
+        if sim.now < self.end or cluster.coordinator(sim).sizing.degraded:
             return self.conclude_backlog(sim)
         relieved = self.notes(notes.Relieved)[-1]
         waiting = plural(relieved.data.waiting, "task")

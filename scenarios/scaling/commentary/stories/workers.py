@@ -15,7 +15,7 @@ from scenarios.common.planned_story import fitting_brief, fitting_text
 from scenarios.scaling.checks.faults import SLOWDOWN
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool
 from scenarios.scaling.protocol import notes
-from scenarios.scaling.protocol.manager.agent import MAX_OVERDUE_STREAK
+from scenarios.scaling.protocol.manager.health import MAX_OVERDUE_STREAK
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
@@ -34,8 +34,8 @@ class Attempt(NamedTuple):
 
 def _unfinished_tasks(sim: ScalingRun, worker: int) -> list[int]:
     """Return the tasks that are assigned to `worker` and whose results it has not sent."""
-    record, finished = cluster.coordinator(sim).records.get(worker), vars(sim.agents[worker])["finished"]
-    return [task for task in (record.tasks if record else ()) if task not in finished]
+    plan, finished = cluster.coordinator(sim).plans.get(worker), vars(sim.agents[worker])["finished"]
+    return [task for task in (plan.tasks if plan else ()) if task not in finished]
 
 
 def unfinished_task(sim: ScalingRun, worker: int) -> int:
@@ -106,7 +106,9 @@ class WorkerStory(PoolStory):
         return self.first(notes.Reconciled, lambda note: self.name in note.data.lost)
 
     def stage_timeout(self, sim: ScalingRun) -> int:
-        return super().stage_timeout(sim) + int((sim.params.lease + sim.params.startup) * SECOND)
+        return (
+            super().stage_timeout(sim) + cluster.coordinator(sim).health.rule.lease + int(sim.params.startup * SECOND)
+        )
 
     def is_about_worker(
         self, note: Noted[notes.Suspected | notes.Dead | notes.Ejected | notes.Draining | notes.Ready | notes.Unwanted]
@@ -135,7 +137,11 @@ class WorkerStory(PoolStory):
         reconciled = self.reconciliation()
         if reconciled is None:
             draining = self.first(notes.Draining, self.is_about_worker)
-            return self._tell_scale_down(sim, draining) if draining and self.worker not in coordinator.ejected else None
+            return (
+                self._tell_scale_down(sim, draining)
+                if draining and self.worker not in coordinator.health.ejected
+                else None
+            )
         record = None if self.replacement is None else coordinator.records.get(self.replacement)
         if record and record.state == "starting":
             return None
@@ -185,7 +191,7 @@ class WorkerCrash(WorkerStory):
         super().__init__(sim, worker)
         self.task = unfinished_task(sim, worker)
         if self.task:
-            started = min(sim.now, cluster.coordinator(sim).records[worker].tasks[self.task].start)
+            started = min(sim.now, cluster.coordinator(sim).plans[worker].tasks[self.task].start)
             self.attempts.append(Attempt(worker, started, sim.now))
 
     def follow(self, sim: ScalingRun) -> None:
@@ -231,7 +237,7 @@ class WorkerCrash(WorkerStory):
         dead = self.first(notes.Dead, self.is_about_worker)
         if dead is None:
             return StoryStop(f"A scale-down removed {self.name} before its crash was detected.")
-        lease = f"{sim.params.lease:g} s lease"
+        lease = f"{cluster.coordinator(sim).health.rule.lease / SECOND:g} s lease"
         reclaimed = dead.data.reclaimed
         tasks = f"takes back {_name_tasks(reclaimed)}" if reclaimed else "has no task to take back"
         expired = f"{self.name}'s {lease} expired."
@@ -298,7 +304,7 @@ class SlowWorker(WorkerStory):
         if worker.task is None or worker.started_at < self.start:
             return None
         expected = worker.task_duration(worker.task)
-        if sim.now < worker.started_at + expected + coordinator.slack:
+        if sim.now < worker.started_at + expected + coordinator.dispatcher.slack:
             return None
         self.task = worker.task.task
         self.attempts.append(Attempt(self.worker, worker.started_at))

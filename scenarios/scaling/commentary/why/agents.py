@@ -23,7 +23,7 @@ from scenarios.scaling.queries import cluster
 if TYPE_CHECKING:
     from engine.declarations.agent import Agent
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.protocol.records import WorkerRecord
+    from scenarios.scaling.protocol.records import WorkerPlan
     from scenarios.scaling.queries.run import ScalingEvidence
 
 
@@ -60,7 +60,7 @@ def _stopped_worker(evidence: ScalingEvidence, worker: Worker) -> Points:
     if record is None:
         if dead := latest_note(evidence, notes.Dead, lambda one: one.data.worker == worker.name):
             yield dead
-        if manager.pool_size() < manager.sizer.desired:
+        if manager.health.pool_size() < manager.sizer.desired:
             yield autoscaler.next_decision(evidence, manager)
     elif not evidence.sim.lifecycle.is_up(manager.id):
         yield f"Only {manager_name(manager)} watches {worker.name}, and it is not running either."
@@ -69,8 +69,8 @@ def _stopped_worker(evidence: ScalingEvidence, worker: Worker) -> Points:
         yield by_rule(rule, f"{worker.name} has not registered.")
     else:
         yield from health.silent_worker(evidence, manager, record)
-        if record.tasks:
-            yield by_rule(health.lease_rule(manager), f"{worker.name} holds {plural(len(record.tasks), 'task')}.")
+        if held := manager.plans[worker.id].tasks:
+            yield by_rule(manager.health.rule.describe_death(), f"{worker.name} holds {plural(len(held), 'task')}.")
 
 
 def _worker(evidence: ScalingEvidence, worker: Worker) -> Points:
@@ -83,7 +83,7 @@ def _worker(evidence: ScalingEvidence, worker: Worker) -> Points:
     elif record is None or record.state == "starting":
         yield from _unregistered_worker(evidence, manager, worker)
     elif record.state in ("draining", "leaving"):
-        yield from _draining_worker(evidence, record)
+        yield from _draining_worker(evidence, manager.plans[worker.id])
     elif explain := status.trouble_of(evidence, manager, record):
         yield from explain(evidence, manager, record)
     else:
@@ -99,7 +99,7 @@ def _starting_worker(evidence: ScalingEvidence, worker: Worker) -> Points:
 
 
 def _unregistered_worker(evidence: ScalingEvidence, manager: Manager, worker: Worker) -> Points:
-    if why := manager.ejected.get(worker.id):
+    if why := manager.health.ejected.get(worker.id):
         yield by_rule(health.ejection_rule(manager, why), f"{worker.name} was ejected, which is final.")
     else:
         yield by_rule("A worker gets tasks only while it is registered.", f"{worker.name} is not.")
@@ -112,16 +112,16 @@ def _unregistered_worker(evidence: ScalingEvidence, manager: Manager, worker: Wo
     yield from islice(filter(is_disturbed, (sent, replies)), 1)
 
 
-def _draining_worker(evidence: ScalingEvidence, record: WorkerRecord) -> Points:
-    if record.tasks:
+def _draining_worker(evidence: ScalingEvidence, plan: WorkerPlan) -> Points:
+    if plan.tasks:
         rule = "A draining worker gets no new task, and leaves after its last result."
-        yield by_rule(rule, f"{record.name} has {plural(len(record.tasks), 'task')} left.")
+        yield by_rule(rule, f"{plan.name} has {plural(len(plan.tasks), 'task')} left.")
     else:
         yield by_rule("A worker gets the order to terminate until it confirms that, or its lease expires.")
     causes = (notes.Ejected, notes.Surplus, notes.SuspectRemoved)
-    if cause := latest_note(evidence, causes, lambda one: one.data.worker == record.name):
+    if cause := latest_note(evidence, causes, lambda one: one.data.worker == plan.name):
         yield cause
-        yield from filter(is_disturbed, [evidence.fates(messages.Retire, since=cause.time, to=record.id)])
+        yield from filter(is_disturbed, [evidence.fates(messages.Retire, since=cause.time, to=plan.id)])
 
 
 def _working_worker(evidence: ScalingEvidence, manager: Manager, worker: Worker) -> Points:
@@ -130,14 +130,14 @@ def _working_worker(evidence: ScalingEvidence, manager: Manager, worker: Worker)
         facts = f"{worker.name} started task {worker.task.task} at {format_moment(worker.started_at)}{queued}."
         yield by_rule("A worker runs one task at a time.", facts)
         yield tasks.delayed_work(evidence, worker.id, evidence.sim.now) if worker.mode == HONEST else ""
-    elif assigned := [task for task in manager.records[worker.id].tasks if task not in worker.held]:
+    elif assigned := [task for task in manager.plans[worker.id].tasks if task not in worker.held]:
         yield f"Task {assigned[0]} is assigned to {worker.name}, and {manager_name(manager)} has no result for it yet."
         yield from tasks.missing_result(evidence, manager, worker.id, assigned[0])
-    elif manager.has_central_queue:
+    elif manager.dispatcher.has_central_queue:
         rule = "A free worker gets the next task of the central queue."
-        yield by_rule(rule, "" if manager.waiting else "That queue is empty.")
+        yield by_rule(rule, "" if manager.dispatcher.waiting else "That queue is empty.")
     else:
-        rule = f"With {manager.routing} routing, a task stays at the worker that was chosen for it."
+        rule = f"With {manager.dispatcher.routing} routing, a task stays at the worker that was chosen for it."
         yield by_rule(rule, f"{worker.name} has none now.")
 
 
@@ -149,9 +149,9 @@ def _manager(evidence: ScalingEvidence, manager: Manager) -> Points:
     own = coordinator.records.get(manager.id)
     if own and own.state == "suspected" and sim.lifecycle.is_up(COORDINATOR):
         yield from health.silent_worker(evidence, coordinator, own)
-    if manager.degraded:
+    if manager.sizing.degraded:
         yield from load.shedding(evidence, manager)
-    is_long = manager.degraded or len(manager.open) > LONG_QUEUE_FACTOR * max(1, manager.pool_size())
+    is_long = manager.sizing.degraded or len(manager.open) > LONG_QUEUE_FACTOR * max(1, manager.health.pool_size())
     if manager.has_leads:
         yield by_rule(
             "The coordinator passes each task to the team with the fewest per worker. Each team scales itself."
@@ -170,7 +170,9 @@ def _manager(evidence: ScalingEvidence, manager: Manager) -> Points:
 
 def _clients(evidence: ScalingEvidence, clients: Client) -> Points:
     sim, params = evidence.sim, evidence.sim.params
-    unaccepted = [task for task in clients.pending.values() if task.task not in cluster.coordinator(sim).accepted]
+    unaccepted = [
+        task for task in clients.pending.values() if task.task not in cluster.coordinator(sim).intake.accepted
+    ]
     if unaccepted:
         task, since = unaccepted[0].task, unaccepted[0].arrived
         sent = evidence.fates(messages.Submit, since=since, where=lambda one: one.task == task, about=f"(task {task})")

@@ -40,7 +40,7 @@ def _liar(evidence: ScalingEvidence, manager: Manager, liar: Worker) -> Points:
     if policy not in UTILIZATION_POLICIES:
         yield by_rule(f"The {policy} policy does not use the reported utilization.", lie)
         return
-    pool = manager.active_workers()
+    pool = manager.health.active_workers()
     busy = utilization_reports(pool)
     honest = utilization_reports([one for one in pool if evidence.sim.agents[one.id].mode != "liar"])
     yield by_rule(autoscaler.REPORT_RULE, lie)

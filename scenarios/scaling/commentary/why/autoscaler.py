@@ -49,7 +49,7 @@ def next_decision(evidence: ScalingEvidence, manager: Manager) -> Statement:
     """State the policy, and when it is next applied."""
     timer = timer_countdown(manager, waiting.SCALE_TIMER)
     due = f"Its next decision is at {format_moment(evidence.sim.now + timer.remaining)}." if timer else ""
-    size, desired = manager.pool_size(), manager.sizer.desired
+    size, desired = manager.health.pool_size(), manager.sizer.desired
     return by_rule(
         policy_rule(manager), due, f"The pool has {size:,} of {desired:,} desired workers." if size < desired else ""
     )
@@ -58,7 +58,7 @@ def next_decision(evidence: ScalingEvidence, manager: Manager) -> Statement:
 def pool_size(evidence: ScalingEvidence, manager: Manager) -> Points:
     """Yield why the pool of `manager` neither grows nor shrinks, or else what the autoscaler recommends."""
     sizer, obstacle = manager.sizer, obstacles.find_obstacle(evidence.sim, manager)
-    if sizer.policy == "fixed" or manager.pool_size() != sizer.desired:
+    if sizer.policy == "fixed" or manager.health.pool_size() != sizer.desired:
         yield obstacle.rule() if obstacle else next_decision(evidence, manager)
         return
     stabiliser = sizer.scaler.stabiliser
@@ -66,7 +66,7 @@ def pool_size(evidence: ScalingEvidence, manager: Manager) -> Points:
         size = stabiliser.recommendations[-1][1]
         calculation = f"It last recommended {size:,}."
     else:
-        size, reason = sizer.recommend_size(manager.observe_pool())
+        size, reason = sizer.recommend_size(manager.sizing.observe_pool())
         calculation = f"Now, {reason}."
     if obstacle and (size > sizer.desired or size == sizer.max_size):
         yield obstacle.rule()

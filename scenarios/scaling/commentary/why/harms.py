@@ -161,7 +161,9 @@ def _slow_tasks(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
             continue
         manager = one_of(Manager, sim, worker.manager)
         if span.kind in STOP_KINDS:
-            yield by_rule(health.lease_rule(manager), f"{own_fault(evidence, worker.id, period.start, span.kind)}.")
+            yield by_rule(
+                manager.health.rule.describe_death(), f"{own_fault(evidence, worker.id, period.start, span.kind)}."
+            )
         elif delay := tasks.delayed_work(evidence, worker.id, period.start):
             yield by_rule(health.ejection_rule(manager, "hoards" if span.value == "hoarder" else "slow"), delay)
         else:
@@ -212,6 +214,8 @@ def _effect(evidence: ScalingEvidence, span: FaultSpan) -> Points:
         yield by_rule(autoscaler.start_up_rule(evidence) if manager.sizer.policy != "fixed" else "")
     elif kind is FaultKind.PARTITION or (kind is FaultKind.SLOWDOWN and isinstance(sim.agents[span.target], Worker)):
         yield by_rule(
-            health.ejection_rule(manager, "slow") if kind is FaultKind.SLOWDOWN else health.lease_rule(manager)
+            health.ejection_rule(manager, "slow")
+            if kind is FaultKind.SLOWDOWN
+            else manager.health.rule.describe_death()
         )
         yield by_rule(health.suspicion_rule(manager))

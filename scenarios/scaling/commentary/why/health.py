@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.decorators import one_of
@@ -23,13 +23,9 @@ from scenarios.common.reason_facts import (
 from scenarios.scaling.commentary.why import autoscaler, tasks
 from scenarios.scaling.commentary.why.names import manager_name
 from scenarios.scaling.protocol import messages, notes
-from scenarios.scaling.protocol.manager.agent import (
-    MAX_DEATH_STREAK,
-    MAX_OVERDUE_STREAK,
-    MIN_RESULTS,
-    Manager,
-    overdue_limit,
-)
+from scenarios.scaling.protocol.manager.agent import Manager
+from scenarios.scaling.protocol.manager.health import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK, MIN_RESULTS
+from scenarios.scaling.protocol.manager.silence import SilenceRule
 from scenarios.scaling.protocol.records import LASTING_SAMPLES
 
 if TYPE_CHECKING:
@@ -45,20 +41,10 @@ SILENCE_CAUSES = {
 }
 
 
-def lease_rule(manager: Manager) -> str:
-    """State when a silent worker is given up."""
-    lease = brief_duration(manager.leases.length)
-    return f"After {lease} without a heartbeat, the next health check declares a worker dead and retries its tasks."
-
-
 def suspicion_rule(manager: Manager) -> str:
     """State when the failure detector of `manager` suspects a worker."""
-    suspects = f"{manager_name(manager, starts_sentence=True)} suspects a worker"
-    if manager.detector == "timeout":
-        return f"{suspects} after {manager.params.timeout:g}s without a heartbeat."
-    if manager.detector == "phi":
-        return f"{suspects} once its heartbeat is far later than usual (φ ≥ {manager.params.phi:g})."
-    return ""
+    when = manager.health.rule.describe_suspicion(manager.health.detector)
+    return f"{manager_name(manager, starts_sentence=True)} suspects a worker {when}."
 
 
 def start_up(evidence: ScalingEvidence, worker: int, end: str = "") -> Points:
@@ -75,7 +61,7 @@ def start_up(evidence: ScalingEvidence, worker: int, end: str = "") -> Points:
 def _silence(evidence: ScalingEvidence, manager: Manager, worker: int, since: int) -> str:
     """Say that `manager` has read no heartbeat of `worker` since the time `since` (µs), and why."""
     sim, name, start = evidence.sim, evidence.names([worker]), format_moment(since)
-    if sim.now - since <= manager.params.heartbeat * SECOND:
+    if sim.now - since <= manager.health.rule.heartbeat_interval:
         return f"The last heartbeat of {name} arrived at {start}."
     beats = evidence.fates(messages.Heartbeat, since=since, senders=[worker], to=manager.id)
     stops = faults_of(evidence, worker, since, *STOP_KINDS)
@@ -98,15 +84,14 @@ def _silence(evidence: ScalingEvidence, manager: Manager, worker: int, since: in
 def silent_worker(evidence: ScalingEvidence, manager: Manager, record: WorkerRecord) -> Points:
     """Yield what `manager` does about a worker that it does not hear, and why it does not."""
     since = true_time(evidence, manager, record.detector.last)
-    if not record.detector.suspects(manager.ctx.steady) and record.state == "suspected" and record.is_heard:
+    if record.state == "suspected" and manager.health.rule.is_heard_again(record, manager.ctx.steady):
         rule = "Only a health check ends a suspicion."
         yield by_rule(rule, f"A heartbeat of {record.name} arrived again at {format_moment(since)}.")
         return
     if manager.has_leads:
         rule = "A suspected team lead gets no tasks, and is never replaced."
     elif record.state == "suspected":
-        lease = brief_duration(manager.leases.length)
-        rule = f"A suspected worker gets no new task, but keeps its tasks until its lease of {lease} expires."
+        rule = manager.health.rule.describe_suspect()
     else:
         rule = f"{suspicion_rule(manager)} Until then, it can still assign tasks to that worker."
     yield by_rule(rule, _silence(evidence, manager, record.id, since))
@@ -114,13 +99,14 @@ def silent_worker(evidence: ScalingEvidence, manager: Manager, record: WorkerRec
 
 def slow_worker(evidence: ScalingEvidence, manager: Manager, record: WorkerRecord) -> Points:
     """Yield why `manager` keeps a worker whose tasks take longer than expected."""
-    facts = f"The tasks of {record.name} take {format_decimal(record.pace / 1000)}× the expected time."
-    is_too_slow = 0 < manager.params.eject * 1000 <= record.pace
-    if is_too_slow and record.done < MIN_RESULTS:
-        needed = f"An ejection needs at least {MIN_RESULTS} results, and it has returned {record.done}."
+    plan = manager.plans[record.id]
+    facts = f"The tasks of {record.name} take {format_decimal(plan.pace / 1000)}× the expected time."
+    is_too_slow = 0 < manager.params.eject * 1000 <= plan.pace
+    if is_too_slow and plan.done < MIN_RESULTS:
+        needed = f"An ejection needs at least {MIN_RESULTS} results, and it has returned {plan.done}."
         yield by_rule(ejection_rule(manager, "slow"), facts, needed)
-    elif is_too_slow and manager.being_replaced >= manager.max_being_replaced():
-        most = plural(manager.max_being_replaced(), "slow worker")
+    elif is_too_slow and manager.health.being_replaced >= manager.health.max_being_replaced:
+        most = plural(manager.health.max_being_replaced, "slow worker")
         rule = f"{manager_name(manager, starts_sentence=True)} replaces at most {most} at a time."
         yield by_rule(rule, facts, "An earlier replacement is not ready yet.")
     else:
@@ -135,7 +121,7 @@ def ejection_rule(manager: Manager, why: str) -> str:
     if why == "hoards":
         return (
             f"A worker that sends heartbeats is ejected after {MAX_OVERDUE_STREAK} tasks in a row that are "
-            f"{brief_duration(overdue_limit(manager))} overdue."
+            f"{brief_duration(manager.health.overdue_limit)} overdue."
         )
     if why == "link":
         return (
@@ -163,7 +149,7 @@ def suspicion(evidence: ScalingEvidence, note: Noted[notes.Suspected]) -> Points
 
 def restored_trust(evidence: ScalingEvidence, note: Noted[notes.Trusted]) -> Points:
     """Give the rule by which a suspicion ended, and the suspicion."""
-    yield by_rule("A suspected worker gets tasks again once a heartbeat renews its lease.")
+    yield by_rule(SilenceRule.TRUST)
     if suspected := latest_note(evidence, notes.Suspected, lambda one: one.data.worker == note.data.worker):
         yield suspected
 
@@ -177,12 +163,12 @@ def death(evidence: ScalingEvidence, note: Noted[notes.Dead]) -> Points:
     has_registered = latest_note(evidence, notes.Ready, lambda one: one.data.worker == name)
     if joined and evidence.has_notes_since(joined) and not has_registered:
         yield by_rule(
-            "A new worker is declared dead if it does not register after its start-up.",
+            SilenceRule.FAILED_START,
             f"{name} was started at {format_moment(joined)}, and had not registered by {format_moment(note.time)}.",
         )
         yield evidence.fates(messages.Hello, since=joined, senders=[worker], to=manager.id)
         return
-    yield by_rule(lease_rule(manager), _silence(evidence, manager, worker, since))
+    yield by_rule(manager.health.rule.describe_death(), _silence(evidence, manager, worker, since))
     for crash in faults_of(evidence, manager.id, since + 1, *DOWN_KINDS)[-1:]:
         yield f"The restart of {manager_name(manager)} at {format_moment(crash.end_time)} had renewed every lease."
 
@@ -191,11 +177,11 @@ def ejection(evidence: ScalingEvidence, note: Noted[notes.Ejected]) -> Points:
     """Give the rule by which a live worker was replaced, with the measurements that met it."""
     sim, name, why = evidence.sim, note.data.worker, note.data.why
     manager, worker = one_of(Manager, sim, note.agent), sim.ids[name]
-    rule, record = ejection_rule(manager, why), manager.records.get(worker)
-    if why == "link" and record:
-        others = [one for one in manager.active_workers() if one.state == "ready"]
+    rule, plan = ejection_rule(manager, why), manager.plans.get(worker)
+    if why == "link" and plan:
+        others = [one for one in manager.plans.values() if one.is_ready]
         fastest = min([max(one.delays) for one in others if len(one.delays) >= LASTING_SAMPLES])
-        slowest = brief_duration(record.lasting_delay())
+        slowest = brief_duration(plan.lasting_delay())
         yield by_rule(
             rule, f"Those of {name} took at least {slowest}, and another's at most {brief_duration(fastest)}."
         )
@@ -235,7 +221,7 @@ def rejection(evidence: ScalingEvidence, note: Noted[notes.Unwanted]) -> Points:
     manager, name = one_of(Manager, evidence.sim, note.agent), note.data.worker
     yield by_rule(
         "A worker may join only if the pool has room, or if it returns while its replacement is still starting.",
-        f"At {format_moment(note.time)}, the pool was full at {manager.pool_size():,}.",
+        f"At {format_moment(note.time)}, the pool was full at {manager.health.pool_size():,}.",
     )
     if dead := latest_note(evidence, notes.Dead, lambda one: one.data.worker == name):
         yield dead

@@ -10,10 +10,10 @@ from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.reason_facts import latest_note
 from scenarios.scaling.protocol import messages, notes
-from scenarios.scaling.protocol.manager.agent import RECOVERY_SHARE, Manager
-from scenarios.scaling.protocol.manager.coordinator import SHED_NORMAL_FACTOR
+from scenarios.scaling.protocol.manager.agent import Manager
+from scenarios.scaling.protocol.manager.sizing import RECOVERY_SHARE, SHED_NORMAL_FACTOR
 from scenarios.scaling.queries import cluster
-from scenarios.scaling.screen.views import SPIKE_FACTOR
+from scenarios.scaling.queries.arrivals import SPIKE_FACTOR
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
@@ -64,7 +64,7 @@ def describe_spike(evidence: ScalingEvidence) -> str:
 
 def recent_flow(evidence: ScalingEvidence) -> str:
     """Name a load spike, and count the arrivals and completions since a task last found a free worker."""
-    sim, slack = evidence.sim, cluster.coordinator(evidence.sim).slack
+    sim, slack = evidence.sim, cluster.coordinator(evidence.sim).dispatcher.slack
     start = max([note.data.since for note in evidence.notes(notes.Done) if note.data.wait <= slack], default=0)
     start = min(start, cluster.oldest_arrival(sim))
     counts = count_flow(evidence, start - start % (SECOND // 10), sim.now)
@@ -82,7 +82,7 @@ def _share_of_load(evidence: ScalingEvidence) -> str:
 
 def shedding_rule(evidence: ScalingEvidence) -> str:
     """State when the pool sheds tasks. Only the length of a central queue can make it shed normal ones."""
-    shed, is_central = evidence.sim.params.shed, cluster.coordinator(evidence.sim).has_central_queue
+    shed, is_central = evidence.sim.params.shed, cluster.coordinator(evidence.sim).dispatcher.has_central_queue
     normal = f", and normal ones above {SHED_NORMAL_FACTOR * shed:g}" if is_central else ""
     return f"A pool that may not grow sheds low priorities above {shed:g} queued tasks per worker{normal}."
 
@@ -116,5 +116,5 @@ def relief(evidence: ScalingEvidence, note: Noted[notes.Relieved]) -> Points:
     """Give the rule by which a manager stopped shedding tasks."""
     manager, time = one_of(Manager, evidence.sim, note.agent), format_moment(note.time)
     rule = f"A pool stops shedding at {RECOVERY_SHARE * manager.params.shed:g} queued per worker."
-    queue = f"At {time}, its queue was {note.data.waiting:,} for {plural(manager.pool_size(), 'worker')}."
+    queue = f"At {time}, its queue was {note.data.waiting:,} for {plural(manager.health.pool_size(), 'worker')}."
     yield by_rule(rule, f"A team had reported that by {time}." if manager.has_leads else queue)

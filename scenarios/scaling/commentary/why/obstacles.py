@@ -34,7 +34,7 @@ def find_obstacle(sim: ScalingRun, manager: Manager) -> ScaleUpObstacle | None:
     sizer, params = manager.sizer, sim.params
     size = sizer.desired
     workers = plural(size, "worker")
-    if manager.pool_size() < size:
+    if manager.health.pool_size() < size:
         return None
     if sizer.policy == "fixed":
         return ScaleUpObstacle(
@@ -47,7 +47,7 @@ def find_obstacle(sim: ScalingRun, manager: Manager) -> ScaleUpObstacle | None:
             (f"the {group} is at its limit of {limit}", f"limit of {limit}"),
             partial(_size_limit_rule, manager, group),
         )
-    if sizer.policy == "budget" and size >= sizer.max_affordable_size(manager.observe_pool()):
+    if sizer.policy == "budget" and size >= sizer.max_affordable_size(manager.sizing.observe_pool()):
         if sim.seconds >= params.horizon:
             return ScaleUpObstacle(
                 (f"the budget expired at {params.horizon:g}s (the horizon)", "budget expired"),
@@ -63,7 +63,7 @@ def find_obstacle(sim: ScalingRun, manager: Manager) -> ScaleUpObstacle | None:
         )
     if sizer.policy == "predictive":  # computing its recommendation would change its state
         return None
-    recommendation, _ = sizer.recommend_size(manager.observe_pool())
+    recommendation, _ = sizer.recommend_size(manager.sizing.observe_pool())
     if recommendation > size or (manager.open and not size):  # an open task starts an empty pool
         return None
     if sizer.policy == "queue-length":
@@ -77,7 +77,7 @@ def find_obstacle(sim: ScalingRun, manager: Manager) -> ScaleUpObstacle | None:
 
 def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
     """Say that the reported utilization is too low, or else which workers lower it by counting as idle."""
-    pool = manager.active_workers()
+    pool = manager.health.active_workers()
     reports = utilization_reports(pool)
     threshold = float(manager.params.target * (1 + TOLERANCE))
     rule = f"The autoscaler ignores the queue, and scales up only above {threshold:.0%} utilization."
@@ -106,7 +106,7 @@ def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
 
 
 def _size_limit_rule(manager: Manager, group: str) -> Statement:
-    unready = sum([worker.state != "ready" for worker in manager.active_workers()])
+    unready = sum([worker.state != "ready" for worker in manager.health.active_workers()])
     return by_rule(
         f"The {group} never grows beyond its maximum of {plural(manager.sizer.max_size, 'worker')}.",
         f"It has that many{f', including {unready:,} starting or suspected' if unready else ''}.",

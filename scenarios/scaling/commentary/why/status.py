@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.scaling.commentary.why.obstacles import ScaleUpObstacle
     from scenarios.scaling.protocol.manager.agent import Manager
-    from scenarios.scaling.protocol.records import WorkerRecord
+    from scenarios.scaling.protocol.records import WorkerPlan, WorkerRecord
     from scenarios.scaling.queries.run import ScalingEvidence
 
 WorkerReason: TypeAlias = Callable[["ScalingEvidence", "Manager", "WorkerRecord"], "Points"]
@@ -56,20 +56,20 @@ def cut_off_coordinator(evidence: ScalingEvidence) -> Points:
         yield from filter(is_disturbed, [evidence.fates(messages.Hello, since=0)])
 
 
-def overdue_results(evidence: ScalingEvidence, records: Sequence[WorkerRecord]) -> Points:
-    """Yield why the results of the workers of `records` are overdue, and how the pool keeps up."""
-    record = min(records, key=_urgency)
-    manager = next(one for one in cluster.managers(evidence.sim) if record.id in one.records)
+def overdue_results(evidence: ScalingEvidence, plans: Sequence[WorkerPlan]) -> Points:
+    """Yield why the results of the workers of `plans` are overdue, and how the pool keeps up."""
+    worker = min(plans, key=_urgency).id
+    manager = next(one for one in cluster.managers(evidence.sim) if worker in one.records)
     if not evidence.sim.lifecycle.is_up(manager.id):
         yield from stopped_manager(evidence, manager)
         return
-    yield from islice(tasks.overdue_result(evidence, manager, record), 2)
+    yield from islice(tasks.overdue_result(evidence, manager, manager.records[worker]), 2)
     yield load.recent_flow(evidence)
 
 
-def _urgency(record: WorkerRecord) -> tuple[bool, int]:
+def _urgency(plan: WorkerPlan) -> tuple[bool, int]:
     """Return a sort key that puts the worker with the most overdue result first."""
-    return not record.stalled, min([task.end for task in record.tasks.values()], default=NEVER)
+    return not plan.stalled, min([task.end for task in plan.tasks.values()], default=NEVER)
 
 
 def not_scaling_up(evidence: ScalingEvidence, obstacle: ScaleUpObstacle) -> Points:
@@ -102,7 +102,7 @@ def _demand_and_losses(evidence: ScalingEvidence) -> Points:
 def troubled_workers(evidence: ScalingEvidence, *, with_details: bool) -> Points:
     """Yield a point for each kind of trouble that workers have now, and perhaps its details."""
     kinds: dict[WorkerReason, Points] = {}
-    for manager, record in sorted(watched_records(evidence), key=lambda pair: _urgency(pair[1])):
+    for manager, record in sorted(watched_records(evidence), key=lambda pair: _urgency(pair[0].plans[pair[1].id])):
         if explain := trouble_of(evidence, manager, record):
             kinds.setdefault(explain, explain(evidence, manager, record))
     for points in kinds.values():
@@ -123,9 +123,10 @@ def trouble_of(evidence: ScalingEvidence, manager: Manager, record: WorkerRecord
         return None
     if record.state == "suspected" or is_silent(sim, record.id, manager.id):
         return health.silent_worker
-    if record.is_behind(sim.now, manager.slack):
+    plan = manager.plans[record.id]
+    if plan.is_behind(sim.now, manager.dispatcher.slack):
         return tasks.overdue_result
-    return health.slow_worker if record.pace >= NOTABLE_PACE else None
+    return health.slow_worker if plan.pace >= NOTABLE_PACE else None
 
 
 def network_delays(evidence: ScalingEvidence, start: int, end: int) -> Points:
@@ -145,6 +146,6 @@ def network_delays(evidence: ScalingEvidence, start: int, end: int) -> Points:
 
 def delay_rule(manager: Manager) -> str:
     """State what a slow network does to the tasks of `manager`."""
-    if manager.has_central_queue:
-        return f"A worker gets no new task while its result is over {brief_duration(manager.slack)} late."
+    if manager.dispatcher.has_central_queue:
+        return f"A worker gets no new task while its result is over {brief_duration(manager.dispatcher.slack)} late."
     return "Each task crosses the network as a new task, as an assigned task and as a result."

@@ -15,7 +15,7 @@ from scenarios.common.reason_facts import faults_of, is_disturbed, is_over, late
 from scenarios.scaling.checks.faults import SLOWDOWN
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.client import resend_timeout
-from scenarios.scaling.protocol.manager.agent import Manager, overdue_limit
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.queries import cluster
 
 if TYPE_CHECKING:
@@ -70,14 +70,14 @@ def delayed_work(evidence: ScalingEvidence, worker: int, since: int) -> str:
 
 def overdue_result(evidence: ScalingEvidence, manager: Manager, record: WorkerRecord) -> Points:
     """Yield what `manager` does while a result of the worker is overdue, and why it is."""
-    overdue = [task for task in record.tasks.values() if task.end < evidence.sim.now]
+    overdue = [task for task in manager.plans[record.id].tasks.values() if task.end < evidence.sim.now]
     if not overdue:
         return
     task = min(overdue, key=lambda one: one.is_missing)  # a missing task does not stall its worker
-    limit = brief_duration(overdue_limit(manager))
+    limit = brief_duration(manager.health.overdue_limit)
     if task.is_missing:
         rule = resend_rule(manager)
-    elif manager.has_central_queue:
+    elif manager.dispatcher.has_central_queue:
         rule = f"A worker gets no new task while a result is overdue, and loses that task after {limit}."
     else:
         rule = f"A task waits at its worker until its result is {limit} overdue."
@@ -87,7 +87,7 @@ def overdue_result(evidence: ScalingEvidence, manager: Manager, record: WorkerRe
 
 def resend_rule(manager: Manager) -> str:
     """State how `manager` recovers a lost assignment or result."""
-    effect = "blocks the worker" if manager.has_central_queue else "delays the task"
+    effect = "blocks the worker" if manager.dispatcher.has_central_queue else "delays the task"
     return f"Losing an assigned task or a result {effect} until repeated heartbeats omit the task, and it is resent."
 
 
@@ -143,7 +143,7 @@ def _failed_attempt(evidence: ScalingEvidence, note: Noted[notes.Retry | notes.D
         rule = "A team lead returns a task that has used up its retries in the team."
         yield by_rule(rule, f"{name} returned task {task} at {time}.")
     elif isinstance(trigger, messages.Heartbeat):
-        lease = brief_duration(manager.leases.length)
+        lease = brief_duration(manager.health.rule.lease)
         rule = f"The coordinator takes a task back after {lease} if the heartbeats of its team omit it."
         yield by_rule(rule, f"Those of {name} omitted task {task} until {time}.")
         yield from missing_result(evidence, manager, worker, task)
@@ -151,7 +151,7 @@ def _failed_attempt(evidence: ScalingEvidence, note: Noted[notes.Retry | notes.D
         assignments = _task_fates(evidence, messages.Assign, task, manager.id, worker).messages
         first = [one.sent for one in assignments if one.message.turn]  # a resend has no turn
         start = f"sent to {name} at {format_moment(first[-1])}, and " if first else ""
-        rule = f"A task is reclaimed once its result is {brief_duration(overdue_limit(manager))} overdue."
+        rule = f"A task is reclaimed once its result is {brief_duration(manager.health.overdue_limit)} overdue."
         yield by_rule(
             rule if note.data.why == notes.TASK_OVERDUE else "", f"Task {task} was {start}reclaimed at {time}."
         )
@@ -163,7 +163,7 @@ def client_timeout(evidence: ScalingEvidence, note: Noted[notes.TimedOut]) -> Po
     sim, params = evidence.sim, evidence.sim.params
     coordinator, number = cluster.coordinator(sim), note.data.task
     task = coordinator.open.get(number)
-    if number not in coordinator.accepted:
+    if number not in coordinator.intake.accepted:
         place = "had not reached the coordinator"
     elif failure := latest_note(evidence, (notes.Shed, notes.DeadLetter), lambda one: one.data.task == number):
         place = "had been shed" if isinstance(failure.data, notes.Shed) else "had become a dead letter"

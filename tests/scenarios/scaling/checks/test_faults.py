@@ -19,6 +19,7 @@ from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.scenario import Scaling
+from tests.scenarios.scaling.planted import LetsGoTooSoon
 from tests.support.invariants import violations
 
 STEADY = {"policy": "fixed", "workers": 5, "arrivals": "poisson", "arrival_rate": 3.0, "horizon": 60}
@@ -266,7 +267,7 @@ class DropsTasks(Coordinator):
     def accept_task(self, task: Any) -> None:
         super().accept_task(task)
         if task.id % 10 == 0:
-            self.close_task(task)
+            self.dispatcher.close_task(task)
 
 
 class CompletesTwice(Coordinator):
@@ -281,26 +282,22 @@ class CompletesTwice(Coordinator):
 class CompletesOnAssign(Coordinator):
     """Completes every tenth task as soon as it is assigned."""
 
-    def assign_task(self, record: Any, task: Any) -> None:
-        super().assign_task(record, task)
-        if task.id % 10 == 0:
-            self.close_task(task)
-            self.complete_task(task, 0, 0, record.id)
+    def after_event(self) -> None:
+        super().after_event()
+        for task in [task for task in self.open.values() if task.id % 10 == 0 and not task.queued]:
+            self.dispatcher.close_task(task)
+            self.intake.complete_task(self.ctx, task, 0, 0, task.worker)
 
 
 class IgnoresMaximum(Coordinator):
     """Scales beyond the maximum size."""
 
-    def scale(self) -> None:
-        self.sizer.desired = self.sizer.max_size + 3
-        self.resize_pool()
-
-
-class SkipsDrain(Coordinator):
-    """Terminates workers without draining them."""
-
-    def drain_worker(self, record: Any) -> None:
-        self.terminate_worker(record)
+    def handle_timer(self, name: Any) -> None:
+        if name == ("scale",):
+            self.sizer.desired = self.sizer.max_size + 3
+            self.sizing.resize_pool(self.ctx)
+        else:
+            super().handle_timer(name)
 
 
 @pytest.mark.parametrize(
@@ -310,7 +307,7 @@ class SkipsDrain(Coordinator):
         (CompletesTwice, "done-once", "task [0-9]+ ended twice"),
         (CompletesOnAssign, "done-by-a-worker", "task [0-9]+ is done, but w-[0-9]+ never ran it"),
         (IgnoresMaximum, "pool-within-bounds", "size 23 is outside 2 to 20|has 23 workers, but the maximum is 20"),
-        (SkipsDrain, "drained-empty", "leaves with [0-9]+ tasks? from coordinator"),
+        (LetsGoTooSoon, "drained-empty", "leaves with [0-9]+ tasks? from coordinator"),
     ],
 )
 def test_a_broken_coordinator_is_caught(kind: type[Coordinator], invariant: str, detail: str) -> None:
@@ -328,7 +325,7 @@ def test_a_broken_coordinator_is_caught(kind: type[Coordinator], invariant: str,
     }
     if kind is DropsTasks:  # it drops tasks that wait in its own queue
         settings |= {"routing": "central", "startup": 30}
-    if kind is SkipsDrain:
+    if kind is LetsGoTooSoon:
         settings |= {"target": 4, "workers": 12, "service_rate": 0.3}
     sim = Simulation(Broken(read_params(ScalingParams, settings)), 1)
     sim.run(until=60)

@@ -94,7 +94,7 @@ def test_choices_keeps_queues_short(seed: int) -> None:
     for second in range(20, 190, 5):
         sim.run(until=second)
         root = cluster.coordinator(sim)
-        lengths += [record.peek_load(sim.now, root.slack) for record in root.records.values()]
+        lengths += [record.peek_load(sim.now, root.dispatcher.slack) for record in root.plans.values()]
     assert sum(length > 5 for length in lengths) < 0.02 * len(lengths), "hardly any"
 
 

@@ -60,7 +60,7 @@ def check_claims(sim, text):
         received = [task for task in (*done, *coordinator.open.values()) if task.since >= start]
         assert abs(arrived - len(received)) <= 2 + len(clients.pending), "tasks can be in flight at either end"
     if found := claim(r"suspects (w-\d+) .* already sent tasks? ([\d, and]+), which"):
-        assert set(map(int, re.findall(r"\d+", found[2]))) <= set(coordinator.records[sim.ids[found[1]]].tasks)
+        assert set(map(int, re.findall(r"\d+", found[2]))) <= set(coordinator.plans[sim.ids[found[1]]].tasks)
     if claim("removes any surplus"):
         assert len(cluster.ready_workers(sim)) > coordinator.sizer.desired
     if found := claim(r"scales up from \d+ to (\d+):.* ([\d.]+)% × (\d+) workers? ÷ target (\d+)% rounds up to (\d+)"):
@@ -70,7 +70,7 @@ def check_claims(sim, text):
     if found := claim(r"(w-\d+) (?:is|are) still starting"):
         assert sim.agents[sim.ids[found[1]]].status == "starting"
     if claim("the queue has drained"):
-        assert not coordinator.waiting and sim.now >= cluster.clients(sim).load.boost_until
+        assert not coordinator.dispatcher.waiting and sim.now >= cluster.clients(sim).load.boost_until
     if found := claim(r"no recommendation was above (\d+)\. The pool shrinks from (\d+)"):
         assert max(size for _, size in coordinator.sizer.scaler.stabiliser.recommendations) <= int(found[1])
         assert latest(sim, notes.Shrinks).data.before == int(found[2])
@@ -90,7 +90,7 @@ def check_claims(sim, text):
             sim.lifecycle.joined[sim.ids[found[1]]] == latest(sim, notes.Reconciled, lambda n: found[2] in n.lost).time
         )
     if found := claim(r"ejects (w-\d+)"):
-        assert sim.ids[found[1]] in coordinator.ejected
+        assert sim.ids[found[1]] in coordinator.health.ejected
     if found := claim(r"Task (\d+) took (.*) from arrival"):
         done = latest(sim, notes.Done, lambda note: note.task == int(found[1]))
         assert found[2] == format_span(done.time - done.data.since)

@@ -34,7 +34,7 @@ def state_of(sim: Simulation) -> State:
     records = manager.records.values()
     workers = {one.name: "suspected" if one.is_removed_suspect else one.state for one in records}
     reports = [one.busy for one in records if one.state == "ready" and one.busy is not None]
-    return State(manager.sizer.desired, manager.degraded, workers, reports, len(manager.open))
+    return State(manager.sizer.desired, manager.sizing.degraded, workers, reports, len(manager.open))
 
 
 def changes(before: State, after: State) -> Iterator[str]:

@@ -57,7 +57,7 @@ def test_the_silence_after_which_a_worker_is_given_up(kind, rule):
 def test_the_delay_after_which_a_task_is_reclaimed():
     run = run_of(HOARDER)
     sim = run_until(run, lambda sim: sim.seconds > 4)
-    due = {task.id: task.end for task in cluster.coordinator(sim).records[sim.ids["w-1"]].tasks.values()}
+    due = {task.id: task.end for task in cluster.coordinator(sim).plans[sim.ids["w-1"]].tasks.values()}
     retry = next_note(run, notes.Retry)
     rule = "A task is reclaimed once its result is {} overdue"
     assert_states(rule_of(run.sim, retry), rule, retry.time - due[retry.data.task], within=HEALTH_CHECK)
@@ -114,7 +114,7 @@ def test_the_slowdown_at_which_a_worker_is_ejected():
     for task, worked_ms in enumerate(range(1000, 5000, 5), start=1):
         submit_at(coordinator, 5000 * task, task)
         receive_at(coordinator, 5000 * task + worked_ms, worker.id, result_of(task, worked_ms))
-        if coordinator.ejected:
+        if coordinator.health.ejected:
             break
     assert_states(health.ejection_rule(coordinator, "slow"), "its average to {}× the expected time", worked_ms / 1000)
 
@@ -132,7 +132,7 @@ def delays_until_ejection(coordinator, delays):
         receive_at(coordinator, sent + 500, 2, heartbeat_at(sent))
     for count, delay in enumerate(delays, start=1):
         receive_at(coordinator, 1000 + delay, 1, heartbeat_at(1000))
-        if coordinator.ejected:
+        if coordinator.health.ejected:
             return delays[:count]
     return delays
 

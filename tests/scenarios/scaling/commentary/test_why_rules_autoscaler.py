@@ -47,7 +47,7 @@ def least_percent(workers, size, silent=0):
         for worker in range(1, workers + 1):
             receive_at(coordinator, 1, worker, messages.Heartbeat(10 * percent))
         fire_at(coordinator, 2, "scale")
-        return coordinator.pool_size()
+        return coordinator.health.pool_size()
 
     return bisect_left(range(101), size, key=size_after)
 
@@ -89,11 +89,11 @@ def test_a_worker_without_a_report_counts_as_idle():
 
 def test_the_open_tasks_per_worker():
     coordinator = idle_agent("coordinator", **QUEUE_LENGTH)
-    workers = coordinator.pool_size()
+    workers = coordinator.health.pool_size()
     for task in range(1, 50):
         submit_at(coordinator, 0, task)
         fire_at(coordinator, 0, "scale")
-        if coordinator.pool_size() > workers:
+        if coordinator.health.pool_size() > workers:
             break
     allowed = (task - 1) / workers
     assert_states(autoscaler.policy_rule(coordinator), "sizes the pool for {} open tasks per worker", allowed)
@@ -172,7 +172,7 @@ def test_the_order_in_which_workers_are_removed():
     coordinator = idle_agent("coordinator")
     states = {1: "suspected", 2: "starting", 3: "ready"}
     for worker, state in states.items():
-        coordinator.set_state(coordinator.records[worker], state)
+        coordinator.health.set_state(coordinator.records[worker], state)
     removed = []
     for size in (2, 1, 0):
         coordinator.sizer.desired = size
@@ -194,7 +194,7 @@ def longest_queue_that_admits(priority):
     for task in range(1, 100):
         receive_at(coordinator, 0, *coordinator.ctx.peers("client"), submit(task, priority))
         fire_at(coordinator, 0, "scale")
-    return (coordinator.waiting - 1) / coordinator.pool_size()
+    return (coordinator.dispatcher.waiting - 1) / coordinator.health.pool_size()
 
 
 def test_the_queue_above_which_tasks_are_shed():

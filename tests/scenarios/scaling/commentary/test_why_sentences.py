@@ -31,7 +31,7 @@ def run(*script, **params):
 
 
 def have_reported_twice(sim):
-    return all(len(record.delays) >= 2 for record in cluster.coordinator(sim).records.values())
+    return all(len(record.delays) >= 2 for record in cluster.coordinator(sim).plans.values())
 
 
 RUNS = {

@@ -20,7 +20,7 @@ LOAD = {"policy": "fixed", "arrivals": "poisson", "workers": 8, "arrival_rate": 
 def test_it_learns_to_prefer_the_shortest_queue(seed: int) -> None:
     adaptive = simulate("scaling", params={**LOAD, "routing": "adaptive"}, seed=seed)
     random = simulate("scaling", params={**LOAD, "routing": "random"}, seed=seed)
-    router = adaptive.agents[0].adaptive
+    router = adaptive.agents[0].dispatcher.adaptive
     assert router.bandit.most_tried_choice == "least-loaded"
     assert min(router.bandit.tries) > 10
     assert router.routed == {}
@@ -31,7 +31,7 @@ def test_tasks_of_crashed_workers_are_not_remembered() -> None:
     params = {"routing": "adaptive", "horizon": 10, "retries": 0}
     sim = simulate("scaling", params=params, script="at 3s kill 2")
     assert sim.metrics()["lost"] > 0
-    assert sim.agents[0].adaptive.routed == {}
+    assert sim.agents[0].dispatcher.adaptive.routed == {}
 
 
 def test_the_rules_take_turns_at_first_and_a_false_result_earns_a_bounded_reward() -> None:
@@ -55,8 +55,8 @@ def test_the_most_used_rule_is_named_once_every_rule_has_a_result() -> None:
 
 def test_selecting_adaptive_routing_again_keeps_its_measurements() -> None:
     coordinator = simulate("scaling", {"routing": "adaptive"}, 1, 3).agents[0]
-    coordinator.set_routing("adaptive")
-    assert any(coordinator.adaptive.bandit.tries)
+    coordinator.dispatcher.set_routing("adaptive")
+    assert any(coordinator.dispatcher.adaptive.bandit.tries)
 
 
 def test_the_fastest_rule_is_chosen_once_every_rule_has_a_result() -> None:
@@ -74,5 +74,5 @@ def test_the_reward_includes_the_wait_and_is_zero_for_a_reclaimed_task() -> None
     worker = coordinator.open[2].worker
     receive(coordinator, worker, messages.Gone())
     receive(coordinator, worker, result_of(2))
-    bandit = coordinator.adaptive.bandit
+    bandit = coordinator.dispatcher.adaptive.bandit
     assert (list(bandit.tries), list(bandit.rewards)) == ([0, 1, 1, 0, 0], [0, 0.25, 0, 0, 0])

@@ -33,7 +33,7 @@ def test_a_task_is_admitted_once_even_after_a_restart_and_submissions_share_an_a
 @pytest.mark.parametrize(("waiting", "shed"), [(18, [LOW]), (19, [NORMAL, LOW])])
 def test_normal_priority_is_shed_above_three_times_the_threshold(waiting: int, shed: list[int]) -> None:
     coordinator = busy_coordinator(3 + waiting)
-    coordinator.degraded = True
+    coordinator.sizing.degraded = True
     for priority in (NORMAL, LOW, HIGH):
         receive(coordinator, 4, submit(100 + priority, priority))
     assert [note.priority for note in notes_of(coordinator, notes.Shed)] == shed
@@ -42,7 +42,10 @@ def test_normal_priority_is_shed_above_three_times_the_threshold(waiting: int, s
 @pytest.mark.parametrize(("params", "notices"), [({"loop": "closed"}, 1), ({"client_timeout": 5.0}, 0)])
 def test_only_a_closed_loop_is_told_of_a_dead_letter(params: dict, notices: int) -> None:
     coordinator = busy_coordinator(**params)
-    assert len(sent_during(coordinator, coordinator.dead_letter, coordinator.open[1], "")) == notices
+    assert (
+        len(sent_during(coordinator, coordinator.intake.dead_letter, coordinator.ctx, coordinator.open[1], ""))
+        == notices
+    )
 
 
 def test_the_pool_is_saturated_only_while_every_team_is() -> None:
@@ -50,13 +53,13 @@ def test_the_pool_is_saturated_only_while_every_team_is() -> None:
     for lead in (1, 2):
         receive(coordinator, lead, messages.Heartbeat(0, saturated=True))
         expire(coordinator, ("check_workers",))
-        assert coordinator.degraded == (lead == 2)
+        assert coordinator.sizing.degraded == (lead == 2)
 
 
 def test_a_task_goes_to_the_team_with_the_fewest_tasks_per_worker() -> None:
     coordinator = busy_coordinator(2, teams=2)
     receive(coordinator, 2, messages.Heartbeat(0, capacity=2, holds=(2,)))
-    assert coordinator.choose_worker(coordinator.open[1]).id == 2
+    assert coordinator.dispatcher.choose_worker(coordinator.ctx, coordinator.rng, coordinator.open[1]).id == 2
 
 
 @pytest.mark.parametrize("start", [0, 10 * SECOND])
@@ -64,11 +67,11 @@ def test_a_task_is_reclaimed_once_it_is_a_lease_old_and_unlisted_for_the_slack(s
     coordinator = busy_coordinator(teams=2)
     for holds in ((), (1,)):
         receive(coordinator, 1, messages.Heartbeat(0, holds=holds))
-    latest = max(coordinator.leases.length, start + coordinator.slack)
+    latest = max(coordinator.health.leases.length, start + coordinator.dispatcher.slack)
     for time in (start, latest, latest + 1):
         set_time(coordinator, time)
         receive(coordinator, 1, messages.Heartbeat(0, sent=time))
-        assert bool(coordinator.records[1].tasks) == (time <= latest)
+        assert bool(coordinator.plans[1].tasks) == (time <= latest)
 
 
 def test_only_the_team_that_has_a_task_can_refuse_it() -> None:
@@ -109,9 +112,9 @@ def test_each_submission_is_acked_once_unless_its_end_is_reported() -> None:
 
 def test_a_pool_without_ready_workers_sheds_as_if_it_had_one() -> None:
     coordinator = idle_agent("coordinator", workers=0, min_workers=0)
-    coordinator.degraded = True
+    coordinator.sizing.degraded = True
     submit_at(coordinator, 0, *range(1, 10))
-    assert (coordinator.waiting, coordinator.shed) == (7, 2)
+    assert (coordinator.dispatcher.waiting, coordinator.sizing.shed) == (7, 2)
 
 
 @pytest.mark.parametrize(("arrived", "waited", "expected"), [(500, 0, 100), (10, 500, 10)])
@@ -127,7 +130,7 @@ def test_a_kind_that_the_run_lacks_counts_as_one_that_it_has() -> None:
     receive(coordinator, 4, submit(1, kind=7))
     receive(coordinator, 1, messages.Hello(7, 1000, 1))
     receive(lead, COORDINATOR, messages.Assign(1, SECOND, 7, NORMAL))
-    assert coordinator.open[1].kind == coordinator.records[1].kind == lead.open[1].kind == 1
+    assert coordinator.open[1].kind == coordinator.plans[1].kind == lead.open[1].kind == 1
 
 
 def test_a_client_with_a_timeout_is_told_of_a_result() -> None:
@@ -136,11 +139,11 @@ def test_a_client_with_a_timeout_is_told_of_a_result() -> None:
 
 def test_the_rules_for_teams_do_not_apply_to_workers() -> None:
     coordinator = busy_coordinator()
-    coordinator.degraded = True
+    coordinator.sizing.degraded = True
     expire(coordinator, ("check_workers",))
     for ms in (0, 7000):
         receive_at(coordinator, ms, 1, messages.Heartbeat(1000))
-    assert coordinator.degraded and coordinator.open[1].worker == 1
+    assert coordinator.sizing.degraded and coordinator.open[1].worker == 1
 
 
 def test_the_backlog_of_saturated_teams_is_their_tasks_beyond_their_workers() -> None:
@@ -165,18 +168,18 @@ def test_each_assignment_to_a_team_has_its_own_grace_period() -> None:
     submit_at(coordinator, 10_000, 1, 2, 3)
     for ms, tasks in ((10_000, [1, 3]), (16_000, [1, 3]), (16_001, [1])):
         receive_at(coordinator, ms, 1, heartbeat_at(ms, 1))
-        assert list(coordinator.records[1].tasks) == tasks
+        assert list(coordinator.plans[1].tasks) == tasks
     expire(coordinator, ("requeue", 3))
     receive_at(coordinator, 30_000, 1, heartbeat_at(30_000, 1))
     expire(coordinator, ("check_workers",))
-    assert list(coordinator.records[1].tasks) == [1, 3]
+    assert list(coordinator.plans[1].tasks) == [1, 3]
 
 
 def test_the_coordinator_neither_scales_nor_times_its_teams_and_credits_their_workers() -> None:
     coordinator = busy_coordinator(3, teams=2, eject=1.0)
     for task in (1, 3):
         receive_at(coordinator, 9000, 1, result_of(task, 9000).but(worker=5))
-    assert (coordinator.records[1].state, coordinator.records[1].pace) == ("ready", 1000)
+    assert (coordinator.records[1].state, coordinator.plans[1].pace) == ("ready", 1000)
     assert notes_of(coordinator, notes.Done)[0].worker == 5 and ("scale",) not in coordinator.ctx.timers
     assert len(notes_of(coordinator, notes.Pool)) == 2  # one of each lead
 
@@ -187,7 +190,7 @@ def test_a_dead_lead_loses_its_tasks_and_is_suspected_even_before_the_timeout() 
     set_time(coordinator, 7 * SECOND)
     for _ in range(2):
         expire(coordinator, ("check_workers",))
-    assert expire(coordinator, ("requeue", 1)) == [] and coordinator.waiting == 1
+    assert expire(coordinator, ("requeue", 1)) == [] and coordinator.dispatcher.waiting == 1
     assert notes.Dead("lead-1", 1, 6 * SECOND, (1,)) in notes_of(coordinator, notes.Dead)
 
 

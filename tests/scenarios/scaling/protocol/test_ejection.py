@@ -16,7 +16,7 @@ def hear_both(coordinator, first_delays_ms: list[int], second_delay_ms: int = 50
     """Pass heartbeats of the workers 1 and 2 with these delays, and return the events that eject a worker."""
     for second, delay_ms in enumerate(first_delays_ms, 1):
         for worker, delay in ((2, second_delay_ms), (1, delay_ms)):
-            holds = coordinator.records[worker].tasks
+            holds = coordinator.plans[worker].tasks
             receive_at(coordinator, 1000 * second, worker, heartbeat_at(1000 * second - delay, *holds))
     return [note.get_event_text() for note in notes_of(coordinator, notes.Ejected)]
 
@@ -48,18 +48,18 @@ def test_a_slow_link_is_tolerated_without_a_central_backlog_or_without_ejection(
 def test_a_worker_with_a_slow_link_is_ejected_once_and_not_reused() -> None:
     coordinator = busy_coordinator(9, workers=2)
     assert len(hear_both(coordinator, [900] * 7)) == 1
-    coordinator.resize_pool()
+    coordinator.sizing.resize_pool(coordinator.ctx)
     assert [worker.state for worker in coordinator.records.values()] == ["draining", "ready", "starting"]
 
 
 @pytest.mark.parametrize(("renews", "answer"), [(False, [messages.Retire(2)]), (True, [])])
 def test_a_worker_may_not_register_after_two_expiries_without_a_renewal(renews: bool, answer: list) -> None:
     coordinator = idle_agent("coordinator")
-    coordinator.declare_dead(coordinator.records[1])
+    coordinator.health.declare_dead(coordinator.ctx, coordinator.records[1])
     assert receive(coordinator, 1, messages.Hello(0, 1000, 1, afresh=False)) == []
     if renews:
         receive(coordinator, 1, messages.Heartbeat(0, session=1))
-    coordinator.declare_dead(coordinator.records[1])
+    coordinator.health.declare_dead(coordinator.ctx, coordinator.records[1])
     assert receive(coordinator, 1, messages.Hello(0, 1000, 2, afresh=False)) == answer
     assert (1 in coordinator.records) == renews
     text = "{who} ejects {worker}: its lease has expired twice without a renewal in between."
@@ -73,8 +73,8 @@ def test_a_worker_may_not_register_after_two_expiries_without_a_renewal(renews: 
 @pytest.mark.parametrize("why", ["slow", "link", "hoards"])
 def test_an_ejected_worker_stays_out_after_its_lease_expires_and_the_manager_restarts(why: str, afresh: bool) -> None:
     coordinator = busy_coordinator(3)
-    coordinator.eject(1, why)
-    coordinator.declare_dead(coordinator.records[1])
+    coordinator.health.eject(coordinator.ctx, 1, why)
+    coordinator.health.declare_dead(coordinator.ctx, coordinator.records[1])
     coordinator = restarted(coordinator)
     for session in (1, 2):
         assert receive(coordinator, 1, messages.Hello(0, 1000, session, afresh)) == [messages.Retire(session)]
@@ -84,11 +84,11 @@ def test_an_ejected_worker_stays_out_after_its_lease_expires_and_the_manager_res
 
 def test_a_scale_up_does_not_reuse_an_ejected_worker_that_has_recovered() -> None:
     coordinator = busy_coordinator(3)
-    worker = coordinator.records[1]
-    worker.pace, worker.done = 4000, 2
-    coordinator.after_result(worker)
-    worker.pace = 1000
-    coordinator.resize_pool()
+    worker, plan = coordinator.records[1], coordinator.plans[1]
+    plan.pace, plan.done = 4000, 2
+    coordinator.health.after_result(coordinator.ctx, worker)
+    plan.pace = 1000
+    coordinator.sizing.resize_pool(coordinator.ctx)
     assert [one.state for one in coordinator.records.values()] == ["draining", "ready", "ready", "starting"]
 
 
@@ -97,11 +97,11 @@ def test_a_scale_up_does_not_reuse_an_ejected_worker_that_has_recovered() -> Non
 
 def eject_all(coordinator: Any, why: str) -> list[int]:
     """Apply the rule `why` to every ready worker, and return all workers that have been ejected so far."""
-    for worker in coordinator.active_workers():
+    for worker in coordinator.health.active_workers():
         if worker.state == "ready":
-            coordinator.eject(worker.id, why)
+            coordinator.health.eject(coordinator.ctx, worker.id, why)
             coordinator.after_event()
-    return list(coordinator.ejected)
+    return list(coordinator.health.ejected)
 
 
 @pytest.mark.parametrize("why", ["slow", "link"])
@@ -114,7 +114,7 @@ def test_the_next_ejection_waits_until_the_replacement_is_ready_even_across_a_re
     coordinator = idle_agent("coordinator")
     assert eject_all(coordinator, "slow") == [1]
     receive(coordinator, 1, messages.Gone())
-    coordinator.resize_pool()
+    coordinator.sizing.resize_pool(coordinator.ctx)
     coordinator = restarted(coordinator)
     assert eject_all(coordinator, "slow") == [1]
     receive(coordinator, max(coordinator.records), messages.Hello(0, 1000, 1, afresh=True))
@@ -123,8 +123,8 @@ def test_the_next_ejection_waits_until_the_replacement_is_ready_even_across_a_re
 
 def test_one_ejection_is_allowed_while_a_crashed_worker_is_being_replaced() -> None:
     coordinator = idle_agent("coordinator")
-    coordinator.declare_dead(coordinator.records[1])
-    coordinator.resize_pool()
+    coordinator.health.declare_dead(coordinator.ctx, coordinator.records[1])
+    coordinator.sizing.resize_pool(coordinator.ctx)
     assert eject_all(coordinator, "slow") == [2]
 
 
@@ -143,8 +143,8 @@ def test_workers_without_results_are_ejected_at_once_unless_all_links_are_slow(d
 def replacing_first_worker(**params: Any) -> tuple[Any, WorkerRecord]:
     """Return a coordinator that has declared worker 1 dead, and the record of the replacement that it is starting."""
     coordinator = idle_agent("coordinator", **params)
-    coordinator.declare_dead(coordinator.records[1])
-    coordinator.resize_pool()
+    coordinator.health.declare_dead(coordinator.ctx, coordinator.records[1])
+    coordinator.sizing.resize_pool(coordinator.ctx)
     return coordinator, coordinator.records[max(coordinator.records)]
 
 

@@ -68,7 +68,7 @@ def test_many_workers_that_receive_nothing_are_replaced_at_once() -> None:
 def test_a_freeze_of_the_coordinator_does_not_discard_a_full_pool() -> None:
     sim, _ = run_demo("at 17s freeze coordinator\nat 27s thaw coordinator", 3, until=28.5)
     assert sim.meters.value("dead") == 8
-    assert [worker.state for worker in sim.agents[0].active_workers()] == ["ready"] * 8
+    assert [worker.state for worker in sim.agents[0].health.active_workers()] == ["ready"] * 8
 
 
 @pytest.mark.parametrize(("fault", "repair"), [(SLOW_LINK, "latency default w-1 - *"), (SLOW_WORKER, "slow w-1 1x")])

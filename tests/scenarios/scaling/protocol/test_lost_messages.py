@@ -108,7 +108,7 @@ def test_a_change_of_detector_does_not_revive_a_crashed_worker(before, after) ->
     sim = run_demo(f"at 5s crash w-1\nat 8.7s detector {after}", until=14, detector=before)
     assert workers_in(sim, notes.Suspected) == ["w-1"] and not workers_in(sim, notes.Trusted)
     [dead] = notes_of(sim.agents[0], notes.Dead)
-    assert dead.silence >= sim.agents[0].leases.length
+    assert dead.silence >= sim.agents[0].health.leases.length
 
 
 def test_each_worker_registers_once_after_the_coordinator_thaws() -> None:

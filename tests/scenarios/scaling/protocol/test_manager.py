@@ -16,18 +16,23 @@ def states_of(coordinator) -> list[str]:
 
 def test_scaling_down_removes_starting_workers_then_the_least_busy_then_the_newest() -> None:
     coordinator = idle_agent("coordinator", workers=4)
-    coordinator.records[2].state, coordinator.records[4].tasks = "starting", {9: None}
-    assert [worker.id for worker in sorted(coordinator.records.values(), key=coordinator.removal_order)] == [2, 3, 1, 4]
+    coordinator.records[2].state, coordinator.plans[4].tasks = "starting", {9: None}
+    assert [worker.id for worker in sorted(coordinator.records.values(), key=coordinator.sizing.removal_order)] == [
+        2,
+        3,
+        1,
+        4,
+    ]
 
 
 def test_the_commonest_kind_is_removed_and_the_rarest_started() -> None:
     coordinator = idle_agent("coordinator", kinds=2)
-    coordinator.start_worker()
+    coordinator.sizing.start_worker(coordinator.ctx)
     *_, started = coordinator.records.values()
-    assert started.kind == 1
+    assert coordinator.plans[started.id].kind == 1
     started.state = "ready"
     coordinator.records[1].state = "draining"
-    assert min(list(coordinator.records.values())[1:3], key=coordinator.removal_order).id == 2
+    assert min(list(coordinator.records.values())[1:3], key=coordinator.sizing.removal_order).id == 2
 
 
 @pytest.mark.parametrize(
@@ -35,8 +40,8 @@ def test_the_commonest_kind_is_removed_and_the_rarest_started() -> None:
 )
 def test_a_draining_worker_is_reused_unless_it_is_slow(pace: int, states: list[str]) -> None:
     coordinator = idle_agent("coordinator")
-    coordinator.records[1].state, coordinator.records[1].pace = "draining", pace
-    coordinator.resize_pool()
+    coordinator.records[1].state, coordinator.plans[1].pace = "draining", pace
+    coordinator.sizing.resize_pool(coordinator.ctx)
     assert states_of(coordinator) == states
     assert len(notes_of(coordinator, notes.Reused)) == (states[0] == "ready")
 
@@ -45,8 +50,8 @@ def test_suspected_and_starting_workers_count_towards_the_size_but_not_the_utili
     coordinator = idle_agent("coordinator")
     for worker, state in zip(coordinator.records.values(), ("suspected", "starting", "leaving"), strict=True):
         worker.state, worker.busy = state, 1000
-    assert coordinator.pool_size() == 2
-    assert coordinator.sizer.recommend_size(coordinator.observe_pool()) == (3, "no utilization reported")
+    assert coordinator.health.pool_size() == 2
+    assert coordinator.sizer.recommend_size(coordinator.sizing.observe_pool()) == (3, "no utilization reported")
 
 
 @pytest.mark.parametrize("params", [{"policy": "fixed"}, {"max_workers": 3}])
@@ -68,44 +73,44 @@ def test_shedding_starts_above_the_threshold_and_stops_at_half(
     was_shedding: bool, is_capped: bool, waiting: int, is_shedding: bool
 ) -> None:
     coordinator = busy_coordinator(3 + waiting)
-    coordinator.degraded, coordinator.sizer.is_capped = was_shedding, is_capped
-    coordinator.update_shedding()
-    assert coordinator.degraded == is_shedding
+    coordinator.sizing.degraded, coordinator.sizer.is_capped = was_shedding, is_capped
+    coordinator.sizing.update_shedding(coordinator.ctx)
+    assert coordinator.sizing.degraded == is_shedding
 
 
 def test_a_new_policy_starts_without_the_earlier_recommendations() -> None:
     coordinator = idle_agent("coordinator")
     coordinator.sizer.scaler.record_initial_size(0, 9)
     coordinator.sizer.desired, coordinator.sizer.is_capped = 0, True
-    coordinator.set_policy("fixed")
+    coordinator.sizing.set_policy(coordinator.ctx, "fixed")
     assert (list(coordinator.sizer.scaler.stabiliser.recommendations), coordinator.sizer.is_capped) == ([(0, 1)], False)
 
 
 def test_an_exhausted_budget_keeps_one_worker_while_tasks_are_open() -> None:
     for tasks in (0, 1):
         coordinator = busy_coordinator(tasks, policy="budget", budget=1.0, min_workers=0)
-        assert coordinator.sizer.max_affordable_size(coordinator.observe_pool()) == tasks
+        assert coordinator.sizer.max_affordable_size(coordinator.sizing.observe_pool()) == tasks
 
 
 @pytest.mark.parametrize(("tasks", "is_capped"), [(4, False), (5, True)])
 def test_the_pool_is_capped_only_if_the_recommendation_exceeds_the_limit(tasks: int, is_capped: bool) -> None:
     coordinator = busy_coordinator(tasks, policy="queue-length", target=1.0, max_workers=4)
     expire(coordinator, ("scale",))
-    assert (coordinator.sizer.desired, coordinator.pool_size(), coordinator.sizer.is_capped) == (4, 4, is_capped)
+    assert (coordinator.sizer.desired, coordinator.health.pool_size(), coordinator.sizer.is_capped) == (4, 4, is_capped)
 
 
 def test_scaling_down_drains_a_busy_worker() -> None:
     coordinator = busy_coordinator(3)
     coordinator.sizer.desired = 2
-    coordinator.resize_pool()
+    coordinator.sizing.resize_pool(coordinator.ctx)
     assert states_of(coordinator) == ["ready", "ready", "draining"]
 
 
 def test_a_threshold_of_zero_never_sheds() -> None:
     coordinator = busy_coordinator(10, shed=0.0)
     coordinator.sizer.is_capped = True
-    coordinator.update_shedding()
-    assert not coordinator.degraded
+    coordinator.sizing.update_shedding(coordinator.ctx)
+    assert not coordinator.sizing.degraded
 
 
 def test_the_desired_size_survives_a_crash_but_the_cap_does_not() -> None:
@@ -127,7 +132,7 @@ def test_scaling_down_after_a_restart_keeps_the_worker_that_has_been_heard(messa
 
 def test_a_surplus_starting_worker_is_terminated_without_draining() -> None:
     coordinator = idle_agent("coordinator")
-    coordinator.start_worker()
+    coordinator.sizing.start_worker(coordinator.ctx)
     assert expire(coordinator, ("scale",)) == [messages.Retire(0)] and not notes_of(coordinator, notes.Draining)
 
 

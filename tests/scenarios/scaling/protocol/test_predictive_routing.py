@@ -13,15 +13,15 @@ from tests.support.handlers import notes_of, receive, set_time
 
 def test_a_task_waits_for_a_fast_worker_although_a_slow_one_is_idle() -> None:
     coordinator = busy_coordinator(2, routing="predictive", workers=2, spread=10)  # w-2 is four times as fast
-    assert list(coordinator.records[2].tasks) == [1, 2]
+    assert list(coordinator.plans[2].tasks) == [1, 2]
     assert notes_of(coordinator, notes.Predicted) == [notes.Predicted(2, "w-2", SECOND // 2, "w-1", SECOND)]
 
 
 def test_an_overdue_worker_and_a_slowed_one_are_avoided() -> None:
     coordinator = busy_coordinator(1, routing="predictive")
-    coordinator.records[2].pace = 2000
+    coordinator.plans[2].pace = 2000
     set_time(coordinator, 3 * SECOND)
-    receive(coordinator, coordinator.client, submit(2))
+    receive(coordinator, coordinator.intake.client, submit(2))
     assert [task.worker for task in coordinator.open.values()] == [1, 3]
 
 

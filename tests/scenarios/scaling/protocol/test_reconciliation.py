@@ -132,7 +132,7 @@ def test_a_heartbeat_from_before_a_restart_does_not_count_against_a_worker() -> 
     coordinator, _ = single_worker(1)
     hear(coordinator, 1100, 1)
     coordinator = restarted(coordinator)
-    worker = coordinator.records[1]
+    worker = coordinator.plans[1]
     hear(coordinator, 7400)
     check(coordinator, 7500)
     assert (worker.tasks, worker.overdue_streak) == ({}, 0)
@@ -156,8 +156,8 @@ def test_a_backlog_from_an_earlier_session_postpones_an_overdue_plan(routing, ms
 
 
 def test_the_order_to_leave_names_the_latest_session_of_any_heartbeat() -> None:
-    coordinator, worker = single_worker(0)
-    coordinator.terminate_worker(worker)
+    coordinator, _ = single_worker(0)
+    coordinator.health.terminate_worker(coordinator.ctx, coordinator.records[1])
     for session in (2, 1):
         assert receive(coordinator, 1, messages.Heartbeat(0, session=session)) == [messages.Retire(2)]
 
@@ -171,11 +171,12 @@ def test_an_unknown_worker_registers_once_for_all_heartbeats_of_a_session() -> N
 
 @pytest.mark.parametrize("is_heard_before", [True, False])
 def test_after_a_change_of_detector_a_suspected_worker_is_trusted_once_it_is_heard(is_heard_before: bool) -> None:
-    coordinator, worker = single_worker(0)
+    coordinator, _ = single_worker(0)
+    worker = coordinator.records[1]
     check(coordinator, 2800)
     if is_heard_before:
         hear(coordinator, 2800)
-    coordinator.set_detector("timeout")
+    coordinator.health.set_detector(coordinator.ctx, "timeout")
     check(coordinator, 2900)
     assert worker.state == ("ready" if is_heard_before else "suspected")
     hear(coordinator, 2950)

@@ -25,11 +25,14 @@ def managers(sim: Simulation) -> list[Manager]:
     return [agent for agent in sim.agents if isinstance(agent, Manager)]
 
 
-def stale_indexes(one: Manager) -> list[str]:
+def stale_indexes(manager: Manager) -> list[str]:
     """Return the dispatcher's derived indexes that disagree with its records."""
-    ready = [record for record in one.records.values() if record.state == "ready"]
+    one = manager.dispatcher
+    ready = [one.plans[record.id] for record in manager.records.values() if record.state == "ready"]
     free = set(one._free_heap)
     wrong = []
+    if list(one.plans) != list(manager.records):
+        wrong.append("workers")
     if one._ready != ready:
         wrong.append("ready")
     if [record for group in one._ready_by_kind for record in group] != sorted(ready, key=lambda record: record.kind):
@@ -41,7 +44,7 @@ def stale_indexes(one: Manager) -> list[str]:
     if one.waiting and ready and not one.has_central_queue:
         wrong.append("a task waits beside the ready")
     may_have_one = any(not record.stalled for record in ready)
-    if one.waiting and one.has_central_queue and may_have_one and ("worker_free",) not in one.ctx.timers:
+    if one.waiting and one.has_central_queue and may_have_one and ("worker_free",) not in manager.ctx.timers:
         wrong.append("a task waits, and nobody wakes")
     return wrong
 

@@ -10,16 +10,16 @@ from tests.support.handlers import notes_of, receive, restarted
 def shrink_to(coordinator, size: int) -> list[tuple[str, str, str]]:
     """Scale down, and return each removed worker, the worker that it is compared with, and the reason."""
     coordinator.sizer.desired = size
-    coordinator.resize_pool()
+    coordinator.sizing.resize_pool(coordinator.ctx)
     choices = [(note.worker, note.kept, note.why) for note in notes_of(coordinator, notes.Surplus)]
-    active = [worker.name for worker in coordinator.active_workers()]
+    active = [worker.name for worker in coordinator.health.active_workers()]
     assert all(removed not in active and kept in active for removed, kept, _ in choices)
     return choices
 
 
 def test_a_starting_worker_is_removed_for_its_state() -> None:
     coordinator = idle_agent("coordinator")
-    coordinator.start_worker()
+    coordinator.sizing.start_worker(coordinator.ctx)
     assert shrink_to(coordinator, 3) == [("w-4", "w-3", "w-4 is starting, and w-3 is ready")]
 
 
@@ -54,4 +54,4 @@ def test_a_suspected_worker_needs_a_further_reason_only_if_another_suspected_one
 
 def test_scaling_to_zero_makes_no_choice() -> None:
     coordinator = idle_agent("coordinator", min_workers=0)
-    assert shrink_to(coordinator, 0) == [] and coordinator.pool_size() == 0
+    assert shrink_to(coordinator, 0) == [] and coordinator.health.pool_size() == 0

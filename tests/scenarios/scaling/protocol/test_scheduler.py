@@ -6,6 +6,7 @@ import pytest
 
 from engine.base.duration import MILLISECOND, SECOND
 from scenarios.scaling.protocol import messages, notes
+from scenarios.scaling.protocol.manager.routing import best_of_sample
 from scenarios.scaling.protocol.messages import NORMAL
 from scenarios.scaling.protocol.records import Occupancy, Task
 from tests.scenarios.scaling.support import (
@@ -27,48 +28,50 @@ def test_the_next_task_is_sent_a_round_trip_before_a_worker_is_free() -> None:
 
 def test_a_retry_goes_to_the_front_of_the_queue_once() -> None:
     coordinator = busy_coordinator(4)
-    coordinator.reclaim_task(coordinator.records[2], coordinator.open[2], "")
+    coordinator.dispatcher.reclaim_task(coordinator.ctx, coordinator.plans[2], coordinator.open[2], "")
     for task in (2, 2, 1, 9):
-        coordinator.requeue(task)
-    assert [task.id for task in coordinator.queues[0]] == [2, 4]
+        coordinator.dispatcher.requeue(task)
+    assert [task.id for task in coordinator.dispatcher.queues[0]] == [2, 4]
 
 
 @pytest.mark.parametrize(("attempts", "backoff"), [(1, 500), (2, 1000), (3, 2000), (4, None)])
 def test_the_backoff_doubles_until_no_retry_is_left(attempts: int, backoff: int | None) -> None:
     coordinator = busy_coordinator()
     coordinator.open[1].attempts = attempts
-    coordinator.reclaim_all_tasks(coordinator.records[1], "")
+    coordinator.dispatcher.reclaim_all_tasks(coordinator.ctx, coordinator.plans[1], "")
     assert (timer_delay(coordinator, ("requeue", 1)) // MILLISECOND if coordinator.open else None) == backoff
 
 
 def test_a_worker_gets_its_own_kind_first_and_then_the_oldest_task() -> None:
     coordinator = idle_agent("coordinator", kinds=3)
     for number, kind in ((1, 2), (2, 1), (3, 0)):
-        coordinator.enqueue(Task(number, SECOND, kind, NORMAL, 0))
-    assert [coordinator.next_task(0).id for _ in range(3)] == [3, 1, 2]
+        coordinator.dispatcher.enqueue(Task(number, SECOND, kind, NORMAL, 0))
+    assert [coordinator.dispatcher.next_task(0).id for _ in range(3)] == [3, 1, 2]
 
 
 def test_routing_prefers_specialists() -> None:
     coordinator = idle_agent("coordinator", kinds=3, routing="round-robin")
-    assert {coordinator.choose_worker(Task(1, SECOND, 1, NORMAL, 0)).id for _ in range(3)} == {2}
+    assert {
+        coordinator.dispatcher.choose_worker(coordinator.ctx, coordinator.rng, Task(1, SECOND, 1, NORMAL, 0)).id
+        for _ in range(3)
+    } == {2}
 
 
 @pytest.mark.parametrize("params", [{"routing": "least-loaded"}, {"routing": "two-choices", "choices": 3}])
 def test_a_sample_of_all_workers_finds_the_least_loaded(params: dict) -> None:
     coordinator = busy_coordinator(2, **params)
-    (idle,) = [worker.id for worker in coordinator.records.values() if not worker.tasks]
-    assert {coordinator.choose_worker(coordinator.open[1]).id for _ in range(20)} == {idle}
+    (idle,) = [worker.id for worker in coordinator.plans.values() if not worker.tasks]
+    assert {
+        coordinator.dispatcher.choose_worker(coordinator.ctx, coordinator.rng, coordinator.open[1]).id
+        for _ in range(20)
+    } == {idle}
 
 
 def test_a_worker_that_is_behind_its_plan_counts_all_its_tasks_and_gets_no_more() -> None:
     coordinator = busy_coordinator(3)
-    worker, latest = coordinator.records[1], SECOND + coordinator.slack
-    assert [worker.peek_load(time, coordinator.slack) for time in (SECOND - 1, SECOND, latest, latest + 1)] == [
-        1,
-        0,
-        0,
-        1,
-    ]
+    worker, latest = coordinator.plans[1], SECOND + coordinator.dispatcher.slack
+    loads = [worker.peek_load(time, coordinator.dispatcher.slack) for time in (SECOND - 1, SECOND, latest, latest + 1)]
+    assert loads == [1, 0, 0, 1]
     set_time(coordinator, latest + 1)
     assert receive(coordinator, 4, submit(4)) == []
     assert types_of(receive(coordinator, 1, messages.Result(1, 0, SECOND))) == [messages.Assign]
@@ -83,18 +86,18 @@ def test_reported_times_cannot_exceed_the_time_since_the_task_was_sent() -> None
 
 def test_the_first_result_removes_a_task_from_its_other_worker_and_from_the_queue() -> None:
     coordinator = busy_coordinator(4)
-    coordinator.records[3].overdue_streak = 1
+    coordinator.plans[3].overdue_streak = 1
     for task in (4, 1):
         receive(coordinator, 3, messages.Result(task, 0, 0))
-    assert (list(coordinator.open), coordinator.waiting, coordinator.records[1].tasks) == ([2, 3], 0, {})
-    assert coordinator.records[3].overdue_streak == 0
+    assert (list(coordinator.open), coordinator.dispatcher.waiting, coordinator.plans[1].tasks) == ([2, 3], 0, {})
+    assert coordinator.plans[3].overdue_streak == 0
 
 
 def test_a_slow_result_corrects_the_pace_and_delays_the_later_tasks() -> None:
     coordinator = busy_coordinator(2, workers=1, policy="fixed", routing="random")
     set_time(coordinator, 2 * SECOND)
     receive(coordinator, 1, messages.Result(1, 0, 2 * SECOND))
-    worker = coordinator.records[1]
+    worker = coordinator.plans[1]
     assert (worker.pace, coordinator.open[2].end, worker.free_at) == (1500, 3 * SECOND, 3 * SECOND)
 
 
@@ -113,12 +116,15 @@ def test_a_timer_that_a_fast_clock_fires_early_still_sends_the_next_task() -> No
 
 def test_the_first_worker_drawn_wins_a_tie() -> None:
     first, second = [idle_agent("coordinator", routing="two-choices") for _ in range(2)]
-    assert first.best_of_sample(list(first.records.values())).id == 1 + second.rng.below(3)
+    assert best_of_sample(first.rng, list(first.plans.values()), 2, 0, 0).id == 1 + second.rng.below(3)
 
 
 def test_weighted_routing_follows_the_speeds() -> None:
     coordinator = busy_coordinator(routing="weighted", spread=16.0)
-    chosen = [coordinator.choose_worker(coordinator.open[1]).id for _ in range(200)]
+    chosen = [
+        coordinator.dispatcher.choose_worker(coordinator.ctx, coordinator.rng, coordinator.open[1]).id
+        for _ in range(200)
+    ]
     assert chosen.count(1) < 25 < chosen.count(2) < chosen.count(3)
 
 
@@ -127,7 +133,7 @@ def test_a_task_that_runs_as_planned_has_no_network_delay_in_its_wait() -> None:
     set_time(coordinator, SECOND + 900)
     receive(coordinator, 1, messages.Result(1, 300, SECOND))
     assert notes_of(coordinator, notes.Done) == [notes.Done(1, 1, 0, 0, SECOND)]
-    assert coordinator.records[1].pace == 1000
+    assert coordinator.plans[1].pace == 1000
 
 
 FREE = ("worker_free",)
@@ -159,12 +165,12 @@ def test_the_central_queue_uses_the_corrected_free_time() -> None:
 def test_a_switch_to_the_central_queue_finds_the_worker_that_is_free_first() -> None:
     coordinator = busy_coordinator(2, routing="least-loaded")
     for routing in ("adaptive", "central"):
-        coordinator.set_routing(routing)
-        assert (coordinator.adaptive is None) == (routing == "central")
+        coordinator.dispatcher.set_routing(routing)
+        assert (coordinator.dispatcher.adaptive is None) == (routing == "central")
     for task in (1, 2):
         receive_at(coordinator, 0, task, messages.Heartbeat(0))
     submit_at(coordinator, 0, 3, 4)
-    assert (coordinator.open[3].worker, coordinator.waiting) == (3, 1)
+    assert (coordinator.open[3].worker, coordinator.dispatcher.waiting) == (3, 1)
     assert len(submit_at(coordinator, 900, 5)) == 2
 
 
@@ -189,7 +195,7 @@ def test_only_a_sample_of_all_workers_balances_every_round(params: dict, is_bala
 def test_a_task_counts_as_load_until_its_planned_end_and_again_after_four_round_trips() -> None:
     coordinator, worker = single_worker(2)
     times = (SECOND - 1, SECOND, 1420 * MILLISECOND, 1420 * MILLISECOND + 1)
-    assert [worker.load(time, coordinator.slack) for time in times] == [2, 1, 1, 2]
+    assert [worker.load(time, coordinator.dispatcher.slack) for time in times] == [2, 1, 1, 2]
 
 
 @pytest.mark.parametrize(
@@ -206,7 +212,9 @@ def test_a_task_counts_as_load_until_its_planned_end_and_again_after_four_round_
 def test_a_wait_counts_from_the_arrival_and_follows_the_plan_only_if_the_task_did(sender, ms, reported, expected):
     coordinator, _ = single_worker(0)
     submit_at(coordinator, 5000, 1)
-    receive(coordinator, coordinator.client, submit(2).but(waited=300 * MILLISECOND))  # it is planned for 6 s to 7 s
+    receive(
+        coordinator, coordinator.intake.client, submit(2).but(waited=300 * MILLISECOND)
+    )  # it is planned for 6 s to 7 s
     waited, worked = reported
     receive_at(coordinator, ms, sender, result_of(2, worked, waited))
     (done,) = notes_of(coordinator, notes.Done)
@@ -222,7 +230,7 @@ def test_messages_about_unknown_tasks_or_workers_change_nothing() -> None:
         (4, messages.Gone()),
     ):
         assert receive(coordinator, sender, message) == []
-    assert (coordinator.open[1].worker, coordinator.pool_size()) == (1, 3)
+    assert (coordinator.open[1].worker, coordinator.health.pool_size()) == (1, 3)
 
 
 @pytest.mark.parametrize(
@@ -310,14 +318,14 @@ def test_occupancy_is_measured_from_the_first_arrival_after_the_warm_up(routing:
     expire(coordinator, FREE)
     submit_at(coordinator, 2000, 4, 5)
     submit_at(coordinator, 3000, 6)
-    occupancy = coordinator.occupancy
+    occupancy = coordinator.dispatcher.occupancy
     assert (occupancy.two, occupancy.three, occupancy.idle) == (two * MILLISECOND, three * MILLISECOND, 0)
     assert [occupancy.measured_duration(second * SECOND) for second in (5, 20)] == [3 * SECOND, 8 * SECOND]
 
 
 def test_tasks_that_arrive_together_occupy_a_worker_from_that_moment() -> None:
     coordinator, _ = single_worker(4)
-    assert (coordinator.occupancy.two, coordinator.occupancy.three) == (3 * SECOND, 2 * SECOND)
+    assert (coordinator.dispatcher.occupancy.two, coordinator.dispatcher.occupancy.three) == (3 * SECOND, 2 * SECOND)
 
 
 def test_the_pool_is_idle_from_the_end_of_its_longest_task_or_the_start_of_the_measurement() -> None:
@@ -346,7 +354,7 @@ def test_a_worker_that_stalls_gets_no_task_although_its_plan_has_room() -> None:
 
 def test_a_task_that_the_central_queue_sends_ahead_does_not_count_as_waiting_at_the_worker() -> None:
     coordinator, _ = single_worker(2, routing="central")
-    assert expire(coordinator, FREE) and coordinator.occupancy.two == 0
+    assert expire(coordinator, FREE) and coordinator.dispatcher.occupancy.two == 0
 
 
 def test_the_result_of_another_worker_cannot_exceed_the_time_since_the_assignment() -> None:

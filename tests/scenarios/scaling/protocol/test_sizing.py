@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from statistics import mean
+from typing import Any
 
 import pytest
 
@@ -10,7 +11,7 @@ from engine.base.duration import SECOND
 from engine.base.streams import Stream
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.autoscaler.sizer import PoolObservation, PoolSizer
-from scenarios.scaling.protocol.manager.agent import Manager
+from scenarios.scaling.protocol.manager.sizing import Sizing
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.records import WorkerRecord
 from scenarios.scaling.protocol.worker import Worker
@@ -44,32 +45,33 @@ def test_scaling_down_removes_crashed_workers_and_still_declares_them_dead(
 def test_a_removed_suspect_is_reused_only_after_a_heartbeat(has_resumed: bool, state: str) -> None:
     coordinator = busy_coordinator(3)
     coordinator.records[1].state = "suspected"
-    coordinator.scale_down_worker(coordinator.records[1])
+    coordinator.health.scale_down_worker(coordinator.ctx, coordinator.records[1])
     if has_resumed:
         receive(coordinator, 1, messages.Heartbeat(1000))
-    coordinator.resize_pool()
+    coordinator.sizing.resize_pool(coordinator.ctx)
     assert coordinator.records[1].state == state
 
 
 @pytest.mark.integration
 def test_every_decision_after_random_crashes_follows_both_rules(monkeypatch: pytest.MonkeyPatch) -> None:
-    scale = Manager.scale
+    scale = Sizing.scale
     shrank_while_busy: list[bool] = []
     kept_a_suspect: list[bool] = []
 
-    def observed_scale(manager: Manager) -> None:
-        workers, desired = manager.active_workers(), manager.sizer.desired
+    def observed_scale(sizing: Sizing, ctx: Any) -> None:
+        manager = sim.agents[ctx.id]
+        workers, desired = manager.health.active_workers(), manager.sizer.desired
         ready = [worker for worker in workers if worker.state == "ready"]
         suspects = [worker for worker in workers if worker.state == "suspected"]
         reports = [worker.busy for worker in ready if worker.busy is not None]
-        scale(manager)
+        scale(sizing, ctx)
         if reports and mean(reports) > 1000 * manager.params.target and len(workers) < desired:
             shrank_while_busy.append(manager.sizer.desired < desired)
-        if suspects and manager.pool_size() < len(workers):
+        if suspects and manager.health.pool_size() < len(workers):
             removed_ready = any(worker.state != "ready" for worker in ready)
             kept_a_suspect.append(removed_ready and any(worker.state == "suspected" for worker in suspects))
 
-    monkeypatch.setattr(Manager, "scale", observed_scale)
+    monkeypatch.setattr(Sizing, "scale", observed_scale)
     for seed in range(16):
         draws = Stream(seed, "crashes")
         params = {
@@ -101,7 +103,7 @@ def sizer_of(size: int, **params) -> PoolSizer:
 def decide_at(sizer: PoolSizer, second: int, tasks: int = 0, *, workers: tuple = (), spent: int = 0):
     """Return the decision's note. Each of `workers` is a state, or the utilization of a ready worker in thousandths."""
     states = [(one, None) if isinstance(one, str) else ("ready", one) for one in workers]
-    records = [WorkerRecord(0, "", state, None, 0, 1000, 0, busy=busy) for state, busy in states]
+    records = [WorkerRecord(0, "", state, None, busy=busy) for state, busy in states]
     return sizer.decide(PoolObservation(second * SECOND, records, tasks, spent * SECOND), second * SECOND)
 
 

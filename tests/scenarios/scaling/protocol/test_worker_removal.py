@@ -52,5 +52,5 @@ def test_a_scale_down_after_a_restart_removes_crashed_workers_first(crashed, cra
     script = f"at {crash_ms}ms crash {names}\nat 7.5s crash coordinator\nat {restart_ms}ms restart coordinator"
     sim = launch("scaling", params, seed, script)
     sim.run(until=restart_ms / 1000 + 2.1)
-    kept = {worker.id for worker in sim.agents[0].active_workers()}
+    kept = {worker.id for worker in sim.agents[0].health.active_workers()}
     assert not kept & crashed or kept >= set(range(1, 7)) - crashed

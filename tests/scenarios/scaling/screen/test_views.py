@@ -579,7 +579,7 @@ def test_the_title_of_a_closed_loop_gives_the_number_of_users() -> None:
 
 def test_a_saturated_team_is_named() -> None:
     sim = run(0, teams=2)
-    cluster.managers(sim)[1].degraded = True
+    cluster.managers(sim)[1].sizing.degraded = True
     assert views.pool_view(sim).notes == (("saturated: lead-2", "warn"),)
 
 
@@ -635,7 +635,7 @@ def test_the_queued_tasks_are_the_sum_of_the_rows(params: dict[str, Any]) -> Non
 def test_shed_tasks_are_reported_after_saturation_ends() -> None:
     sim = launch("scaling", {"max_workers": 3, "shed": 2}, 1, "at 0s spike x5 for 6s")
     sim.run(until=40)
-    assert not cluster.coordinator(sim).degraded
+    assert not cluster.coordinator(sim).sizing.degraded
     assert (f"{sim.metrics()['shed']} tasks shed (never accepted)", "plain") in views.timelines(sim).notes
 
 
