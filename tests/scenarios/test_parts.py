@@ -19,6 +19,11 @@ RUNS = {
         {"contractors": 3, "tasks": 8, "loss": 0.05},
         "at 2s crash c-01\nat 3s crash m-1\nat 7s restart m-1\nat 9s partition s-1 | *\nat 14s heal",
     ),
+    "scaling": (
+        {"teams": 2, "workers": 4, "arrival_rate": 2, "max_workers": 5, "lease": 3, "retries": 1, "stabilisation": 2},
+        "at 1s byzantine w-2 hoarder\nat 2s crash w-1\nat 4s partition w-3 | *\nat 9s heal\nat 10s crash lead-1\n"
+        "at 11s restart lead-1",
+    ),
 }
 """The parameters and the script of a run that uses the parts, for each scenario whose agents have some."""
 

@@ -207,7 +207,7 @@ def test_only_the_overdue_tasks_leave_the_plan_until_an_ejection_reclaims_all() 
 
 def test_a_draining_worker_is_terminated_but_not_ejected_once_its_tasks_are_overdue() -> None:
     coordinator, worker = single_worker(2)
-    coordinator.health.drain_worker(coordinator.ctx, worker)
+    coordinator.health.drain_worker(coordinator.ctx, coordinator.records[1])
     assert check_at(coordinator, SECOND + LEASE + coordinator.dispatcher.slack, alive=(1,)) == []
     assert worker.free_at == 2 * SECOND
     assert check_at(coordinator, 9 * SECOND) == [messages.Retire(0)] and not notes_of(coordinator, notes.Ejected)
