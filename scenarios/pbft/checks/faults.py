@@ -21,6 +21,7 @@ from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.params import PbftParams
 from scenarios.pbft.protocol.replica import Replica
+from scenarios.pbft.queries import observed
 
 REPLAY_BUFFER_SIZE = 64
 MESSAGES_PER_REPLAY = 3  # received messages, on average
@@ -72,7 +73,7 @@ class Unfair(Misbehaviour):
         served = [request for request in usual if request.client not in victims]
         if len(served) < len(usual) and not self.told:
             self.told = True
-            agent.ctx.note(notes.Unfair(*victims))
+            agent.ctx.note(observed.Unfair(*victims))
         return served
 
 
@@ -143,7 +144,7 @@ class Equivocator(Misbehaviour):
                 for version in versions:
                     self.send(agent, version, colluder)
         report_conflict(agent, agent.others[-1], versions[-1])
-        agent.ctx.note(notes.Equivocates(message.seq, message.view, self.seen < message.view))
+        agent.ctx.note(observed.Equivocates(message.seq, message.view, self.seen < message.view))
         self.seen = message.view
         return versions
 
@@ -293,7 +294,7 @@ class TwoFaced(Misbehaviour):
         if not isinstance(agent, Client) or message.timestamp <= self.last:
             return message
         conflicting = agent.make_request(message.transfer.to, message.transfer.amount + 1)
-        agent.ctx.note(notes.TwoFaced(message.timestamp, short_digest(request_digest(conflicting)), not self.told))
+        agent.ctx.note(observed.TwoFaced(message.timestamp, short_digest(request_digest(conflicting)), not self.told))
         self.last = message.timestamp
         self.told = True
         for replica in range(agent.n):

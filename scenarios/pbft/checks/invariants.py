@@ -23,7 +23,7 @@ from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.params import PbftParams
 from scenarios.pbft.protocol.replica import Replica
-from scenarios.pbft.queries import cluster, counters
+from scenarios.pbft.queries import cluster, counters, observed
 from scenarios.pbft.queries.run import PbftRun
 
 CHECKED_SEQUENCE_NUMBERS = 4_096  # the invariants remember this many
@@ -59,8 +59,8 @@ class PbftInvariants(Scenario):
     params: PbftParams
     invariants = (linearizable(Account()),)
 
-    @hears(notes.Asked, notes.TwoFaced, notes.Answered)
-    def record_operation(self, sim: PbftRun, noted: Noted[notes.Asked | notes.TwoFaced | notes.Answered]) -> None:
+    @hears(notes.Asked, observed.TwoFaced, notes.Answered)
+    def record_operation(self, sim: PbftRun, noted: Noted[notes.Asked | observed.TwoFaced | notes.Answered]) -> None:
         """Record the start or end of a transfer in the history that `linearizable` checks.
 
         A Byzantine client gets no guarantee, but the payee may still receive what it signed.
@@ -75,7 +75,7 @@ class PbftInvariants(Scenario):
             payee = next(owners, transfer.to)
             if is_byzantine:
                 # The second request of a two-faced client transfers one unit more.
-                amount = transfer.amount + isinstance(noted.data, notes.TwoFaced)
+                amount = transfer.amount + isinstance(noted.data, observed.TwoFaced)
                 ctx.returned(ctx.invoked("may-receive", payee, amount))
             else:
                 pay = ctx.invoked("pay", client.name, transfer.amount)
@@ -140,9 +140,9 @@ class PbftInvariants(Scenario):
             return f"{name} accepted both {digest} and {step.digest} for seq {step.number} in view {view}"
         return ""
 
-    @safety(notes.Asked, notes.TwoFaced, notes.Executed)
+    @safety(notes.Asked, observed.TwoFaced, notes.Executed)
     def validity(
-        self, sim: PbftRun, noted: Noted[notes.Asked | notes.TwoFaced | notes.Executed], memory: dict[Any, Any]
+        self, sim: PbftRun, noted: Noted[notes.Asked | observed.TwoFaced | notes.Executed], memory: dict[Any, Any]
     ) -> str:
         """correct replicas execute only requests that clients sent"""
         if not isinstance(noted.data, notes.Executed):

@@ -15,7 +15,7 @@ from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.messages import Commit, NewView, Prepare, PrePrepare, ViewChange
 from scenarios.pbft.protocol.params import PbftParams
 from scenarios.pbft.protocol.replica import Replica
-from scenarios.pbft.queries import cluster, counters
+from scenarios.pbft.queries import cluster, counters, observed
 from scenarios.pbft.queries.executions import ExecutionCounts
 from scenarios.pbft.queries.run import PbftRun
 
@@ -49,13 +49,13 @@ class PbftMetrics(Scenario):
         if sim.record and (delivery := sim.trace.ring.at(noted.index)):  # only the status line reads this
             counters.REJECTED_FROM.per(delivery[SOURCE]).add(sim)
         if total < 4 or total % 100 == 0:
-            sim.note(noted.agent, notes.Rejected(noted.data.what, noted.data.claims, total))
+            sim.note(noted.agent, observed.Rejected(noted.data.what, noted.data.claims, total))
 
     @hears("join")
     def report_non_member(self, sim: PbftRun, noted: Noted) -> None:
         """Say that a replica that joins takes no part, because the group is fixed."""
         if sim.agents[noted.agent].role == "replica":
-            sim.note(noted.agent, notes.JoinedAsNonMember(self.params.replicas))
+            sim.note(noted.agent, observed.JoinedAsNonMember(self.params.replicas))
 
     @hears("crash")
     def count_crash(self, sim: PbftRun, noted: Noted) -> None:
@@ -76,8 +76,10 @@ class PbftMetrics(Scenario):
             batch = cluster.replicas(sim)[noted.agent].chain[-1].block.batch
             new_requests = [request for request in batch if (request.client, request.timestamp) in new_keys]
             summary = summarize_requests(sim, new_requests)
-            keys = tuple([notes.RequestKey(sim.name_of(one.client), one.timestamp) for one in new_requests])
-            sim.note(noted.agent, notes.Final(executed.seq, summary, count, sim.params.replicas, executed.digest, keys))
+            keys = tuple([observed.RequestKey(sim.name_of(one.client), one.timestamp) for one in new_requests])
+            sim.note(
+                noted.agent, observed.Final(executed.seq, summary, count, sim.params.replicas, executed.digest, keys)
+            )
 
     @hears(notes.WantsView)
     def count_view_change(self, sim: PbftRun, noted: Noted[notes.WantsView]) -> None:
@@ -92,13 +94,13 @@ class PbftMetrics(Scenario):
             cause = "timed out as primary"
         else:
             cause = f"timed out waiting for {sim.names[old_primary]}"
-        sim.note(noted.agent, notes.ViewChange(view, cluster.primary_of(sim, view), 1, cause))
+        sim.note(noted.agent, observed.ViewChange(view, cluster.primary_of(sim, view), 1, cause))
 
     @hears(notes.HoldsQuorum)
     def report_view_change_quorum(self, sim: PbftRun, noted: Noted[notes.HoldsQuorum]) -> None:
         view = noted.data.view
         if counters.QUORUMS_FOR.per(view).add(sim) == 1:
-            sim.note(noted.agent, notes.ViewChange(view, noted.agent, noted.data.count, ""))
+            sim.note(noted.agent, observed.ViewChange(view, noted.agent, noted.data.count, ""))
 
     @hears(notes.NewView)
     def count_replaced_primary(self, sim: PbftRun, noted: Noted[notes.NewView]) -> None:
@@ -109,7 +111,7 @@ class PbftMetrics(Scenario):
     def report_stable_checkpoint(self, sim: PbftRun, noted: Noted[notes.CutsLog]) -> None:
         if noted.data.seq > counters.LAST_STABLE.value(sim, 0):
             counters.LAST_STABLE.set(sim, noted.data.seq)
-            sim.note(noted.agent, notes.Stable(noted.data.seq, sim.params.quorums.checkpoint))
+            sim.note(noted.agent, observed.Stable(noted.data.seq, sim.params.quorums.checkpoint))
 
     # Metrics
 

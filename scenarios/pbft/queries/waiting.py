@@ -28,7 +28,7 @@ def is_stalled(sim: PbftRun) -> bool:
 
 
 def is_changing_view(sim: PbftRun) -> bool:
-    """Return whether so many replicas wait for a new-view that the others will join them."""
+    """Return whether enough replicas wait for a new-view to make the others join them."""
     return len(changing_replicas(sim)) >= sim.params.quorums.join
 
 

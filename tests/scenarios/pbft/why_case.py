@@ -3,8 +3,7 @@
 import re
 
 from scenarios.pbft.checks.faults import MISBEHAVIOURS
-from scenarios.pbft.protocol import notes
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, observed
 from scenarios.pbft.screen import views
 from scenarios.pbft.screen.votes import PHASES, phase_cells
 
@@ -29,8 +28,8 @@ FAULTS = [
     ],
 ]
 NEEDS_NO_RULE = {
-    notes.TransferRequested: "it repeats the user's command",
-    notes.JoinedAsNonMember: "its own sentence gives the rule",
+    observed.TransferRequested: "it repeats the user's command",
+    observed.JoinedAsNonMember: "its own sentence gives the rule",
 }
 
 

@@ -10,8 +10,7 @@ from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
 from scenarios.pbft.protocol import messages as m
-from scenarios.pbft.protocol import notes
-from scenarios.pbft.queries import cluster, waiting
+from scenarios.pbft.queries import cluster, observed, waiting
 from scenarios.pbft.queries.run import PbftRun
 
 NEW_VIEW_STOP = 4
@@ -20,13 +19,13 @@ NEW_VIEW_STOP = 4
 class Lie(RequestStory):
     """Neither version commits, the backups replace the primary, and the new one keeps what was prepared."""
 
-    hears = (*RequestStory.hears, notes.Equivocates)
+    hears = (*RequestStory.hears, observed.Equivocates)
     title = "The primary lies"
 
     def __init__(self, sim: PbftRun, side: tuple[int, ...]) -> None:
         super().__init__(sim, side)
         self.primary_name = sim.names[self.primary]
-        self.lie: Noted[notes.Equivocates] | None = None
+        self.lie: Noted[observed.Equivocates] | None = None
         self.seq = 0
         self.letters: dict[bytes, str] = {}
         """The letter of each version's digest."""
@@ -52,12 +51,12 @@ class Lie(RequestStory):
         return self.describe_new_view(sim) if self.stops == NEW_VIEW_STOP and not self.is_over else None
 
     def follow(self, sim: PbftRun) -> None:
-        lies = [note for note in self.heard.pop(notes.Equivocates, []) if note.agent == self.primary]
+        lies = [note for note in self.heard.pop(observed.Equivocates, []) if note.agent == self.primary]
         if lies and self.lie is None:
             self._record_lie(sim, lies[0])
         super().follow(sim)
 
-    def _record_lie(self, sim: PbftRun, lie: Noted[notes.Equivocates]) -> None:
+    def _record_lie(self, sim: PbftRun, lie: Noted[observed.Equivocates]) -> None:
         self.lie, self.seq = lie, lie.data.seq
         events = [event for event in (*sim.trace.ring.after(lie.index), *sim.calendar) if event]
         for event in sorted([event for event in events if event[SENT] == lie.time], key=lambda event: event[TARGET]):

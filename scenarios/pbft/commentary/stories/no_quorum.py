@@ -83,7 +83,7 @@ class NoQuorum(RequestStory):
 
 
 class TooFewReplicas(NoQuorum):
-    """So many replicas have stopped or are silent that the others are no quorum."""
+    """The replicas that have neither stopped nor fallen silent are no quorum."""
 
     title = "Too few replicas"
 

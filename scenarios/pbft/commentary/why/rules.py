@@ -17,7 +17,7 @@ from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.replica import Replica
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, observed
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
@@ -48,7 +48,7 @@ def _request_answered(evidence: PbftEvidence, note: Noted[notes.Answered]) -> Po
 # View changes
 
 
-def _view_change(evidence: PbftEvidence, note: Noted[notes.ViewChange]) -> Points:
+def _view_change(evidence: PbftEvidence, note: Noted[observed.ViewChange]) -> Points:
     if not note.data.why:
         yield from _view_start(evidence, note)
         return
@@ -56,7 +56,7 @@ def _view_change(evidence: PbftEvidence, note: Noted[notes.ViewChange]) -> Point
         yield from view_changes.departure(evidence, own)
 
 
-def _view_start(evidence: PbftEvidence, note: Noted[notes.NewView] | Noted[notes.ViewChange]) -> Points:
+def _view_start(evidence: PbftEvidence, note: Noted[notes.NewView] | Noted[observed.ViewChange]) -> Points:
     yield view_changes.view_start(evidence, note)
     yield from delays.deciding_timeouts(evidence, 0, note.time)[-1:]
     if troubled(votes := view_changes.view_messages(evidence, m.ViewChange, note.data.view, note.agent)):
@@ -66,7 +66,7 @@ def _view_start(evidence: PbftEvidence, note: Noted[notes.NewView] | Noted[notes
 # Execution and checkpoints
 
 
-def _executed_by_quorum(evidence: PbftEvidence, note: Noted[notes.Final]) -> Points:
+def _executed_by_quorum(evidence: PbftEvidence, note: Noted[observed.Final]) -> Points:
     sim, seq, quorums = evidence.sim, note.data.seq, evidence.sim.params.quorums
     executed = [replica.id for replica in cluster.replicas(sim) if replica.last_executed >= seq]
     yield by_rule(
@@ -76,7 +76,7 @@ def _executed_by_quorum(evidence: PbftEvidence, note: Noted[notes.Final]) -> Poi
     )
 
 
-def _checkpoint_stable(evidence: PbftEvidence, note: Noted[notes.Stable]) -> Points:
+def _checkpoint_stable(evidence: PbftEvidence, note: Noted[observed.Stable]) -> Points:
     sim = evidence.sim
     yield by_rule(
         f"Replicas take a checkpoint every {plural(sim.params.checkpoint_interval, 'sequence number')}, and it is "
@@ -100,7 +100,7 @@ def _state_transferred(evidence: PbftEvidence, note: Noted[notes.CatchesUp]) -> 
 # Byzantine behaviour
 
 
-def _message_rejected(evidence: PbftEvidence, note: Noted[notes.Rejected]) -> Points:
+def _message_rejected(evidence: PbftEvidence, note: Noted[observed.Rejected]) -> Points:
     sim, event = evidence.sim, evidence.event(note.index)
     if event is None or event[SOURCE] >= len(sim.agents):
         return
@@ -130,13 +130,13 @@ RULES: dict[type[Note], Rule] = {
     notes.AsksAll: _request_resent,
     notes.Answered: _request_answered,
     notes.WantsView: view_changes.departure,
-    notes.ViewChange: _view_change,
+    observed.ViewChange: _view_change,
     notes.NewView: _view_start,
-    notes.Final: _executed_by_quorum,
-    notes.Stable: _checkpoint_stable,
+    observed.Final: _executed_by_quorum,
+    observed.Stable: _checkpoint_stable,
     notes.CatchesUp: _state_transferred,
-    notes.Rejected: _message_rejected,
-    notes.Equivocates: _attack,
-    notes.Unfair: _attack,
-    notes.TwoFaced: _attack,
+    observed.Rejected: _message_rejected,
+    observed.Equivocates: _attack,
+    observed.Unfair: _attack,
+    observed.TwoFaced: _attack,
 }

@@ -22,7 +22,7 @@ from scenarios.pbft.commentary.why import attacks, ordering
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.replica import Replica
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, observed
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import Noted
@@ -61,12 +61,12 @@ def departure(evidence: PbftEvidence, note: Noted[notes.WantsView]) -> Points:
             yield from new_view_wait(evidence, before, replica)
 
 
-def first_request(evidence: PbftEvidence, view: int) -> list[Noted[notes.ViewChange]]:
+def first_request(evidence: PbftEvidence, view: int) -> list[Noted[observed.ViewChange]]:
     """Return the note of the first view-change for `view`, if the trace has it."""
-    return [note for note in evidence.notes(notes.ViewChange) if note.data.view == view and note.data.why][:1]
+    return [note for note in evidence.notes(observed.ViewChange) if note.data.view == view and note.data.why][:1]
 
 
-def view_start(evidence: PbftEvidence, note: Noted[notes.NewView] | Noted[notes.ViewChange]) -> Statement:
+def view_start(evidence: PbftEvidence, note: Noted[notes.NewView] | Noted[observed.ViewChange]) -> Statement:
     """Give the rule by which the primary of `note` started its view. This needs no replay of that moment."""
     sim = evidence.sim
     return by_rule(

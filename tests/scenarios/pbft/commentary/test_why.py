@@ -13,7 +13,7 @@ from scenarios.pbft.checks.faults import MISBEHAVIOURS
 from scenarios.pbft.commentary.why import requests
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import notes
-from scenarios.pbft.queries import waiting
+from scenarios.pbft.queries import observed, waiting
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, notes_of, run_until
 
@@ -88,7 +88,7 @@ def test_an_answer_that_names_the_crash_needs_no_line_about_its_cause():
 
 def test_a_new_partition_says_nothing_about_the_earlier_crash():
     script = [*CRASH, "at 5.2s restart r0", "at 5.2s partition r0,r1,c-1 | *", "at 5.2s pay c-1 c-2 5"]
-    text = moment_of(16002, script, After(notes.TransferRequested, count=2)).status().text
+    text = moment_of(16002, script, After(observed.TransferRequested, count=2)).status().text
     assert "With the partition, no replica can get more than 2." in text and "r0" not in text
 
 
@@ -169,7 +169,7 @@ def test_a_restarted_replica_says_how_it_catches_up():
     assert f"only up to seq {own} " in rule and fate.endswith("lost because r2 was down.")
     assert rule in moment.agent("r2").points
     later = run_until(
-        history_of("pbft", 16761, script, 0), After(notes.Final, count=moment.sim.params.log_size + 1, since=9)
+        history_of("pbft", 16761, script, 0), After(observed.Final, count=moment.sim.params.log_size + 1, since=9)
     )
     assert not any(isinstance(point, Noted) for point in REASONS.agent(RunEvidence(later), later.agents[2]))
 
@@ -185,7 +185,7 @@ def test_a_quorum_that_needs_a_slow_replica_waits_for_it():
 
 def test_an_equivocating_primary_splits_the_votes_and_is_replaced():
     script = ["at 2s byzantine r0 equivocator"]
-    attack, votes, *_ = moment_of(3, script, After(notes.Equivocates, plus=0.6)).agent("r1").points
+    attack, votes, *_ = moment_of(3, script, After(observed.Equivocates, plus=0.6)).agent("r1").points
     assert attack.startswith("r0 is the primary, and Byzantine. An equivocating primary sends")
     assert votes.endswith("3 matching COMMIT messages. r1 has 2, from r1 and r2.")
     later = moment_of(3, script, After(notes.NewView, plus=2))
@@ -215,7 +215,7 @@ def test_a_bare_quorum_names_the_votes_that_are_lost():
     [
         ("r0,r1 colluder", {}, has_violation, "Two quorums of 3 may share only 2 replicas"),
         ("r2 forger", {"authentication": "none"}, has_violation, "r2 could forge the 2 matching replies"),
-        ("r2 forger", {}, After(notes.Rejected), "lacks a valid MAC or signature"),
+        ("r2 forger", {}, After(observed.Rejected), "lacks a valid MAC or signature"),
         ("r0 slow", {}, waiting.late_clients, "holds each request until just before the timeout"),
     ],
 )
@@ -245,5 +245,5 @@ def test_an_outage_under_loss_has_the_votes_that_were_missing():
 
 def test_a_request_that_has_been_executed_says_where_its_replies_are():
     script = ["at 2s byzantine r0 slow", "at 3s freeze r2"]
-    text = moment_of(31015, script, After(notes.Final, since=8)).status().text
+    text = moment_of(31015, script, After(observed.Final, since=8)).status().text
     assert re.search(r"executed the request\. .*REPLY.* in flight", text)

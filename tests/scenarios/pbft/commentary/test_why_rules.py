@@ -5,7 +5,7 @@ import pytest
 from engine.protocols.replicated import Request
 from engine.runtime.events import MESSAGE, SENT, TIME
 from scenarios.pbft.protocol import messages, notes
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, observed
 from tests.scenarios.pbft.rule_runs import OWN, PAY, about_agent, about_fault, run_of, sent_by
 from tests.scenarios.pbft.support import receive_all, snapshot_at
 from tests.support.moments import commanded, notes_of, run_until
@@ -41,7 +41,7 @@ def test_the_votes_that_prepare_and_commit_a_batch():
     run_until(run, lambda sim: any(slot.prepared for slot in sim.agents[backup].log.values()))
     prepares = OWN + count_senders(run.sim, (messages.PrePrepare, messages.Prepare), backup)
     commits = OWN + count_senders(run.sim, messages.Commit, next_note(run, notes.Executed).agent)
-    rule = rule_of(run.sim, next_note(run, notes.Final))
+    rule = rule_of(run.sim, next_note(run, observed.Final))
     for votes in (prepares, commits):
         assert_states(rule, "executes a batch after {} matching votes in each of two rounds", votes)
 
@@ -85,7 +85,7 @@ def test_the_wait_before_a_replica_asks_for_missing_messages():
 
 def test_the_reports_from_which_a_lagging_replica_executes():
     run = run_of("at 0s crash r6", PAY, "at 2s restart r6")
-    rule = rule_of(run.sim, next_note(run, notes.Final))
+    rule = rule_of(run.sim, next_note(run, observed.Final))
     lag = about_agent(run_until(run, commanded("restart")), "r6")
     next_note(run, notes.Executed, lambda note: note.agent == 6)
     reports = count_senders(run.sim, messages.Committed, 6)
@@ -95,7 +95,7 @@ def test_the_reports_from_which_a_lagging_replica_executes():
 
 def test_the_interval_and_the_quorum_of_a_checkpoint():
     run = run_of(*[PAY] * 4)
-    stable = next_note(run, notes.Stable)
+    stable = next_note(run, observed.Stable)
     assert_states(
         rule_of(run.sim, stable),
         "a checkpoint every {} sequence numbers, and it is stable with {} matching digests",
@@ -126,7 +126,7 @@ def test_the_reports_without_which_a_replica_rejects_a_state():
     *others, lagging = cluster.replicas(run.sim)
     state = messages.State(snapshot, 0)
     others[0].ctx.send(lagging.id, state)
-    rule = rule_of(run.sim, next_note(run, notes.Rejected))
+    rule = rule_of(run.sim, next_note(run, observed.Rejected))
     reports = 0
     while not notes_of(run.sim, notes.CatchesUp):
         receive_all(lagging, messages.Checkpoint(snapshot.seq, snapshot.digest(), others[reports].id), state)

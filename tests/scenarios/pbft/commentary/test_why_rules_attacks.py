@@ -9,6 +9,7 @@ from engine.runtime.events import MESSAGE
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import messages, notes
+from scenarios.pbft.queries import observed
 from tests.scenarios.pbft.rule_runs import OWN, PAY, about_fault, run_of, sent_by, text_of
 from tests.support.moments import After, notes_of, run_until
 from tests.support.stated_rules import arrivals, assert_states, count_senders, next_note, rule_of
@@ -25,7 +26,7 @@ def assert_describes(fault, words, *, is_true):
 def run_with_colluders(count):
     """Return a run in which the first `count` replicas collude, once the votes for two batches have arrived."""
     names = ",".join([f"r{number}" for number in range(count)])
-    return run_until(run_of(f"at 0s byzantine {names} colluder", PAY, PAY), After(notes.Equivocates, plus=0.3))
+    return run_until(run_of(f"at 0s byzantine {names} colluder", PAY, PAY), After(observed.Equivocates, plus=0.3))
 
 
 def test_a_slow_primary_holds_a_request_for_most_of_the_timeout():
@@ -54,7 +55,7 @@ def test_an_unfair_primary_ignores_the_first_client():
 
 def test_an_equivocating_primary_splits_the_backups_in_half():
     fault = "byzantine r0 equivocator"
-    sim = run_until(run_of(f"at 0s {fault}", PAY, PAY), After(notes.Equivocates, plus=0.3))
+    sim = run_until(run_of(f"at 0s {fault}", PAY, PAY), After(observed.Equivocates, plus=0.3))
     proposals = [event[MESSAGE] for event in sent_by(sim, "r0", messages.PrePrepare)]
     copies = Counter([proposal.digest for proposal in proposals if proposal.seq == 2])
     assert_describes(fault, "each half of the backups a different batch", is_true=list(copies.values()) == [3, 3])

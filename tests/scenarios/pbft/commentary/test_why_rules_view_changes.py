@@ -7,6 +7,7 @@ from engine.runtime.events import MESSAGE
 from scenarios.pbft.commentary.why import status
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import messages, notes
+from scenarios.pbft.queries import observed
 from tests.scenarios.pbft.rule_runs import OWN, PAY, about_agent, about_fault, run_of, text_of
 from tests.support.moments import After, run_until
 from tests.support.stated_rules import arrivals, assert_states, count_senders, next_note, rule_of
@@ -66,7 +67,7 @@ def test_the_quorum_that_starts_a_view():
 
 def test_the_view_changes_that_a_new_view_contains():
     run = run_of("at 0s crash r0", "at 0s edit new-view r1 > r6 changes=[]", PAY, authentication="none")
-    rule = rule_of(run.sim, next_note(run, notes.Rejected))
+    rule = rule_of(run.sim, next_note(run, observed.Rejected))
     [accepted] = arrivals(run.sim, messages.NewView, 2)
     assert_states(rule, "must follow from the {} valid VIEW-CHANGE messages", len(accepted[MESSAGE].changes))
 

@@ -17,7 +17,7 @@ from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, Reported
 from scenarios.pbft.commentary.why import status, view_changes
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import notes
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, observed
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, notes_of, run_until
 from tests.support.questions import Moment
@@ -224,7 +224,7 @@ LINES = [
         "t=1.58s. All 42 COMMIT messages to r6 for seq 2 to 8 were lost",
     ),
     (
-        "empty new-view", After(notes.Rejected), "r6 rejected",
+        "empty new-view", After(observed.Rejected), "r6 rejected",
         "A NEW-VIEW must follow from the 5 valid VIEW-CHANGE messages that it contains. r6 got this NEW-VIEW from r1 "
         "at t=2.66s.",
     ),

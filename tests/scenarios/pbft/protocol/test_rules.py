@@ -10,7 +10,7 @@ from scenarios.pbft.commentary import tutorials
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes, rules
 from scenarios.pbft.protocol.params import PbftParams
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, observed
 from scenarios.pbft.scenario import Pbft
 from scenarios.pbft.screen import views
 from tests.scenarios.pbft.rule_runs import OWN, PAY, about_agent, run_of
@@ -67,7 +67,7 @@ def test_a_phase_follows_its_own_quorum(raise_by_one, name, phase, kinds, words)
     expected = {"PREPARE": size - 1, "COMMIT": size - 1, name: size}
     assert {"PREPARE": prepare.need, "COMMIT": commit.need} == expected
     rounds = "after {PREPARE} (prepare) or {COMMIT} (commit) matching votes".format(**expected)
-    assert rounds in rule_of(run.sim, next_note(run, notes.Final))
+    assert rounds in rule_of(run.sim, next_note(run, observed.Final))
 
 
 @pytest.mark.integration
@@ -75,7 +75,7 @@ def test_a_phase_follows_its_own_quorum(raise_by_one, name, phase, kinds, words)
     ("name", "fault", "note", "kind", "own", "words"),
     [
         ("REPLY", "", notes.Answered, m.Reply, 0, "and had {} matching replies"),
-        ("CHECKPOINT", "", notes.Stable, m.Checkpoint, OWN, "stable with {} matching digests"),
+        ("CHECKPOINT", "", observed.Stable, m.Checkpoint, OWN, "stable with {} matching digests"),
         ("VIEW_CHANGE", "at 0s crash r0", notes.NewView, m.ViewChange, OWN, "its primary has {} VIEW-CHANGE messages"),
     ],
 )
@@ -92,7 +92,7 @@ def test_the_agents_and_the_screen_follow_another_choice_of_the_primary(monkeypa
     monkeypatch.setattr(rules, "primary_of", lambda view, replicas: (3 * view + 2) % replicas)
     run = run_of(PAY, "at 3s crash r2", "at 3s pay c-1 c-2 5")
     assert not next_note(run, notes.Answered).data.late
-    assert run.sim.names[next_note(run, notes.ViewChange).data.primary] == "r5"
+    assert run.sim.names[next_note(run, observed.ViewChange).data.primary] == "r5"
     assert next_note(run, notes.NewView).agent == 5
     assert next_note(run, notes.Answered).data.timestamp == 2
     assert views.vote_matrix(run.sim).title.startswith("View 1, primary r5")

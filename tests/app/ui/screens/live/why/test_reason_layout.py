@@ -6,6 +6,7 @@ from app.ui.screens.live.why.reason_pane import ReasonPane
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import notes
+from scenarios.pbft.queries import observed
 from tests.support.app import NARROW, WIDE, press, render_screen, resize, screen_text, settle
 from tests.support.why_dialogs import demo_at, dialog_text, select_sentence
 from widgets.messages.sequence import SequencePane
@@ -19,7 +20,7 @@ POINTS = [by_rule(f"Rule {name} " + "is long " * 14 + "enough.", "A fact " * 12 
 @pytest.fixture(autouse=True)
 def long_reason(monkeypatch):
     """Give a view change three long points, and no search."""
-    monkeypatch.setitem(REASONS.rules, notes.ViewChange, lambda evidence, note: POINTS)
+    monkeypatch.setitem(REASONS.rules, observed.ViewChange, lambda evidence, note: POINTS)
     monkeypatch.setattr("app.ui.screens.live.why.causes.search_for_line", lambda *_: None)
 
 

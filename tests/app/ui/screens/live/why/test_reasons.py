@@ -6,7 +6,7 @@ from app.ui.screens.live.why.why import StoryScreen, WhyScreen
 from engine.base.duration import NEVER, SECOND
 from engine.runtime.events import KIND, Kind
 from scenarios.pbft.commentary.why.hooks import REASONS
-from scenarios.pbft.protocol import notes
+from scenarios.pbft.queries import observed
 from scenarios.pbft.scenario import Pbft
 from tests.support.app import NARROW, press, screen_text, settle, within
 from tests.support.commentary import reasons_of
@@ -107,7 +107,7 @@ async def test_a_reason_that_raises_is_reported_and_leaves_the_run_unharmed(monk
         yield "The first point."
         raise KeyError("planted")
 
-    monkeypatch.setitem(REASONS.rules, notes.ViewChange, broken)
+    monkeypatch.setitem(REASONS.rules, observed.ViewChange, broken)
     async with demo_at("pbft", 1, CRASH, 8) as (screen, pilot):
         await select_sentence(screen, pilot, lambda line: "timed out waiting" in line.text)
         await press(pilot, "w")
