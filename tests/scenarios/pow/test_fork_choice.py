@@ -149,6 +149,15 @@ def tied_blocks(node):
     return sorted([child_of(node, node.tree.tip, miner=miner) for miner in (0, 2)], key=lambda block: block.id)
 
 
+@each_choice
+@pytest.mark.parametrize("step", [1, -1], ids=["lower hash first", "higher hash first"])
+def test_a_node_decides_a_tie_between_blocks_as_it_does_between_headers(setting, step):
+    node = idle_miner(**{**setting, "mining": "sampled"})
+    first, later = tied_blocks(node)[::step]
+    receive_blocks(node, first, later)
+    assert (node.tree.tip == later) == node.fork_choice.beats(later, first), "put a tie-break in `tie_rank` or `beats`"
+
+
 def test_a_node_tells_a_peer_whose_block_loses_the_tie_break(monkeypatch):
     change_rule(monkeypatch, "lowest hash")
     node = idle_miner()
