@@ -8,20 +8,12 @@ from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
 from scenarios.gossip.protocol.params import GossipParams
 from scenarios.gossip.protocol.precedence import WINNING_ORIGIN
-from scenarios.gossip.protocol.stopping import Counter, stop_rule
+from scenarios.gossip.protocol.stopping import Counter
 
 NEW_RUMOUR = "rumour a-01 the bridge is closed"
 RUMOUR_PARAMS: dict[str, Any] = {"agents": 1000, "protocol": "rumour", "mode": "push", "timing": "rounds"}
-
-
-def _counter(k: int) -> Counter:
-    """Return the rule by which agents stop in a tutorial about rumours, whose words assume a counter with feedback."""
-    rule = stop_rule(GossipParams(**RUMOUR_PARAMS, k=k))
-    assert isinstance(rule, Counter) and rule.has_feedback
-    return rule
-
-
-QUICK_RULE, PATIENT_RULE = _counter(k=1), _counter(k=3)
+QUICK_RULE = Counter(GossipParams(**RUMOUR_PARAMS, k=1))
+PATIENT_RULE = Counter(GossipParams(**RUMOUR_PARAMS, k=3))
 
 
 def _residue_steps(rule: Counter, seen: str, *, early: bool) -> tuple[Step, ...]:

@@ -67,6 +67,8 @@ def test_the_manual_states_when_an_agent_stops():
 @pytest.mark.parametrize("name", ["cold", "patient"])
 def test_a_tutorial_states_when_an_agent_stops(name):
     [tutorial] = [one for one in Gossip.experiments if one.name == name]
+    rule = stopping.stop_rule(GossipParams(**tutorial.params))
+    assert isinstance(rule, stopping.Counter) and rule.has_feedback, "the tutorial describes a counter with feedback"
     contacts = mean_contacts(run_of(**{**tutorial.params, "agents": 2, "timing": "periodic"}), rumours=1)
     peers = {1: "the first peer", 2: "two peers in a row", 3: "three peers in a row", 4: "four peers in a row"}
     assert peers[contacts] in tutorial.watch and peers[contacts] in tutorial.steps[0].text
