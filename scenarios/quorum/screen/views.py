@@ -168,11 +168,11 @@ def _last_result(client: Client) -> str:
 # Details
 
 
-def detail(sim: QuorumRun, selection: str) -> Words | None:
-    """Describe the selected key or node."""
-    if selection.startswith(KEY_PREFIX) and (key := selection.removeprefix(KEY_PREFIX)) in known_keys(sim):
-        return _key_detail(sim, key)
-    node = sim.agents[sim.ids[selection]] if selection in sim.ids else None
+def detail(sim: QuorumRun, key: str) -> Words | None:
+    """Describe the selection `key`, which names a key of the store or a node."""
+    if key.startswith(KEY_PREFIX) and (stored_key := key.removeprefix(KEY_PREFIX)) in known_keys(sim):
+        return _key_detail(sim, stored_key)
+    node = sim.agents[sim.ids[key]] if key in sim.ids else None
     return _node_detail(sim, node) if isinstance(node, Node) else None
 
 
