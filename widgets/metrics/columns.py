@@ -45,8 +45,8 @@ class Widths(NamedTuple):
     short_text: int = 0  # what `text` needs without `so far`
 
 
-def needed_columns(metrics: tuple[MetricView, ...]) -> Widths:
-    """Return the cells that the columns need.
+def needed_columns(metrics: tuple[MetricView, ...], main: tuple[MetricView, ...]) -> Widths:
+    """Return the cells that the columns need. Only the `main` metrics ask for a unit, which can displace the theory.
 
     They depend on the labels and on rounded lengths, so they rarely move as values change, and never depend on earlier
     frames. A row with a longer value shortens its own sparkline.
@@ -61,7 +61,7 @@ def needed_columns(metrics: tuple[MetricView, ...]) -> Widths:
         text=max([short_text, *[cells(full_label(metric)) + 1 + VALUE_WIDTH for metric in metrics]]),
         short_text=short_text,
         rival=widest([with_unit(metric, metric.rival) for metric in metrics], MAX_VALUE_WIDTH),
-        unit=widest([clean(metric.unit) for metric in metrics if len(metric.unit) > MAX_SYMBOL_LENGTH], MAX_UNIT_WIDTH),
+        unit=widest([clean(metric.unit) for metric in main if len(metric.unit) > MAX_SYMBOL_LENGTH], MAX_UNIT_WIDTH),
         theory=widest([text for metric in metrics for text in theory_texts(metric)], MAX_SPARKLINE_WIDTH),
         whole_run=has_whole_run * (len(WHOLE_RUN) + 2 + COLUMN_STEP),
         control=CONTROL_WIDTH * any(metric.control for metric in metrics),

@@ -52,7 +52,10 @@ class _RowText(NamedTuple):
 
 
 class MetricTable(LineList):
-    """A table of metrics. With the focus, its last lines describe the selected metric."""
+    """A table of metrics. With the focus, its last lines describe the selected metric.
+
+    The description, or without the focus a plot, gets the lines that the main metrics leave. The others fill the rest.
+    """
 
     ROWS_OPEN: ClassVar[bool] = False
 
@@ -65,18 +68,20 @@ class MetricTable(LineList):
         """The names of the metrics to list before the others. The first one is marked."""
         self.window_titles = [""]
         """The ways in which the title bar can name the recent window, longest first."""
-        self._metrics: tuple[MetricView, ...] = ()
+        self._main: tuple[MetricView, ...] = ()
+        self._others: tuple[MetricView, ...] = ()
+        self._metrics: tuple[MetricView, ...] = ()  # those that are listed
         self._widths = Widths()
         self._reported = self.window_titles, (0, 0)  # as of the latest `LayoutChanged`
         self._footer_lines: list[Line] = []
 
-    def show(self, metrics: tuple[MetricView, ...]) -> None:
-        """Draw these metrics."""
+    def show(self, metrics: tuple[MetricView, ...], others: tuple[MetricView, ...] = ()) -> None:
+        """Draw the main `metrics`, and then the `others`."""
         if self.pinned:
             ranks = {name: rank for rank, name in enumerate(self.pinned)}
             metrics = tuple(sorted(metrics, key=lambda metric: ranks.get(metric.name, len(ranks))))
-        selected, self._metrics = self.selected_metric, metrics
-        names = [metric.name for metric in metrics]
+        selected, self._main, self._others = self.selected_metric, metrics, others
+        names = [metric.name for metric in metrics + others]
         if self.has_cursor and selected in names:
             self.cursor = names.index(selected)
         self._update()
@@ -84,7 +89,7 @@ class MetricTable(LineList):
     @property
     def counts(self) -> tuple[int, int]:
         """The number of visible metrics and of all metrics."""
-        return min(self.rows, self.visible_rows), len(self._metrics)
+        return min(self.rows, self.visible_rows), len(self._main) + len(self._others)
 
     @property
     def selected_metric(self) -> str:
@@ -113,10 +118,12 @@ class MetricTable(LineList):
 
     def _update(self) -> None:
         margins = self.header, self.footer
-        needed = needed_columns(self._metrics)
-        self._lay_out(fit_columns(needed, self.size.width - 2))
+        plot = self._draw_plot()
+        self._metrics = self._main if plot else self._main + self._others
+        needed = needed_columns(self._metrics, self._main)
+        self._lay_out(fit_columns(needed, self.size.width - 2), plot)
         if self.rows > self.visible_rows and self._widths.sparkline:  # keep the sparklines off the scroll bar
-            self._lay_out(fit_columns(needed, self.size.width - 3))
+            self._lay_out(fit_columns(needed, self.size.width - 3), plot)
         if (self.header, self.footer) != margins:
             self.clear_cache()
             if self.has_cursor and self.cursor is not None:
@@ -126,7 +133,7 @@ class MetricTable(LineList):
             self._reported = self.window_titles, self.counts
             self.post_message(self.LayoutChanged())
 
-    def _lay_out(self, widths: Widths) -> None:
+    def _lay_out(self, widths: Widths, plot: list[Line]) -> None:
         self._widths = widths
         self.rows = len(self._metrics)
         if self.rows:
@@ -134,18 +141,24 @@ class MetricTable(LineList):
         marks_totals = all(_row_text(metric, widths).mark for metric in self._metrics if metric.cumulative)
         self.window_titles = window_titles(self._metrics, marks_totals=marks_totals)
         header = 1 if widths.control else 0
-        self._footer_lines = self._draw_footer_lines(header)
+        self._footer_lines = plot or self._draw_notes(header)
         self.header, self.footer = header, len(self._footer_lines)
 
-    def _draw_footer_lines(self, header: int) -> list[Line]:
-        """Return the caveat about luck, or with the focus the description of the selected metric, or else a plot."""
+    def _draw_plot(self) -> list[Line]:
+        """Return the plot below the main metrics, or no lines if a note or the lack of room rules it out."""
+        header = any(metric.control for metric in self._main)
+        width, free = self.size.width - 1, self.size.height - header - len(self._main)
+        if self.has_cursor or luck_caveat(self._main) or free < MIN_PLOT_HEIGHT or width < MIN_PLOT_WIDTH:
+            return []
+        return _draw_history(self._main, width, free)
+
+    def _draw_notes(self, header: int) -> list[Line]:
+        """Return the caveat about luck, or with the focus the description of the selected metric."""
         width, height = self.size.width - 1, self.size.height
-        free = height - header - self.rows
+        free = height - header - len(self._main)
         selected = self._metrics[self.cursor or 0] if self.has_cursor and self.selected_metric else None
         caveat = luck_caveat(self._metrics) if header and selected is None else ()
         texts = [_fitting(caveat, width)] if caveat else []
-        if selected is None and not texts and free >= MIN_PLOT_HEIGHT and width >= MIN_PLOT_WIDTH:
-            return _draw_history(self._metrics, width, free)
         if selected is not None:
             lines = wrap(clean(selected.description), max(10, width - 1))
             texts += clip_lines(lines, max(1, height // 4, free - len(texts)), width - 1)

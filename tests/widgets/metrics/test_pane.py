@@ -474,7 +474,7 @@ async def test_a_cut_table_counts_its_rows_and_keeps_the_sparklines_off_the_scro
 
 
 @pytest.mark.integration
-async def test_the_pane_lists_six_metrics_until_it_is_zoomed():
+async def test_the_table_lists_all_but_the_secondary_metrics_until_it_is_zoomed():
     metrics = tuple(replace(RISING, name=name, label=name, secondary=name == "b") for name in "abcdefghi")
     pane = MetricsPane()
 
@@ -485,11 +485,11 @@ async def test_the_pane_lists_six_metrics_until_it_is_zoomed():
         pane.show(metrics)
         pane.focus()
         await pilot.pause()
-        assert (listed(), pane.corner) == ("acdefg", "z Show more")
+        assert (listed(), pane.corner) == ("acdefghi", "z Show more")
         pane.pin(("i", "b"))
         pane.show(metrics)
         await pilot.pause()
-        assert listed() == "ibacde"
+        assert listed() == "ibacdefgh"
         pane.pin(())
         pane.zoomed = True
         await pilot.pause()

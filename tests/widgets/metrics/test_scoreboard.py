@@ -1,5 +1,7 @@
 """The layout of the summary, and the colours, the scale and the axis of its chart."""
 
+import re
+
 import pytest
 from msgspec.structs import replace
 
@@ -38,14 +40,20 @@ STALLED = ScoreboardView(
     ),
     CHART,
 )
+WIDE_ROW = ScoreRow(("replicas up (need 3)", "up (need 3)"), "3 of 4", "4 of 4")
+CROWDED = replace(
+    STALLED,
+    rows=(*STALLED.rows[:3], WIDE_ROW, STALLED.rows[4]),
+    spare_rows=(ScoreRow(("height",), "12", "16"), ScoreRow(("a metric with a very long label",), "7", "8")),
+)
 
 
 def words(view, width, height):
-    return [" ".join(line.split()) for line in texts(draw_scoreboard(view, width, height))]
+    return [" ".join(line.split()) for line in texts(draw_scoreboard(view, width, height).lines)]
 
 
 def test_a_usual_pane_has_five_aligned_rows_over_a_chart_with_one_title():
-    lines = texts(draw_scoreboard(STALLED, 40, 14))
+    lines = texts(draw_scoreboard(STALLED, 40, 14).lines)
     assert [line.rstrip() for line in lines[:7]] == [
         "since t=3s            this run  no fault",
         "requests answered            2         6",
@@ -72,15 +80,37 @@ def test_a_small_pane_drops_the_chart_first_and_keeps_its_columns_apart():
     ]
 
 
+def test_a_row_that_is_too_wide_takes_two_free_lines_and_displaces_no_other():
+    assert words(CROWDED, 22, 9)[5:] == ["replicas up (need 3)", "3 of 4 4 of 4", "view 1 0", "waiting 4"]
+    assert words(CROWDED, 22, 8)[5:] == ["view 1 0", "waiting 4", "height 12 16"]
+
+
+def test_a_row_takes_the_blank_line_above_the_chart_and_no_line_of_the_chart():
+    without, crowded = words(replace(CROWDED, spare_rows=()), 60, 15), words(CROWDED, 60, 15)
+    assert (without[6], crowded[6]) == ("", "height 12 16") and without[7:] == crowded[7:]
+
+
+@pytest.mark.parametrize("chart", [CHART, None])
+@pytest.mark.parametrize("width", [22, 40, 70])
+def test_every_row_is_drawn_or_counted(chart, width):
+    names = ("answered", "mean latency|^latency", "worst", "need 3", "view", "height", "a metric with")
+    for height in range(7, 24):
+        view = replace(CROWDED, chart=chart)
+        lines = words(view, width, height)
+        missing = [name for name in names if not any(re.search(name, line) for line in lines)]
+        assert draw_scoreboard(view, width, height).hidden == len(missing), height
+    assert not missing
+
+
 def test_only_the_values_that_show_harm_have_the_warning_colour():
-    lines = draw_scoreboard(STALLED, 40, 14)
+    lines = draw_scoreboard(STALLED, 40, 14).lines
     assert [text for line in lines for text, ink in line if "warn" in ink] == [">0.75 s", ">1.4 s"]
 
 
 def test_every_size_is_filled_without_overflow():
     for width in (18, 22, 31, 32, 70):
         for height in range(4, 15):
-            lines = draw_scoreboard(STALLED, width, height)
+            lines = draw_scoreboard(CROWDED, width, height).lines
             assert len(lines) <= height and max(map(line_cells, lines)) <= width
 
 

@@ -162,7 +162,7 @@ def test_no_two_rows_have_the_same_label(name, script, seconds, size):
     summary = summary_at(name, 5, script, seconds)
     labels = [
         line.split("  ")[0].removesuffix(" so far").removesuffix(", whole run")
-        for line in texts(draw_scoreboard(summary, *size))
+        for line in texts(draw_scoreboard(summary, *size).lines)
     ]
     labels = [label for label in labels if label[:1].isalpha()]
     assert len(labels) == len(set(labels)) > 3
