@@ -23,6 +23,7 @@ from scenarios.registry import find
 from tests.support.app import Clock, live, press, screen_text, settle, write
 from tests.support.cases import cases
 from tests.support.selection import quick_if
+from widgets.metrics.pane import MetricsPane
 
 pytestmark = pytest.mark.snapshot
 
@@ -53,10 +54,18 @@ def _same_everywhere(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.fixture
-def take(snap_compare: Take) -> Take:
-    """Return a function that runs `before` on an application and compares its screen with the stored snapshot."""
+def take(snap_compare: Take, monkeypatch: pytest.MonkeyPatch) -> Take:
+    """Return a function that runs `before` on an application and compares its screen with the stored snapshot.
 
-    def take_one(app: SwarmscopeApp, before: Before = settle, size: tuple[int, int] = MIDDLE) -> bool:
+    Metrics stays empty unless the snapshot `has_metrics`, so that a new metric changes no snapshot of another subject.
+    """
+
+    def take_one(
+        app: SwarmscopeApp, before: Before = settle, size: tuple[int, int] = MIDDLE, *, has_metrics: bool = False
+    ) -> bool:
+        if not has_metrics:
+            monkeypatch.setattr(MetricsPane, "show", lambda *_: None)
+
         async def do(pilot: Pilot[Any]) -> None:
             await settle(pilot)
             await before(pilot)
@@ -152,7 +161,7 @@ def experiment(scenario: str, name: str) -> SwarmscopeApp:
     ],
 )
 def test_experiment(take: Take, scenario: str, name: str, seconds: float, size: tuple[int, int]) -> None:
-    assert take(experiment(scenario, name), at(seconds, "1"), size)
+    assert take(experiment(scenario, name), at(seconds, "1"), size, has_metrics=True)
 
 
 @pytest.mark.integration(everywhere=True)
@@ -162,7 +171,7 @@ def test_retransmitted_messages(take: Take) -> None:
 
 @pytest.mark.slow
 def test_sixteen_colours(take: Take) -> None:
-    assert take(gossip(FAULTS, theme="swarmscope-16"), at(3.4, "2"))
+    assert take(gossip(FAULTS, theme="swarmscope-16"), at(3.4, "2"), has_metrics=True)
 
 
 @pytest.mark.integration
@@ -180,31 +189,31 @@ def test_a_selected_block(take: Take) -> None:
 
 @SIZES
 def test_live_healthy(take: Take, size: tuple[int, int]) -> None:
-    assert take(gossip(), at(1.9), size)
+    assert take(gossip(), at(1.9), size, has_metrics=True)
 
 
 @pytest.mark.integration
 @SIZES
 def test_live_under_faults(take: Take, size: tuple[int, int]) -> None:
-    assert take(gossip(FAULTS), at(3.4), size)
+    assert take(gossip(FAULTS), at(3.4), size, has_metrics=True)
 
 
 @pytest.mark.integration
 def test_live_with_the_light_theme(take: Take) -> None:
-    assert take(gossip(FAULTS, theme="textual-light"), at(3.4))
+    assert take(gossip(FAULTS, theme="textual-light"), at(3.4), has_metrics=True)
 
 
 @pytest.mark.integration
 def test_live_with_default_parameters(take: Take) -> None:
     """The defaults are forty agents in a full mesh."""
     app = SwarmscopeApp(Session("gossip", {}, 7, paused=True), settings=Settings(), clock=Clock())
-    assert take(app, at(2.2))
+    assert take(app, at(2.2), has_metrics=True)
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("key", ["1", "2", "3", "4", "5"])
 def test_each_pane_of_a_small_terminal(take: Take, key: str) -> None:
-    assert take(gossip(FAULTS), at(3.4, key), SMALL)
+    assert take(gossip(FAULTS), at(3.4, key), SMALL, has_metrics=True)
 
 
 @pytest.mark.integration
@@ -215,7 +224,7 @@ def test_the_drawing_of_each_topology(take: Take, topology: str) -> None:
 
 @pytest.mark.integration
 def test_a_thousand_agents(take: Take) -> None:
-    assert take(gossip(agents=1000, topology="mesh"), at(3.7))
+    assert take(gossip(agents=1000, topology="mesh"), at(3.7), has_metrics=True)
 
 
 @pytest.mark.integration
@@ -304,7 +313,7 @@ def test_the_timeline_with_the_focus(take: Take) -> None:
 @pytest.mark.integration
 @SIZES
 def test_two_branches_side_by_side(take: Take, size: tuple[int, int]) -> None:
-    assert take(gossip(), branched("d", "enter"), size)
+    assert take(gossip(), branched("d", "enter"), size, has_metrics=True)
 
 
 @pytest.mark.integration
@@ -381,9 +390,9 @@ def test_a_scenario_without_views(take: Take, relay: str) -> None:
         live(pilot.app).driver.history.advance(NEVER, 20)
         await press(pilot, "full_stop")
 
-    assert take(custom_scenario(relay), before)
+    assert take(custom_scenario(relay), before, has_metrics=True)
 
 
 @pytest.mark.integration
 def test_an_agent_that_raises(take: Take, relay: str) -> None:
-    assert take(custom_scenario(relay, stumble="yes"), at(1.0))
+    assert take(custom_scenario(relay, stumble="yes"), at(1.0), has_metrics=True)
