@@ -32,15 +32,15 @@ run: $(VENV)/.run ## open Swarmscope; ARGS="play gossip" skips the menu
 
 # No test uses pytest's log capture, which takes 3% of the time of such short tests.
 test: $(VENV)/.dev ## run the quick tests
-	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -p no:logging -m "quick$(NOT_RUN_YET)" $(ARGS)
+	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable --check-selection -p no:logging -m "quick$(NOT_RUN_YET)" $(ARGS)
 
 test-integration: $(VENV)/.dev ## run the integration tests
-	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -m "integration and $(NOT_LONG)$(NOT_RUN_YET)" $(ARGS)
+	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable --check-selection -m "integration and $(NOT_LONG)$(NOT_RUN_YET)" $(ARGS)
 
 test-external: $(VENV)/.external ## test with real SDKs, servers and a browser; CONTRIBUTING.md lists the programs
 	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable tests/external $(ARGS)
 
-test-scenario: $(VENV)/.dev ## run the quick and integration tests of one scenario: NAME=raft
+test-scenario: $(VENV)/.dev ## run every quick and integration test that uses one scenario: NAME=raft
 	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable --scenario="$(NAME)" $(ARGS)
 
 test-all: $(VENV)/.dev ## run the quick, integration, slow, fidelity and terminal tests
