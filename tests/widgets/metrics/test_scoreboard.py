@@ -86,15 +86,17 @@ def test_a_row_that_is_too_wide_takes_two_free_lines_and_displaces_no_other():
 
 
 def test_a_row_takes_the_blank_line_above_the_chart_and_no_line_of_the_chart():
-    without, crowded = words(replace(CROWDED, spare_rows=()), 60, 15), words(CROWDED, 60, 15)
-    assert (without[6], crowded[6]) == ("", "height 12 16") and without[7:] == crowded[7:]
+    for count in (3, 5):
+        view = replace(CROWDED, rows=CROWDED.rows[:count])
+        without, crowded = words(replace(view, spare_rows=()), 60, 15), words(view, 60, 15)
+        assert (without.pop(count + 1), crowded.pop(count + 1)) == ("", "height 12 16") and without == crowded
 
 
 @pytest.mark.parametrize("chart", [CHART, None])
 @pytest.mark.parametrize("width", [22, 40, 70])
 def test_every_row_is_drawn_or_counted(chart, width):
     names = ("answered", "mean latency|^latency", "worst", "need 3", "view", "height", "a metric with")
-    for height in range(7, 24):
+    for height in range(7, 28):
         view = replace(CROWDED, chart=chart)
         lines = words(view, width, height)
         missing = [name for name in names if not any(re.search(name, line) for line in lines)]
