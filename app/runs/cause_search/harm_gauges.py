@@ -46,7 +46,7 @@ def take_reading(sim: Simulation, time: int) -> ReplayReading:
     return ReplayReading(time, work, delay_sum, delay_count, frozenset(sim.invariant_checker.broken))
 
 
-class Gauge(NamedTuple):
+class HarmGauge(NamedTuple):
     """Measures one `harm` between the times `start` and `end` (µs), from the readings of any replay."""
 
     harm: ReportedHarm

@@ -12,7 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence, Set
 
-from app.runs.cause_search.harm_gauges import Gauge, ReplayReading, take_reading
+from app.runs.cause_search.harm_gauges import HarmGauge, ReplayReading, take_reading
 from app.runs.cause_search.replays import ReplayPlan, Replays, Steps, round_up
 from app.runs.cause_search.seed_comparison import MIN_REPLAYS, compare_seeds
 from app.runs.rewinding.history import History
@@ -37,7 +37,7 @@ class HarmSearch:
     that it clearly causes. The search replays the current branch of `history`, which stays where it is.
     """
 
-    def __init__(self, history: History, gauges: Sequence[Gauge], faults: Sequence[RecordedFault]) -> None:
+    def __init__(self, history: History, gauges: Sequence[HarmGauge], faults: Sequence[RecordedFault]) -> None:
         self.replays = Replays(history)
         self._sim = history.sim
         self._gauges = gauges

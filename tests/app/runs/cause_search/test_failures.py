@@ -8,7 +8,7 @@ import pytest
 from app.runs.cause_search import violation_search
 from app.runs.cause_search.event_search import search_for_event
 from app.runs.cause_search.explainer import Explainer
-from app.runs.cause_search.harm_gauges import Gauge
+from app.runs.cause_search.harm_gauges import HarmGauge
 from app.runs.cause_search.harm_search import HarmSearch
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
@@ -106,7 +106,7 @@ def answer_of(search):
 
 
 def harm_answer(history):
-    gauge = Gauge(ReportedHarm(Measure.WORK), 2 * SECOND, 6 * SECOND)
+    gauge = HarmGauge(ReportedHarm(Measure.WORK), 2 * SECOND, 6 * SECOND)
     return answer_of(HarmSearch(history, [gauge], faults_before(history.sim, history.sim.events)))
 
 
@@ -155,7 +155,7 @@ def planted_bug(*_):
 @pytest.mark.parametrize(
     ("owner", "name", "ask"),
     [
-        (Gauge, "size", harm_answer),
+        (HarmGauge, "size", harm_answer),
         (TargetNote, "closest_likeness", event_answer),
         (violation_search, "is_present", violation_answer),
         (FollowUp, "advance", lambda history: look_ahead(history.sim, 100)),

@@ -4,7 +4,7 @@ from time import perf_counter
 
 import pytest
 
-from app.runs.cause_search.harm_gauges import Gauge, ReplayReading
+from app.runs.cause_search.harm_gauges import HarmGauge, ReplayReading
 from app.runs.cause_search.harm_search import HarmSearch
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
@@ -36,7 +36,9 @@ def answer_if(done, monkeypatch, script="at 3s crash p1\nat 4s freeze p2"):
         return [ReplayReading(time, work, 0, 0, frozenset()) for time, work in works.items()]
 
     monkeypatch.setattr(HarmSearch, "_replay", replay)
-    search = HarmSearch(History(sim, perf_counter), [Gauge(ReportedHarm(Measure.WORK), 3 * SECOND, 8 * SECOND)], faults)
+    search = HarmSearch(
+        History(sim, perf_counter), [HarmGauge(ReportedHarm(Measure.WORK), 3 * SECOND, 8 * SECOND)], faults
+    )
     for _ in search.steps():
         pass
     return " ".join(search.answer)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from app.runs.cause_search.harm_gauges import Gauge, ReplayReading
+from app.runs.cause_search.harm_gauges import HarmGauge, ReplayReading
 from engine.base.duration import SECOND
 from engine.declarations.work import ChainFork, Harm, Work
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
@@ -26,7 +26,7 @@ READINGS = [reading_at(second) for second in range(8)]
 
 
 def clause_of(harm, readings=READINGS, *, starts_at_fault=False):
-    gauge = Gauge(harm, 2 * SECOND, 6 * SECOND)
+    gauge = HarmGauge(harm, 2 * SECOND, 6 * SECOND)
     return gauge.quantity(readings[-1].work, starts_at_fault=starts_at_fault).clause(gauge.size(readings))
 
 
@@ -61,5 +61,5 @@ def test_a_fork_between_two_readings_counts_with_the_blocks_that_it_reverted():
 
 
 def test_less_work_is_a_larger_harm():
-    gauge = Gauge(ReportedHarm(Measure.WORK), 2 * SECOND, 6 * SECOND)
+    gauge = HarmGauge(ReportedHarm(Measure.WORK), 2 * SECOND, 6 * SECOND)
     assert gauge.size(READINGS[:6]) > gauge.size(READINGS)

@@ -29,7 +29,7 @@ _STRINGS = "|".join(quote + "(" + possessive(rf"[^{quote}\\]++|\\.") + ")" + quo
 _QUOTED_TEXT = re.compile(rf"(?:text|content)[\"']?\s*+[:=]\s*+(?:{_STRINGS})")
 
 
-class Part(NamedTuple):
+class TextPart(NamedTuple):
     """The `text` of the member `name` of the object `holder`."""
 
     holder: dict[str, Any]
@@ -57,12 +57,12 @@ class _Place(NamedTuple):
     is_status: bool = False
 
 
-def find_sequences(message: Any, *, is_streamed: bool) -> list[tuple[str, list[Part]]]:
+def find_sequences(message: Any, *, is_streamed: bool) -> list[tuple[str, list[TextPart]]]:
     """Return each sequence of parts that forms one text, after the name of its source, such as `text artifact`.
 
     The message of a task's status continues its history, so it comes last. In an event of a stream, every text counts.
     """
-    sequences: dict[tuple[bool, str], list[Part]] = defaultdict(list)
+    sequences: dict[tuple[bool, str], list[TextPart]] = defaultdict(list)
 
     def visit(item: Any, place: _Place, depth: int) -> None:
         if depth > MAX_DEPTH:
@@ -78,7 +78,7 @@ def find_sequences(message: Any, *, is_streamed: bool) -> list[tuple[str, list[P
             for name, value in item.items():
                 if isinstance(value, str):
                     if place.is_in_parts and name in _TEXT_MEMBERS:
-                        part = Part(item, name, value, place.artifact)
+                        part = TextPart(item, name, value, place.artifact)
                         sequences[place.is_status, f"{name} {place.author}"].append(part)
                 elif name == "parts" or (name == "content" and "messageId" in item):  # as in A2A 0.3 without JSON-RPC
                     visit(value, place._replace(is_in_parts=True), depth + 1)

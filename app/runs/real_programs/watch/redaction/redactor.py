@@ -36,8 +36,8 @@ from app.runs.real_programs.watch.redaction.long_words import LongWords
 from app.runs.real_programs.watch.redaction.named import find_named_values, find_unfinished_pair
 from app.runs.real_programs.watch.redaction.names import SecretNames, match_login
 from app.runs.real_programs.watch.redaction.parts import (
-    Part,
     SearchedPart,
+    TextPart,
     divide_spans,
     find_in_quoted_parts,
     find_sequences,
@@ -235,7 +235,7 @@ class Redactor:
         return searched
 
     def _search_sequence(
-        self, source: str, parts: list[Part], limit: int, contexts: dict[str, str]
+        self, source: str, parts: list[TextPart], limit: int, contexts: dict[str, str]
     ) -> Iterator[SearchedPart]:
         """Search `parts` as one text, which continues the one in `contexts`."""
         context = load_context(contexts, source, parts[0].artifact)

@@ -6,7 +6,7 @@ from itertools import count
 import pytest
 
 from app.runs.cause_search.event_search import UNKNOWN_CAUSE
-from app.runs.cause_search.harm_gauges import Gauge
+from app.runs.cause_search.harm_gauges import HarmGauge
 from app.runs.cause_search.harm_search import HarmSearch
 from app.ui.screens.live.why.cause_list import CauseList
 from app.ui.screens.live.why.why import INTERNAL_ERROR, REPLAYING, StoryScreen, WhyScreen
@@ -236,7 +236,7 @@ def planted_bug(*_):
 
 
 async def test_a_bug_in_a_search_is_reported_as_an_internal_error(monkeypatch):
-    monkeypatch.setattr(Gauge, "_longest_pause", planted_bug)
+    monkeypatch.setattr(HarmGauge, "_longest_pause", planted_bug)
     async with demo_at("pbft", 1, "at 3s crash r0", AFTER_THE_STORY_S) as (screen, pilot):
         screen.app.fails_tests_on_error = False
         await press(pilot, "W")
