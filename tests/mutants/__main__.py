@@ -10,15 +10,15 @@ import random
 import shutil
 import subprocess
 import sys
-from importlib import import_module
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import pytest
 
+from scenarios.registry import names
 from tests.mutants import runner
 from tests.mutants.mutant import Mutant, mutants_of
-from tests.mutants.rule_files import RULE_MODULES
+from tests.mutants.rule_files import rule_modules
 
 COPIED_FOLDERS = ("app", "docs", "engine", "scenarios", "styles", "tests", "widgets")
 COPIED_FILES = ("pyproject.toml", "swarmscope.py")
@@ -38,7 +38,7 @@ PYTEST_OPTIONS = (
 
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tests.mutants", description=__doc__)
-    parser.add_argument("name", choices=RULE_MODULES, metavar="NAME", help=", ".join(RULE_MODULES))
+    parser.add_argument("name", choices=names(), metavar="NAME", help=", ".join(names()))
     parser.add_argument(
         "--only", nargs="+", default=[""], metavar="PREFIX", help="mutate only these, as in: client replica.Replica.on_"
     )
@@ -66,10 +66,11 @@ class MutationRun:
 
     def select_mutants(self) -> list[Mutant]:
         name, prefixes, size = self.arguments.name, tuple(self.arguments.only), self.arguments.sample
-        modules = [import_module(f"scenarios.{name}.{module}") for module in RULE_MODULES[name]]
+        modules = rule_modules(name)
         mutants = [mutant for module in modules for mutant in mutants_of(module) if mutant.name.startswith(prefixes)]
         if not mutants:
-            pytest.exit(f"--only matches no mutant; begin with one of: {', '.join(RULE_MODULES[name])}", returncode=2)
+            files = ", ".join([module.__name__.rpartition(".")[2] for module in modules])
+            pytest.exit(f"--only matches no mutant; begin with one of: {files}", returncode=2)
         if size is not None and size < len(mutants):
             print(f"Sampling {size} of {len(mutants)} mutants")
             return random.Random(self.arguments.seed).sample(mutants, size)
