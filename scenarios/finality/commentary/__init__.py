@@ -1,1 +1,1 @@
-"""What happened and why: the guide, the status line and the tutorials."""
+"""Explanations of a run: the guide, the status line and the tutorials."""

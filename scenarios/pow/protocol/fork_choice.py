@@ -56,7 +56,7 @@ class ForkChoice(Struct, frozen=True):
 
     @property
     def tie_advantage(self) -> str:
-        """What makes a node switch in a tie, such as "a lower hash" or "a later arrival"; empty if nothing does."""
+        """The advantage that wins a tie, such as "a lower hash" or "a later arrival"; empty if the first branch stays."""
         return ""
 
     def tie_rank(self, tip: BlockRecord) -> int:
@@ -108,13 +108,13 @@ class ForkChoice(Struct, frozen=True):
 
     @property
     def winning(self) -> str:
-        """What a branch has if it `beats` another."""
+        """The phrase for the advantage of a branch that `beats` another."""
         words, advantage = self.words, self.tie_advantage
         return f"{words.more}, or {words.as_much} and {advantage}" if advantage else words.more
 
     @property
     def losing(self) -> str:
-        """What a branch has if another `beats` it."""
+        """The phrase for the disadvantage of a branch that another `beats`."""
         words, advantage = self.words, self.tie_advantage
         return f"{words.less}, or {words.as_much} without {advantage}" if advantage else words.less
 

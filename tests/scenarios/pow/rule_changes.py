@@ -47,7 +47,7 @@ def name_of(setting):
 
 
 class Observed(NamedTuple):
-    """What a rule does with pairs of branches."""
+    """The decisions of a rule about pairs of branches."""
 
     keeps_first: bool  # in a tie
     takes_last: bool
