@@ -56,7 +56,7 @@ class ForkChoice(Struct, frozen=True):
 
     @property
     def tie_advantage(self) -> str:
-        """The advantage that wins a tie, such as "a lower hash" or "a later arrival"; empty if the first branch stays."""
+        """The advantage that wins a tie, such as "a lower hash" or "a later arrival"; empty if there is none."""
         return ""
 
     def tie_rank(self, tip: BlockRecord) -> int:
