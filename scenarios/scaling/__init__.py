@@ -1,5 +1,4 @@
-"""An autoscaled worker pool.
+"""An autoscaled worker pool, whose manager routes tasks, detects failed workers and chooses the size of the pool.
 
-`manager.py` queues and routes tasks, detects failed workers, and scales the pool by the rules in `policies.py`. Its two
-variants, the coordinator and the team lead, are in `coordinator.py`. `worker.py` and `client.py` are the other agents.
+To learn the protocol, read `protocol/`. `scenario.py` names every other part.
 """

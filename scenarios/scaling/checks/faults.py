@@ -50,3 +50,6 @@ class Duplicator(Misbehaviour):
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return [message] * RESULT_COPIES if isinstance(message, Result) else message
+
+
+MISBEHAVIOURS = tuple([kind(role="worker") for kind in (Slow, Hoarder, InflatesUtilization, Duplicator)])

@@ -19,7 +19,7 @@ from scenarios.scaling.protocol.client import Client
 from scenarios.scaling.protocol.manager.coordinator import Coordinator
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.worker import Worker
-from scenarios.scaling.queries import cluster, task_times
+from scenarios.scaling.queries import cluster, counters, task_times
 from scenarios.scaling.queries.run import ScalingRun
 
 MAX_SUBMISSION_DELAY = 10 * SECOND  # far more than a slow clock can explain
@@ -38,14 +38,16 @@ def measure_work(sim: ScalingRun) -> Work:
     waiting = cluster.count_unfinished(sim)
     gap = sim.params.startup + LONGEST_EXPONENTIAL / sim.params.service_rate
     harms = (
-        Harm(*DEAD_LETTERS, sim.meters.value("dead-letter")),
+        Harm(*DEAD_LETTERS, counters.LOST.value(sim)),
         Harm(*SHED_TASKS, cluster.coordinator(sim).sizing.shed),
-        Harm(*TIMEOUTS, sim.meters.value("timed-out")),
+        Harm(*TIMEOUTS, counters.TIMEOUTS.value(sim)),
     )
     verb, done = "completed", task_times.count_done(sim)
     if sim.params.has_client_timeout:
-        verb, done = "completed in time", sim.meters.value("succeeded")
-    return Work("task", verb, done, waiting, gap, harms, delay="latency", open_arrivals=cluster.open_arrivals)
+        verb, done = "completed in time", counters.SUCCESSES.value(sim)
+    return Work(
+        "task", verb, done, waiting, gap, harms, delay=counters.LATENCY.name, open_arrivals=cluster.open_arrivals
+    )
 
 
 class ScalingInvariants(Scenario):
@@ -154,7 +156,7 @@ def _missing_tasks(sim: ScalingRun) -> str:
     """Describe any difference between the tasks that have arrived and those that are accounted for."""
     arrived, coordinator = cluster.clients(sim).arrived, cluster.coordinator(sim)
     at_clients = cluster.count_unaccepted(sim)
-    ended = task_times.count_done(sim) + sim.meters.value("dead-letter") + coordinator.sizing.shed
+    ended = task_times.count_done(sim) + counters.LOST.value(sim) + coordinator.sizing.shed
     if (accounted := ended + len(coordinator.open) + at_clients) != arrived:
         return f"{arrived} tasks arrived, but {accounted} are accounted for"
     known = len(coordinator.intake.accepted) + at_clients

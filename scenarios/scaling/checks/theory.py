@@ -6,7 +6,7 @@ import math
 from collections.abc import Mapping
 
 from engine.declarations.theory import Theory, approximately, broken_premise
-from scenarios.scaling.queries import cluster
+from scenarios.scaling.queries import cluster, counters
 from scenarios.scaling.queries.run import ScalingRun
 
 MAX_TERMS = 200
@@ -113,7 +113,7 @@ def theories(sim: ScalingRun, measured: Mapping[str, object]) -> dict[str, Theor
     """Return the prediction for each metric, or the reason why its assumptions no longer hold."""
     expected = predicted_metrics(sim)
     broken = broken_premise(sim.disturbed)
-    if any(map(sim.meters.value, ("suspected", "draining", "dead", "ejected"))):
+    if any(count.value(sim) for count in counters.WORKER_LOSSES):
         broken = broken or "healthy workers were suspected or replaced"
     elif expected and sim.disturbed.keys() == {"spike"}:  # show the prediction for the current load as a trend
         now = predicted_metrics(sim, cluster.clients(sim).load.rate(sim.now))

@@ -16,7 +16,7 @@ from scenarios.common.silence import describe_isolation
 from scenarios.scaling.commentary.why import attacks, load, obstacles, status
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
-from scenarios.scaling.queries import cluster, waiting
+from scenarios.scaling.queries import cluster, counters, waiting
 from scenarios.scaling.queries.run import ScalingRun
 
 BACKLOG_RANK = 45
@@ -62,7 +62,7 @@ def _attack_headlines(sim: ScalingRun) -> Iterator[ExplainedHeadline]:
             if cluster.managers(sim)[0].sizer.policy not in UTILIZATION_POLICIES:
                 texts = (f"{brief}, which the policy ignores", brief)
         elif agent.mode == "duplicator":
-            duplicates = plural(count_during_attack(sim, agent, "duplicate-result"), "duplicate")
+            duplicates = plural(count_during_attack(sim, agent, counters.DUPLICATES.name), "duplicate")
             full = f"The coordinator accepts one result per task, and has ignored {duplicates}"
             texts = (full, f"{duplicates} ignored so far")
         else:

@@ -14,7 +14,7 @@ from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.notes import format_tenths
 from scenarios.scaling.protocol.records import Task
 from scenarios.scaling.protocol.worker import Worker
-from scenarios.scaling.queries import cluster
+from scenarios.scaling.queries import cluster, counters
 from scenarios.scaling.queries.run import ScalingRun
 from scenarios.scaling.screen.worker_status import suspicion_level, worker_status
 
@@ -124,7 +124,7 @@ def _manager_lines(sim: ScalingRun, manager: Manager) -> Lines:
         lines.append(
             (f"{plural(manager.health.pool_size(), 'worker')}, {manager.sizer.desired} desired ({policy})", "plain")
         )
-    lines.append((plural(sim.meters.value(f"retry by {manager.id}"), "retry"), "plain"))
+    lines.append((plural(counters.RETRIES_BY.per(manager.id).value(sim), "retry"), "plain"))
     for task in list(manager.open.values())[:MAX_LISTED_TASKS]:
         lines.append((f"task {task.id}: {_task_location(sim, task)}, {PRIORITIES[task.priority]} priority", "plain"))
     return lines

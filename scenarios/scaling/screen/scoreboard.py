@@ -10,5 +10,4 @@ SCOREBOARD = ScoreboardSpec(
         PresentCount(("workers ready", "ready"), lambda sim: len(cluster.ready_workers(sim))),
         PresentCount(("workers desired", "desired"), cluster.desired_size),
     ),
-    metrics=("retried", "load", "cost"),
 )

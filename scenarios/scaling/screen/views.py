@@ -26,6 +26,7 @@ from engine.base.viewdata.main_view import (
 )
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
+from engine.declarations.sampled_metrics import measure_sampled
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.parts.lifelines import TimelineSamples, lifelines, samples_since, with_faults
 from engine.views.rows import row_of
@@ -36,7 +37,7 @@ from scenarios.scaling.protocol.messages import COORDINATOR, PRIORITY_NAMES
 from scenarios.scaling.protocol.notes import format_tenths
 from scenarios.scaling.protocol.records import WorkerRecord
 from scenarios.scaling.protocol.worker import Worker
-from scenarios.scaling.queries import arrivals, cluster, task_times, waiting
+from scenarios.scaling.queries import arrivals, cluster, counters, task_times, waiting
 from scenarios.scaling.queries.run import ScalingRun
 from scenarios.scaling.screen import subject
 from scenarios.scaling.screen.worker_status import running_status, suspicion_level, worker_status
@@ -71,6 +72,12 @@ def sample(sim: ScalingRun) -> dict[str, float]:
         "ready": float(len(cluster.ready_workers(sim))),
         "offered": 0.0 if clients.closed else clients.load.rate(sim.now) / sim.params.service_rate,
     }
+
+
+def sample_with_metrics(sim: ScalingRun) -> dict[str, float]:
+    """Return the sampled metrics, with 0 for those that have no value yet, and the `sample`."""
+    values = {name: value or 0.0 for name, value in measure_sampled(sim.scenario, sim).items()}
+    return {name: float(value) for name, value in values.items() if isinstance(value, (int, float))} | sample(sim)
 
 
 def sample_tail(sim: ScalingRun) -> dict[str, float]:
@@ -423,7 +430,8 @@ def _pool_warnings(sim: ScalingRun) -> list[tuple[str, Tone]]:
     is_shedding = coordinator.sizing.degraded and sim.lifecycle.is_up(COORDINATOR)
     if is_shedding:
         shed = [
-            f"{sim.meters.value(f'shed with priority {number}'):,} {name}" for number, name in enumerate(PRIORITY_NAMES)
+            f"{counters.SHED_WITH_PRIORITY.per(number).value(sim):,} {name}"
+            for number, name in enumerate(PRIORITY_NAMES)
         ]
         warnings.append((f"saturated; tasks shed by priority: {', '.join(shed)}", "bad"))
     elif saturated := [

@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.plural import plural
 from engine.declarations.stories import StoryStop
 from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
-from scenarios.scaling.queries import arrivals, cluster
+from scenarios.scaling.queries import arrivals, cluster, counters
 from scenarios.scaling.queries.run import ScalingRun
 
 
@@ -14,7 +14,7 @@ class PoolStory(PlannedStory):
 
     def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
-        self._dead_letters = sim.meters.value("dead-letter")
+        self._dead_letters = counters.LOST.value(sim)
 
     def has_met_periodic_spike(self, sim: ScalingRun) -> bool:
         """Return whether the scenario's own load has had a spike since the start."""
@@ -24,7 +24,7 @@ class PoolStory(PlannedStory):
         """Return the last stop: the sentence `event`, the guarantee as checked in this run, and the `cost`."""
         if violation := violation_stop(sim, cost):
             return violation
-        dead_letters = sim.meters.value("dead-letter") - self._dead_letters
+        dead_letters = counters.LOST.value(sim) - self._dead_letters
         guarantee = brief = "No accepted task was lost or counted twice."
         if dead_letters:
             brief = f"{plural(dead_letters, 'task')} ran out of retries."
