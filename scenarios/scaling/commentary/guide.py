@@ -66,7 +66,7 @@ GUIDE = Guide(
 def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.current_params
-    timeout, calm = MAX_LEASES * params.lease, _lead_in(params, _is_calm)
+    timeout, calm = MAX_LEASES * _lease_s(params), _lead_in(params, _is_calm)
     has_rate = params.loop == "open" and params.arrival_rate  # in a closed loop, the users wait instead of adding load
     if has_rate and params.policy != "fixed":
         yield StoryStep(
@@ -102,10 +102,14 @@ def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
         yield _overload(params, len(names_of(sim, "worker")))
 
 
+def _lease_s(params: ScalingParams) -> float:
+    return SilenceRule(params).lease / SECOND
+
+
 def _lead_in(params: ScalingParams, is_ready: Callable[[ScalingRun], bool]) -> LeadIn | None:
     """Return the wait for a calm period, so that the effect of a fault is not that of a spike."""
     has_spikes = params.arrivals == "spike" and params.loop == "open" and params.spike_factor > 1
-    if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * params.lease:
+    if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * _lease_s(params):
         return None
     timeout = MAX_AWAITED_SPIKES * params.spike_every
     if not params.continuous:
@@ -116,7 +120,7 @@ def _lead_in(params: ScalingParams, is_ready: Callable[[ScalingRun], bool]) -> L
 def _is_calm(sim: ScalingRun) -> bool:
     """Return whether the pool is settled, and the stabilization window will keep it from shrinking for a while."""
     params, sizer = sim.current_params, cluster.managers(sim)[0].sizer
-    return sizer.held_size < 0 and _is_settled(sim, SPARE_WORKERS, CALM_LEASES * params.lease)
+    return sizer.held_size < 0 and _is_settled(sim, SPARE_WORKERS, CALM_LEASES * _lease_s(params))
 
 
 def _suits_burst(sim: ScalingRun) -> bool:
@@ -127,7 +131,8 @@ def _suits_burst(sim: ScalingRun) -> bool:
 def _is_settled(sim: ScalingRun, spare_workers: int, seconds: float) -> bool:
     """Return whether the queue is empty, the pool has shrunk since the last spike, and none is due in `seconds`."""
     params = sim.current_params
-    needed = max(params.min_workers, math.ceil(params.arrival_rate / (params.service_rate * params.target)))
+    formula = cluster.coordinator(sim).sizer.formula
+    needed = max(params.min_workers, formula.estimate_size(params.arrival_rate / params.service_rate))
     desired = cluster.desired_size(sim)
     has_shrunk = params.policy == "fixed" or len(cluster.ready_workers(sim)) == desired <= needed + spare_workers
     if not has_shrunk or cluster.records_in_state(sim, "draining") or cluster.count_queued(sim):

@@ -1,10 +1,18 @@
 """Tutorials for the autoscaling scenario."""
 
+from engine.base.duration import SECOND
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
+from scenarios.scaling.protocol.autoscaler.policies import Stabiliser
+from scenarios.scaling.protocol.manager.silence import SilenceRule
+from scenarios.scaling.protocol.params import ScalingParams
 
 STEADY = {"arrivals": "poisson", "arrival_rate": 3.0, "horizon": 120.0}
 FIXED = {**STEADY, "policy": "fixed"}
+
+DEFAULT_RULE = SilenceRule(ScalingParams())
+TIMEOUT_S = 2.0  # of the detector in the tutorial `suspicion`
+TIMEOUT_RULE = SilenceRule(ScalingParams(timeout=TIMEOUT_S))
 
 STARTUP = Experiment(
     name="startup",
@@ -12,7 +20,7 @@ STARTUP = Experiment(
     watch=(
         "At 20 s the arrival rate quadruples. The Kubernetes autoscaling rule reacts within seconds, but each new "
         "worker takes ten seconds to start, and meanwhile the queue grows past 40 tasks. The queue is empty by 90 s. "
-        "The pool stays large for a while, because the stabilization window keeps the highest recent recommendation. "
+        f"The pool stays large for a while, because {Stabiliser.SUMMARY}. "
         "With a startup time of 500 ms, the queue stays much shorter."
     ),
     params={**STEADY, "workers": 5, "startup": 10.0},
@@ -165,7 +173,10 @@ KILLED = Experiment(
         ),
         Step(
             goal="they are declared dead",
-            text="They might only be slow, so the coordinator waits 6 seconds before it declares them dead.",
+            text=(
+                f"They might only be slow, so the coordinator {DEFAULT_RULE.describe_wait()} before it declares them "
+                "dead."
+            ),
             when="dead 2 times",
             seen="Retried on other workers: {retried}. Lost: {lost}.",
             ask=Question(
@@ -191,11 +202,12 @@ SUSPICION = Experiment(
     name="suspicion",
     title="Failure detectors on a slow network",
     watch=(
-        "From 20 s, messages take up to 2.5 seconds. A fixed 2-second timeout mistakes late heartbeats for crashes, so "
-        "it suspects healthy workers dozens of times and gives them no tasks meanwhile. The phi accrual detector "
-        "raises a few false alarms while it learns the new heartbeat intervals, and then almost none."
+        f"From 20 s, messages take up to 2.5 seconds. A fixed {TIMEOUT_RULE.timeout / SECOND:g}-second timeout "
+        "mistakes late heartbeats for crashes, so it suspects healthy workers dozens of times and gives them no tasks "
+        "meanwhile. The phi accrual detector raises a few false alarms while it learns the new heartbeat intervals, "
+        "and then almost none."
     ),
-    params={**FIXED, "workers": 10, "detector": "timeout", "timeout": 2.0, "lease": 20.0, "horizon": 150.0},
+    params={**FIXED, "workers": 10, "detector": "timeout", "timeout": TIMEOUT_S, "lease": 20.0, "horizon": 150.0},
     script="at 20s latency 10ms..2.5s",
     keys="{own}, then detector phi, switches the detector; Events reports each suspicion",
     speed=3.0,
@@ -204,8 +216,8 @@ SUSPICION = Experiment(
         Step(
             goal="a fixed timeout",
             text=(
-                "Ten workers send a heartbeat every second. After 2 seconds without one, a worker is suspected and "
-                "gets no tasks."
+                f"Ten workers send a heartbeat every second. After {TIMEOUT_RULE.timeout / SECOND:g} seconds without "
+                "one, a worker is suspected and gets no tasks."
             ),
             when="time > 10s",
             seen="Every heartbeat arrives in time, so no worker is suspected.",
@@ -452,7 +464,7 @@ TEAMS = Experiment(
         ),
         Step(
             goal="lead-2 is declared dead",
-            text="The coordinator waits 6 seconds for a heartbeat from lead-2.",
+            text=f"The coordinator {DEFAULT_RULE.describe_wait()} for a heartbeat from lead-2.",
             when="coordinator dead",
             seen="The other teams take over its tasks. Retried: {retried}. Lost: {lost}.",
             ask=Question(

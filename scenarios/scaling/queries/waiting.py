@@ -55,11 +55,11 @@ def _stabilization_wait(sim: ScalingRun, manager: Manager) -> Wait | None:
     """Return the time until the last recommendation that keeps the pool at its size leaves the window."""
     if manager.sizer.held_size < 0 or not sim.lifecycle.is_up(manager.id):
         return None
-    stabiliser = manager.sizer.scaler.stabiliser
-    made_at = max([time for time, size in stabiliser.recommendations if size >= manager.sizer.desired], default=None)
-    if made_at is None:
+    window = manager.sizer.window
+    if (support := window.latest_support(manager.sizer.desired)) is None:
         return None
-    timer = deadline_countdown(manager, made_at, made_at + stabiliser.down_window)
+    made_at, _ = support
+    timer = deadline_countdown(manager, made_at, window.expiry_of(made_at))
     texts = (f"the stabilization window keeps the pool at {manager.sizer.desired} for", "stabilization window ends in")
     return Wait(texts, _until_noticed(manager, SCALE_TIMER, timer), "accent")
 

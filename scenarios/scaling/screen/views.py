@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from itertools import groupby
-from math import ceil, fsum
+from math import fsum
 
 from msgspec.structs import replace
 
@@ -475,7 +475,8 @@ def forecast_plot(sim: ScalingRun) -> Plot:
     is_uniform = params.kinds == 1 and params.spread == 1.0 and params.loop == "open"
     curves = []
     if times and is_uniform and not sim.disturbed.keys() & {"slow", "byzantine"}:
-        required = [float(ceil(round(load / params.target, 6))) for load in sim.series["offered"]]
+        formula = cluster.coordinator(sim).sizer.formula
+        required = [float(formula.estimate_size(load)) for load in sim.series["offered"]]
         curves.append(Curve("required", times, tuple(required)))
     if forecasts := _total_forecasts(sim):
         curves.append(Curve("forecast", tuple(forecasts), tuple(forecasts.values()), theory=True))

@@ -226,3 +226,11 @@ def test_the_last_agent_stays() -> None:
     sim.agent(0).ctx.retire()
     sim.agent(1).ctx.retire()
     assert sim.present() == [1]
+
+
+@pytest.mark.parametrize("selector", ["routing:central", "being_replaced:0", "degraded:no", "desired:3", "turn:0"])
+def test_a_selector_finds_an_attribute_in_a_part_of_the_coordinator(selector: str) -> None:
+    sim = launch("scaling", {}, 1)
+    sim.run(until=0)
+    sim.apply(f"freeze {selector}")
+    assert [agent.name for agent in sim.agents if not sim.lifecycle.is_up(agent.id)] == ["coordinator"]

@@ -62,7 +62,7 @@ class SpikeStory(PoolStory):
 
     def stage_timeout(self, sim: ScalingRun) -> int:
         """Allow for the spike itself, and for the time that the autoscaler needs."""
-        return self.end - self.start + super().stage_timeout(sim) + int(sim.params.stabilisation * SECOND)
+        return self.end - self.start + super().stage_timeout(sim) + cluster.coordinator(sim).sizer.window.down_window
 
     def describe_load(self, sim: ScalingRun) -> str:
         """Return the start of the first stop."""
@@ -235,14 +235,15 @@ class Burst(SpikeStory):
     def hold(self, sim: ScalingRun) -> StoryStop | None:
         if self.first(notes.Shrinks, lambda note: note.time > self.since):
             return self.pass_on(sim)
-        sizer, window = cluster.coordinator(sim).sizer, round(sim.params.stabilisation * SECOND)
-        if sizer.held_size < 0 or arrivals.has_periodic_spike(sim, sim.now - sizer.interval, sim.now + window):
+        sizer = cluster.coordinator(sim).sizer
+        end = sizer.window.expiry_of(sim.now)
+        if sizer.held_size < 0 or arrivals.has_periodic_spike(sim, sim.now - sizer.interval, end):
             return None
-        _, recommended = sizer.scaler.stabiliser.recommendations[-1]
+        _, recommended = sizer.window.recommendations[-1]
         cause = "After the burst and a periodic spike" if self.has_met_periodic_spike(sim) else "After the burst"
         return StoryStop(
             f"{cause}, the autoscaler recommended {plural(recommended, 'worker')}. But it keeps {sizer.desired:,} "
-            f"until it has recommended fewer for {format_span(window)}: the stabilization window.",
+            f"{sizer.window.describe_wait()}: the stabilization window.",
             f"The autoscaler recommended {recommended:,}, but keeps {sizer.desired:,} in case the load returns.",
         )
 
@@ -251,13 +252,14 @@ class Burst(SpikeStory):
         shrinks = self.first(notes.Shrinks, lambda note: note.time > self.since)
         if shrinks is None:
             return None
-        change, window = f"from {shrinks.data.before:,} to {shrinks.data.wanted:,}", sim.params.stabilisation
-        if cluster.coordinator(sim).sizer.policy == "budget" or not window:
+        change, sizer = f"from {shrinks.data.before:,} to {shrinks.data.wanted:,}", cluster.coordinator(sim).sizer
+        window = sizer.window.down_window / SECOND
+        if sizer.policy == "budget" or not window:
             brief = f"The autoscaler scales down {change}"
             return StoryStop(fitting_text(f"{brief}: {shrinks.data.why}.", f"{brief}."), f"{brief}.", shrinks)
         return StoryStop(
-            f"The stabilization window has ended: for {window:g} s, no recommendation was above "
-            f"{shrinks.data.wanted:,}. The pool shrinks {change}, and the surplus workers finish their tasks first.",
+            f"The stabilization window has ended: {sizer.window.describe_release(shrinks.data.wanted)}. "
+            f"The pool shrinks {change}, and the surplus workers finish their tasks first.",
             f"The {window:g} s stabilization window ends, and the pool shrinks {change}.",
             shrinks,
         )

@@ -47,4 +47,4 @@ def _liar(evidence: ScalingEvidence, manager: Manager, liar: Worker) -> Points:
     if honest and utilization_reports([one for one in pool if one.id == liar.id]):
         mean, true_mean = float(mean_utilization(busy)), float(mean_utilization(honest))
         facts = f"The mean is {mean:.0%} with the false reports, and {true_mean:.0%} without them."
-        yield by_rule(autoscaler.policy_rule(manager), facts)
+        yield by_rule(manager.sizer.describe(), facts)

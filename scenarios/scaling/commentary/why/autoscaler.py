@@ -15,7 +15,6 @@ from scenarios.common.reason_facts import clock_moment, faults_of, latest_note
 from scenarios.scaling.commentary.why import load, obstacles
 from scenarios.scaling.commentary.why.names import manager_name
 from scenarios.scaling.protocol import notes
-from scenarios.scaling.protocol.autoscaler.policies import TOLERANCE
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
 from scenarios.scaling.queries import waiting
@@ -30,28 +29,15 @@ if TYPE_CHECKING:
 REPORT_RULE = "The autoscaler cannot check the utilization that a heartbeat reports."
 
 
-def policy_rule(manager: Manager) -> str:
-    """State how the current policy of `manager` sizes its pool."""
-    every, target = f"Every {brief_duration(manager.sizer.interval)}, the autoscaler", manager.params.target
-    if manager.sizer.policy == "fixed":
-        return f"{every} restores the fixed size of {manager.sizer.desired:,}."
-    if manager.sizer.policy == "queue-length":
-        return f"{every} sizes the pool for {target:g} open tasks per worker."
-    if manager.sizer.policy == "predictive":
-        return f"{every} sizes the pool for the forecast arrivals at {target:.0%} utilization, plus the backlog."
-    if manager.sizer.policy not in UTILIZATION_POLICIES:
-        return ""
-    low, high = target * (1 - TOLERANCE), target * (1 + TOLERANCE)
-    return f"{every} sizes the pool for {target:.0%} utilization. It tolerates {low:.0%} to {high:.0%}."
-
-
 def next_decision(evidence: ScalingEvidence, manager: Manager) -> Statement:
     """State the policy, and when it is next applied."""
     timer = timer_countdown(manager, waiting.SCALE_TIMER)
     due = f"Its next decision is at {format_moment(evidence.sim.now + timer.remaining)}." if timer else ""
     size, desired = manager.health.pool_size(), manager.sizer.desired
     return by_rule(
-        policy_rule(manager), due, f"The pool has {size:,} of {desired:,} desired workers." if size < desired else ""
+        manager.sizer.describe(),
+        due,
+        f"The pool has {size:,} of {desired:,} desired workers." if size < desired else "",
     )
 
 
@@ -61,26 +47,22 @@ def pool_size(evidence: ScalingEvidence, manager: Manager) -> Points:
     if sizer.policy == "fixed" or manager.health.pool_size() != sizer.desired:
         yield obstacle.rule() if obstacle else next_decision(evidence, manager)
         return
-    stabiliser = sizer.scaler.stabiliser
     if sizer.policy == "predictive":  # computing its recommendation would change its state
-        size = stabiliser.recommendations[-1][1]
+        size = sizer.window.recommendations[-1][1]
         calculation = f"It last recommended {size:,}."
     else:
         size, reason = sizer.recommend_size(manager.sizing.observe_pool())
         calculation = f"Now, {reason}."
     if obstacle and (size > sizer.desired or size == sizer.max_size):
         yield obstacle.rule()
-    yield by_rule(policy_rule(manager), calculation)
-    start = manager.ctx.steady - stabiliser.down_window
-    higher = [
-        (time, earlier) for time, earlier in stabiliser.recommendations if time > start and earlier >= sizer.desired
-    ]
+    yield by_rule(manager.sizer.describe(), calculation)
+    support = sizer.window.latest_support(sizer.desired)
     if size < sizer.desired <= sizer.min_size:
         yield by_rule(f"The pool never shrinks below its minimum of {plural(sizer.min_size, 'worker')}.")
-    elif size < sizer.desired and higher:
-        time, earlier = higher[-1]
+    elif size < sizer.desired and support and manager.ctx.steady < sizer.window.expiry_of(support[0]):
+        time, earlier = support
         facts = f"The autoscaler recommended {earlier:,} at {clock_moment(evidence, manager, time)}."
-        yield by_rule(_window_rule(manager), facts)
+        yield by_rule(manager.sizer.window.describe(), facts)
 
 
 def start_up_rule(evidence: ScalingEvidence) -> str:
@@ -122,15 +104,11 @@ def scale_up(evidence: ScalingEvidence, note: Noted[notes.Grows]) -> Points:
     if not note.data.before and uses_reports:
         yield by_rule("An empty pool has no utilization, so any open task starts a worker at the next decision.")
         return
-    yield by_rule(policy_rule(manager))
+    yield by_rule(manager.sizer.describe())
     liars = [one.id for one in active_attackers(evidence.sim) if one.mode == "liar" and one.id in manager.records]
     if liars and uses_reports:
         yield by_rule(REPORT_RULE, f"It believed the 100% of the Byzantine {evidence.names(liars)}.")
     yield load.describe_spike(evidence)
-
-
-def _window_rule(manager: Manager) -> str:
-    return f"The stabilization window keeps the highest recommendation of the last {manager.params.stabilisation:g}s."
 
 
 def scale_down(evidence: ScalingEvidence, note: Noted[notes.Shrinks]) -> Points:
@@ -139,16 +117,16 @@ def scale_down(evidence: ScalingEvidence, note: Noted[notes.Shrinks]) -> Points:
     if note.data.policy == "budget" and wanted < manager.sizer.scaler.stabilised.size:
         yield by_rule(f"The pool keeps no more workers than the remaining budget allows, which was {wanted:,}.")
         return
-    yield by_rule(policy_rule(manager))
-    if manager.params.stabilisation:
-        yield by_rule(_window_rule(manager))
+    yield by_rule(manager.sizer.describe())
+    if manager.sizer.window.down_window:
+        yield by_rule(manager.sizer.window.describe())
 
 
 def held_size(evidence: ScalingEvidence, note: Noted[notes.Held]) -> Points:
     """Give the rule of the stabilization window."""
     manager = one_of(Manager, evidence.sim, note.agent)
     yield by_rule(
-        _window_rule(manager),
+        manager.sizer.window.describe(),
         f"The autoscaler recommended {manager.sizer.scaler.stabilised.size:,} or more at "
         f"{clock_moment(evidence, manager, note.data.made)}, and {note.data.recommended:,} at "
         f"{format_moment(note.time)}.",

@@ -210,7 +210,7 @@ def _effect(evidence: ScalingEvidence, span: FaultSpan) -> Points:
     elif kind in (FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER):
         yield by_rule(status.delay_rule(manager))
     elif kind is FaultKind.SCENARIO:
-        yield by_rule(autoscaler.policy_rule(manager))
+        yield by_rule(manager.sizer.describe())
         yield by_rule(autoscaler.start_up_rule(evidence) if manager.sizer.policy != "fixed" else "")
     elif kind is FaultKind.PARTITION or (kind is FaultKind.SLOWDOWN and isinstance(sim.agents[span.target], Worker)):
         yield by_rule(

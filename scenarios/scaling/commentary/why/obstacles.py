@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING, NamedTuple
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.tools.explanation.reasons.statements import Statement, by_rule
-from scenarios.scaling.protocol.autoscaler.policies import TOLERANCE
 from scenarios.scaling.protocol.autoscaler.sizer import mean_utilization, utilization_reports
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
@@ -79,16 +78,17 @@ def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
     """Say that the reported utilization is too low, or else which workers lower it by counting as idle."""
     pool = manager.health.active_workers()
     reports = utilization_reports(pool)
-    threshold = float(manager.params.target * (1 + TOLERANCE))
-    rule = f"The autoscaler ignores the queue, and scales up only above {threshold:.0%} utilization."
+    formula = manager.sizer.formula
+    rule = formula.describe_scale_up()
     if not reports:
         return ScaleUpObstacle(
             ("no worker reports its utilization", "no reports"),
             lambda: by_rule(rule, "Without a report from a ready worker, it keeps the size."),
         )
-    mean = float(mean_utilization(reports))
+    utilization = mean_utilization(reports)
+    mean, threshold = float(utilization), float(formula.highest_tolerated)
     unknown = [worker for worker in pool if not utilization_reports([worker])]
-    if mean <= threshold or not unknown:
+    if utilization <= formula.highest_tolerated or not unknown:
         brief = f"utilization {mean:.0%} is not above {threshold:.0%}"
         return ScaleUpObstacle(
             (f"reported {brief} (target {manager.params.target:.0%} plus tolerance)", brief),
@@ -98,7 +98,9 @@ def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
     state = states.pop() if len(states) == 1 else ""
     names = abbreviate_list([worker.name for worker in unknown], MAX_IDLE_NAMES)
     idle = f"{names} {'counts' if len(unknown) == 1 else 'count'} as idle"
-    damped = mean * len(reports) / len(pool)
+    starting = sum(worker.state == "starting" for worker in unknown)
+    load, count = formula.damped_load(len(reports), starting, utilization, len(unknown) - starting)
+    damped = float(load / count)
     return ScaleUpObstacle(
         (f"{state}{idle}", idle),
         lambda: by_rule(rule, f"Without a report, {idle}, which lowers the mean from {mean:.0%} to {damped:.0%}."),

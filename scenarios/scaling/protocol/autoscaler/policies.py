@@ -1,49 +1,17 @@
-"""The scaling policies, in exact arithmetic.
+"""The limits on a recommended size: the stabilization window and rate limits of Kubernetes, and a budget.
 
-The utilization policy is the Horizontal Pod Autoscaler of Kubernetes (autoscaling/v2): a ratio with a tolerance, a
-stabilization window, and rate limits. Times are µs on the caller's clock.
+Times are µs on the caller's clock.
 """
 
 from __future__ import annotations
 
 from collections import deque
 from fractions import Fraction
-from math import ceil
 from typing import Literal
 
 from msgspec import Struct
 
-from engine.base.duration import SECOND, ceil_div
-
-TOLERANCE = Fraction(1, 10)
-
-
-def desired_size(
-    ready: int, starting: int, metric: Fraction, target: Fraction, *, missing: int = 0, current: int | None = None
-) -> int:
-    """Return ⌈ready · metric / target⌉, or `current` if `metric` is within the tolerance of `target`.
-
-    `metric` is the mean over the `ready` workers, `missing` counts the workers that have not reported one, and
-    `current` defaults to all workers. As in Kubernetes, unknown values damp a change. When scaling up, starting and
-    missing workers count as idle. When scaling down, missing workers count as fully busy and starting ones are ignored.
-    If that cancels or reverses the change, the size stays the same.
-    """
-    if current is None:
-        current = ready + starting + missing
-    if ready == 0:
-        return max(current, 1)
-    ratio = metric / target
-    total = metric * ready + missing * assumed_metric(metric, target)
-    count = ready + missing + (0 if ratio < 1 else starting)
-    damped_ratio = total / count / target
-    size = ceil(total / target)
-    reverses = (ratio <= 1 or size < current) if damped_ratio > 1 else (ratio >= 1 or size > current)
-    return current if abs(damped_ratio - 1) <= TOLERANCE or (count > ready and reverses) else size
-
-
-def assumed_metric(metric: Fraction, target: Fraction) -> Fraction:
-    """Return the value that counts for a worker without a report, if the mean of the others is `metric`."""
-    return max(Fraction(1), target) if metric < target else Fraction(0)
+from engine.base.duration import SECOND, ceil_div, format_duration, format_span
 
 
 class RatePolicy(Struct, frozen=True):
@@ -86,6 +54,8 @@ class StabilisedRecommendation(Struct, frozen=True):
 class Stabiliser:
     """Scales down only to the highest recent recommendation, and up only to the lowest."""
 
+    SUMMARY = "the stabilization window keeps the highest recent recommendation"
+
     def __init__(self, up_window: int = 0, down_window: int = 300 * SECOND) -> None:
         self.up_window = up_window
         self.down_window = down_window
@@ -101,7 +71,7 @@ class Stabiliser:
         for time, size in reversed(history):
             if time > now - self.up_window and size < lowest[0]:
                 lowest = size, time
-            if time > now - self.down_window and size > highest[0]:
+            if now < self.expiry_of(time) and size > highest[0]:
                 highest = size, time
         if recommendation == current:
             return StabilisedRecommendation(current, now, is_held=False)
@@ -110,6 +80,31 @@ class Stabiliser:
         return StabilisedRecommendation(
             current if is_blocked else size, made_at, is_held=is_blocked or size != recommendation
         )
+
+    def expiry_of(self, made_at: int) -> int:
+        """Return when a recommendation from the time `made_at` stops blocking a scale-down."""
+        return made_at + self.down_window
+
+    def latest_support(self, size: int) -> tuple[int, int] | None:
+        """Return the time and size of the latest recommendation that keeps a pool at `size` until it expires."""
+        return next((one for one in reversed(self.recommendations) if one[1] >= size), None)
+
+    def describe(self) -> str:
+        """State the rule for scaling down."""
+        window = self.down_window / SECOND
+        return f"The stabilization window keeps the highest recommendation of the last {window:g}s."
+
+    def describe_hold(self, size: int) -> str:
+        """Say that the window applies the earlier recommendation `size`."""
+        return f"{size} was recommended within the last {format_duration(self.down_window)} (stabilization window)"
+
+    def describe_wait(self) -> str:
+        """Say for how long the autoscaler keeps its size."""
+        return f"until it has recommended fewer for {format_span(self.down_window)}"
+
+    def describe_release(self, size: int) -> str:
+        """Say why the pool may now shrink to `size`."""
+        return f"for {self.down_window / SECOND:g} s, no recommendation was above {size:,}"
 
 
 class RateLimiter:
@@ -175,16 +170,6 @@ class Autoscaler:
         size = max(low, min(high, self.limiter.limit_size(now, current, target)))
         self.limiter.record_size_change(now, size - current)
         return size
-
-
-def size_for_queue(in_system: int, target: Fraction) -> int:
-    """Return the number of workers that gives at most `target` queued or running tasks per worker."""
-    return ceil(Fraction(in_system) / target)
-
-
-def size_for_rate(rate: Fraction, service: Fraction, target: Fraction) -> int:
-    """Return the number of workers that serves `rate` tasks/s of `service` seconds each at utilization `target`."""
-    return ceil(rate * service / target)
 
 
 def affordable_size(budget: Fraction, time_left: Fraction, period: Fraction, low: int) -> int:

@@ -21,16 +21,17 @@ from collections.abc import Iterator, Sequence
 from fractions import Fraction
 from typing import NamedTuple
 
-from engine.base.duration import SECOND, ceil_div, format_duration
+from engine.base.duration import SECOND, brief_duration, ceil_div
 from engine.base.plural import plural
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.protocol.autoscaler import policies, reasons
 from scenarios.scaling.protocol.autoscaler.forecast import Forecast
+from scenarios.scaling.protocol.autoscaler.formula import SizeFormula
 from scenarios.scaling.protocol.autoscaler.policies import (
     Autoscaler,
     RatePolicy,
     ScalingBehaviour,
-    StabilisedRecommendation,
+    Stabiliser,
 )
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.records import WorkerRecord
@@ -66,8 +67,18 @@ class PoolSizer:
         self.held_size = -1  # the size that the stabilization window is holding, or -1
         self._params = params
         self._budget = params.manager_share_of_total(round(params.budget), manager)
-        self._target = Fraction(str(params.target))
+        self._formula = SizeFormula(Fraction(str(params.target)))
         self.reset_volatile_state()
+
+    @property
+    def formula(self) -> SizeFormula:
+        """The rule that turns a load into a recommended size."""
+        return self._formula
+
+    @property
+    def window(self) -> Stabiliser:
+        """The stabilization window, with its recommendations."""
+        return self.scaler.stabiliser
 
     def reset_volatile_state(self) -> None:
         """Reset the attributes that do not survive a crash of the manager."""
@@ -136,7 +147,7 @@ class PoolSizer:
         self.held_size = self.desired if is_held else -1
         if was_held or not is_held:
             return None
-        reason = f"{self._describe_window(stabilised)}; {reason}"
+        reason = f"{self.window.describe_hold(stabilised.size)}; {reason}"
         return notes.Held(self.desired, recommendation, stabilised.made_at, reason)
 
     def _describe_limits(self, pool: PoolObservation, clock: int, recommendation: int, limit: int) -> Iterator[str]:
@@ -145,7 +156,7 @@ class PoolSizer:
         if desired == recommendation:
             return
         if stabilised.is_held and stabilised.size != recommendation:
-            yield self._describe_window(stabilised)
+            yield self.window.describe_hold(stabilised.size)
         if desired == stabilised.size:
             return
         if desired > stabilised.size:
@@ -167,18 +178,24 @@ class PoolSizer:
         bound = limiter.size_bound(clock, desired, desired + 1)
         return reasons.rate_limit_reason(bound, earlier, self._params.scale_period)
 
-    def _describe_window(self, stabilised: StabilisedRecommendation) -> str:
-        """Describe the earlier recommendation that the stabilization window applies."""
-        window = format_duration(round(self._params.stabilisation * SECOND))
-        return f"{stabilised.size} was recommended within the last {window} (stabilization window)"
-
     # Policies
+
+    def describe(self) -> str:
+        """State how the current policy sizes the pool."""
+        every, target = f"Every {brief_duration(self.interval)}, the autoscaler", self._params.target
+        if self.policy == "fixed":
+            return f"{every} restores the fixed size of {self.desired:,}."
+        if self.policy == "queue-length":
+            return f"{every} sizes the pool for {target:g} open tasks per worker."
+        if self.policy == "predictive":
+            return f"{every} sizes the pool for the forecast arrivals at {target:.0%} utilization, plus the backlog."
+        return f"{every} {self._formula.describe()}"
 
     def recommend_size(self, pool: PoolObservation) -> tuple[int, str]:
         """Return the policy's recommended size, before bounds and rate limits, and the reason as text."""
         if self.policy == "queue-length":
             tasks = pool.open_tasks
-            return policies.size_for_queue(tasks, self._target), reasons.queue_reason(tasks, self._target)
+            return self._formula.size_for(tasks), self._formula.queue_reason(tasks)
         if self.policy == "predictive":
             return self._recommend_from_forecast(pool)
         return self._recommend_from_utilization(pool)
@@ -193,16 +210,14 @@ class PoolSizer:
         lost = self.desired - len(pool.workers)
 
         def size_with(unready: int) -> int:
-            return policies.desired_size(
-                len(busy), unready, utilization, self._target, missing=missing, current=self.desired
-            )
+            return self._formula.desired_size(len(busy), unready, utilization, missing=missing, current=self.desired)
 
         size = size_with(starting)
-        if lost and utilization > self._target and size < self.desired:
+        if lost and utilization > self._formula.target and size < self.desired:
             # Kubernetes would already be starting their replacements, which count as idle.
             size = size_with(starting + lost)
-        return size, reasons.utilization_reason(
-            utilization, self._target, size, reports=len(busy), missing=missing, starting=starting
+        return size, self._formula.utilization_reason(
+            utilization, size, reports=len(busy), missing=missing, starting=starting
         )
 
     def _recommend_from_forecast(self, pool: PoolObservation) -> tuple[int, str]:
@@ -215,12 +230,12 @@ class PoolSizer:
         rate = Fraction(max(self.forecast.predict(steps))).limit_denominator(1000)
         if not self.min_size and rate < IDLE_RATE:
             rate = Fraction(0)
-        size = policies.size_for_rate(rate, service, self._target)
+        size = self._formula.size_for_rate(rate, service)
         backlog = max(0, pool.open_tasks - size)
         period = Fraction(BACKLOG_INTERVALS * self.interval, SECOND)
-        extra = policies.size_for_rate(backlog / period, service, Fraction(1))
+        extra = self._formula.size_for_backlog(backlog, service, period)
         self.forecasts.append((pool.now + steps * self.interval, float(size)))
-        return size + extra, reasons.forecast_reason(rate, service, self._target, backlog, period)
+        return size + extra, self._formula.forecast_reason(rate, service, backlog, period)
 
     def max_affordable_size(self, pool: PoolObservation) -> int:
         """Return the largest pool size that the remaining budget allows, but at least 1 while tasks are open."""

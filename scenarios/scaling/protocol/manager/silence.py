@@ -83,3 +83,7 @@ class SilenceRule:
         """State when a silent worker is given up."""
         lease = brief_duration(self.lease)
         return f"After {lease} without a heartbeat, the next health check declares a worker dead and retries its tasks."
+
+    def describe_wait(self) -> str:
+        """Say how long a manager waits before it gives a silent worker up, as in `waits 6 seconds`."""
+        return f"waits {self.lease / SECOND:g} seconds"

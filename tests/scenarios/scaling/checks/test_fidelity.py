@@ -19,12 +19,12 @@ from scenarios.scaling.checks.theory import (
     squared_variation,
     wait_percentile,
 )
+from scenarios.scaling.protocol.autoscaler.formula import SizeFormula
 from scenarios.scaling.protocol.autoscaler.policies import (
     Autoscaler,
     RatePolicy,
     ScalingBehaviour,
     Stabiliser,
-    desired_size,
 )
 from swarmscope import simulate
 from tests.support.bulk_runs import finished_run
@@ -168,7 +168,9 @@ def exact(figure: str, expected: int, measured: int) -> Row:
 def test_the_rule_of_kubernetes(request: pytest.FixtureRequest) -> None:
     rows = [
         exact(
-            f"{current} at {metric} of {target}", wanted, desired_size(current, 0, Fraction(metric), Fraction(target))
+            f"{current} at {metric} of {target}",
+            wanted,
+            SizeFormula(Fraction(target)).desired_size(current, 0, Fraction(metric)),
         )
         for current, metric, target, wanted in ((3, 200, 100, 6), (4, 50, 100, 2), (50, 90, 75, 60), (10, 105, 100, 10))
     ]

@@ -92,7 +92,7 @@ def test_the_phi_at_which_a_worker_is_suspected():
         receive_at(coordinator, last, worker.id, heartbeat_at(last))
     for silence in range(1000, 5000):
         fire_at(coordinator, last + silence, "check_workers")
-        if worker.state == "suspected":
+        if coordinator.records[1].state == "suspected":
             break
     later = 1 - NormalDist(mean(intervals), pstdev(intervals)).cdf(silence)
     assert_states(health.suspicion_rule(coordinator), "far later than usual (φ ≥ {})", -log10(later))

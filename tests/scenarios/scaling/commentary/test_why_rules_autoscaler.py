@@ -7,7 +7,7 @@ import pytest
 from engine.base.duration import SECOND
 from engine.declarations.misbehaviour import world_of
 from engine.runtime.events import MESSAGE
-from scenarios.scaling.commentary.why import autoscaler, obstacles
+from scenarios.scaling.commentary.why import obstacles
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.messages import COORDINATOR, LOW, NORMAL
 from scenarios.scaling.queries import cluster
@@ -59,7 +59,7 @@ def test_the_interval_and_the_size_of_the_fixed_policy():
     run = scripted_run("at 0.1s crash w-1", "at 4.1s crash w-2", lease=2.0)
     first, second = next_note(run, notes.Reconciled), next_note(run, notes.Reconciled)
     interval, size = second.time - first.time, cluster.pool_size(run.sim)
-    policy = autoscaler.policy_rule(cluster.coordinator(run.sim))
+    policy = cluster.coordinator(run.sim).sizer.describe()
     assert_states(policy, "Every {}, the autoscaler restores the fixed size of {}", interval, size)
     assert_states(rule_of(run.sim, second), "only when it decides, every {}", interval)
     assert_states(obstacle_of(run.sim), "It only replaces lost workers, to keep {}", size)
@@ -67,14 +67,14 @@ def test_the_interval_and_the_size_of_the_fixed_policy():
 
 def test_the_utilization_for_which_the_pool_is_sized():
     highest_for_five = (least_percent(workers=10, size=6) - 1) / 100
-    text = autoscaler.policy_rule(idle_agent("coordinator", **UTILIZATION))
+    text = idle_agent("coordinator", **UTILIZATION).sizer.describe()
     assert_states(text, "sizes the pool for {} utilization", highest_for_five * 10 / 5)
 
 
 def test_the_utilization_that_the_autoscaler_tolerates():
     low, high = least_percent(workers=20, size=20) / 100, (least_percent(workers=20, size=21) - 1) / 100
     sim = run_until(scripted_run("at 1s submit 1", **UTILIZATION), After(notes.Submitted))
-    assert_states(autoscaler.policy_rule(cluster.coordinator(sim)), "It tolerates {} to {}", low, high)
+    assert_states(cluster.coordinator(sim).sizer.describe(), "It tolerates {} to {}", low, high)
     assert_states(obstacle_of(sim), "scales up only above {} utilization", high)
 
 
@@ -96,7 +96,7 @@ def test_the_open_tasks_per_worker():
         if coordinator.health.pool_size() > workers:
             break
     allowed = (task - 1) / workers
-    assert_states(autoscaler.policy_rule(coordinator), "sizes the pool for {} open tasks per worker", allowed)
+    assert_states(coordinator.sizer.describe(), "sizes the pool for {} open tasks per worker", allowed)
     sim = run_until(scripted_run("at 1s submit 1", **QUEUE_LENGTH), After(notes.Submitted))
     assert_states(obstacle_of(sim), "allows {} open tasks per worker", allowed)
 
@@ -110,9 +110,9 @@ def test_the_utilization_and_the_backlog_of_the_predictive_policy():
         return coordinator
 
     without_backlog, with_backlog = decide_after(1), decide_after(4)
-    text, size = autoscaler.policy_rule(without_backlog), without_backlog.pool_size()
+    text, size = without_backlog.sizer.describe(), without_backlog.health.pool_size()
     assert_states(text, "the forecast arrivals at {} utilization, plus the backlog", 12 / size)
-    assert with_backlog.pool_size() > size, text
+    assert with_backlog.health.pool_size() > size, text
     assert text in reason_of_agent(world_of(without_backlog), "coordinator")
 
 
@@ -128,7 +128,7 @@ def test_the_budget_lasts_until_the_stated_time():
 def test_the_time_at_which_the_budget_ends():
     run = scripted_run("at 1ms submit 30", policy="budget", horizon=3.0, interval=0.25)
     shrinks = next_note(run, notes.Shrinks)
-    size = cluster.coordinator(run.sim).pool_size()
+    size = cluster.coordinator(run.sim).health.pool_size()
     assert_states(obstacle_of(run.sim), "After {}, the budget ends", shrinks.time)
     assert_states(rule_of(run.sim, shrinks), "the remaining budget allows, which was {}", size)
 
@@ -139,7 +139,7 @@ def test_the_time_at_which_the_budget_ends():
 def test_the_stabilization_window_and_the_minimum():
     run = scripted_run(workers=6, min_workers=3, stabilisation=2.5, interval=0.1, **QUEUE_LENGTH)
     shrinks = next_note(run, notes.Shrinks)  # the initial size is the only high recommendation
-    size = cluster.coordinator(run.sim).pool_size()
+    size = cluster.coordinator(run.sim).health.pool_size()
     assert_states(rule_of(run.sim, shrinks), "keeps the highest recommendation of the last {}", shrinks.time)
     assert_states(reason_of_agent(run.sim, "coordinator"), "never shrinks below its minimum of {} workers", size)
 
@@ -176,7 +176,9 @@ def test_the_order_in_which_workers_are_removed():
     removed = []
     for size in (2, 1, 0):
         coordinator.sizer.desired = size
-        removed += [states[worker] for worker, _ in sent_during(coordinator, coordinator.resize_pool)]
+        removed += [
+            states[worker] for worker, _ in sent_during(coordinator, coordinator.sizing.resize_pool, coordinator.ctx)
+        ]
     run = scripted_run(**UTILIZATION)
     surplus = next_note(run, notes.Surplus)
     rule = "removes {} workers first, then {} ones, and then {} ones".format(*removed)

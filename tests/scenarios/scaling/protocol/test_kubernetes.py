@@ -12,12 +12,12 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine.base.duration import SECOND
+from scenarios.scaling.protocol.autoscaler.formula import SizeFormula
 from scenarios.scaling.protocol.autoscaler.policies import (
     Autoscaler,
     RatePolicy,
     ScalingBehaviour,
     Select,
-    desired_size,
 )
 
 TARGETS = (Fraction(1, 2), Fraction(7, 10), Fraction(1), Fraction(3, 2))
@@ -59,7 +59,7 @@ def test_the_rule_pod_by_pod() -> None:
     for ready, starting, missing in itertools.product(range(7), range(5), range(4)):
         for load, target in itertools.product(LOADS, TARGETS):
             for current in {ready + starting + missing, ready + missing, ready + starting + missing + 3}:
-                actual = desired_size(ready, starting, load, target, missing=missing, current=current)
+                actual = SizeFormula(target).desired_size(ready, starting, load, missing=missing, current=current)
                 expected = reference_desired(ready, starting, missing, load, target, current)
                 assert actual == expected, (ready, starting, missing, load, target, current)
                 compared += 1
@@ -77,16 +77,16 @@ def test_the_rule_pod_by_pod() -> None:
     ],
 )
 def test_the_ratio_applies_to_the_ready_workers(ready: int, starting: int, load: Fraction, wanted: int) -> None:
-    assert desired_size(ready, starting, load, Fraction(7, 10)) == wanted
+    assert SizeFormula(Fraction(7, 10)).desired_size(ready, starting, load) == wanted
 
 
 def test_missing_metrics_damp_a_change() -> None:
     target = Fraction(1, 2)
-    assert desired_size(4, 0, Fraction(1), target) == 8
-    assert desired_size(4, 0, Fraction(1), target, missing=2) == 8, "idle, in a pool of six"
-    assert desired_size(4, 0, Fraction(1), target, missing=4) == 8, "now the load is just right"
-    assert desired_size(6, 0, Fraction(1, 10), target) == 2
-    assert desired_size(4, 0, Fraction(1, 10), target, missing=2) == 5, "busy all the time"
+    assert SizeFormula(target).desired_size(4, 0, Fraction(1)) == 8
+    assert SizeFormula(target).desired_size(4, 0, Fraction(1), missing=2) == 8, "idle, in a pool of six"
+    assert SizeFormula(target).desired_size(4, 0, Fraction(1), missing=4) == 8, "now the load is just right"
+    assert SizeFormula(target).desired_size(6, 0, Fraction(1, 10)) == 2
+    assert SizeFormula(target).desired_size(4, 0, Fraction(1, 10), missing=2) == 5, "busy all the time"
 
 
 class ReferenceAutoscaler:

@@ -10,6 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine.base.duration import SECOND
+from scenarios.scaling.protocol.autoscaler.formula import SizeFormula
 from scenarios.scaling.protocol.autoscaler.policies import (
     Autoscaler,
     RateLimiter,
@@ -17,9 +18,6 @@ from scenarios.scaling.protocol.autoscaler.policies import (
     ScalingBehaviour,
     Stabiliser,
     affordable_size,
-    desired_size,
-    size_for_queue,
-    size_for_rate,
 )
 from scenarios.scaling.protocol.params import ScalingParams
 
@@ -43,19 +41,19 @@ SHRINK = (RatePolicy("pods", 4, MINUTE), RatePolicy("percent", 10, MINUTE))
     ],
 )
 def test_the_ratio_with_its_tolerance(current: int, metric: int, target: int, wanted: int) -> None:
-    assert desired_size(current, 0, Fraction(metric), Fraction(target)) == wanted
+    assert SizeFormula(Fraction(target)).desired_size(current, 0, Fraction(metric)) == wanted
 
 
 def test_starting_workers_count_as_idle() -> None:
     target = Fraction(7, 10)
-    assert desired_size(4, 0, Fraction(1), target) == 6
-    assert desired_size(4, 2, Fraction(1), target) == 6, "those two are enough"
-    assert desired_size(4, 4, Fraction(1), target) == 8, "no fewer, before they have begun"
-    assert desired_size(10, 1, Fraction(1), target) == 15
-    assert desired_size(4, 2, Fraction(7, 10), target) == 6, "within the tolerance nothing changes"
-    assert desired_size(4, 2, Fraction(3, 10), target) == 2
-    assert desired_size(0, 3, Fraction(0), target) == 3
-    assert desired_size(0, 0, Fraction(0), target) == 1
+    assert SizeFormula(target).desired_size(4, 0, Fraction(1)) == 6
+    assert SizeFormula(target).desired_size(4, 2, Fraction(1)) == 6, "those two are enough"
+    assert SizeFormula(target).desired_size(4, 4, Fraction(1)) == 8, "no fewer, before they have begun"
+    assert SizeFormula(target).desired_size(10, 1, Fraction(1)) == 15
+    assert SizeFormula(target).desired_size(4, 2, Fraction(7, 10)) == 6, "within the tolerance nothing changes"
+    assert SizeFormula(target).desired_size(4, 2, Fraction(3, 10)) == 2
+    assert SizeFormula(target).desired_size(0, 3, Fraction(0)) == 3
+    assert SizeFormula(target).desired_size(0, 0, Fraction(0)) == 1
 
 
 def test_shrinking_by_four_or_by_a_tenth_each_minute() -> None:
@@ -132,11 +130,11 @@ def test_the_bounds_hold_whatever_is_recommended(steps: list[tuple[int, int]], l
 
 
 def test_sizes_for_a_queue_length_and_for_a_rate() -> None:
-    assert size_for_queue(10, Fraction(7, 10)) == 15
-    assert size_for_queue(7, Fraction(7, 10)) == 10
-    assert size_for_queue(0, Fraction(2)) == 0
-    assert size_for_rate(Fraction(7), Fraction(1), Fraction(7, 10)) == 10
-    assert size_for_rate(Fraction(71, 10), Fraction(1), Fraction(7, 10)) == 11
+    assert SizeFormula(Fraction(7, 10)).size_for(10) == 15
+    assert SizeFormula(Fraction(7, 10)).size_for(7) == 10
+    assert SizeFormula(Fraction(2)).size_for(0) == 0
+    assert SizeFormula(Fraction(7, 10)).size_for_rate(Fraction(7), Fraction(1)) == 10
+    assert SizeFormula(Fraction(7, 10)).size_for_rate(Fraction(71, 10), Fraction(1)) == 11
 
 
 def test_a_budget_saves_for_a_busy_time() -> None:
@@ -166,7 +164,10 @@ def test_shares_differ_by_one_at_most() -> None:
 )
 def test_missing_reports_only_damp_a_change(ready, missing, current, metric, target, size) -> None:
     assert (
-        desired_size(ready, 0, Fraction(metric, 100), Fraction(target, 100), missing=missing, current=current) == size
+        SizeFormula(Fraction(target, 100)).desired_size(
+            ready, 0, Fraction(metric, 100), missing=missing, current=current
+        )
+        == size
     )
 
 

@@ -31,7 +31,7 @@ def test_the_pace_of_a_worker_stays_between_normal_and_its_slowdown(routing, slo
     coordinator = sim.agents[0]
     for second in range(2, 30):
         sim.run(until=second)
-        for worker in coordinator.records.values():
+        for worker in coordinator.plans.values():
             assert 1000 <= worker.pace <= 1000 * (slowdown if worker.name == "w-1" else 1)
     assert "slow" not in [note.why for note in notes_of(coordinator, notes.Ejected)]
 

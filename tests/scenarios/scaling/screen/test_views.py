@@ -346,7 +346,7 @@ def test_details() -> None:
     for key in ("w-1", "coordinator"):
         words = sim.scenario.detail(sim, key)
         assert isinstance(words, Words) and words.title == key and len(words.lines) >= 3
-    held = next(iter(vars(sim.agents[0])["open"]))
+    held = next(iter(sim.agents[0].open))
     words = sim.scenario.detail(sim, f"task {held}")
     assert words is not None and "priority" in words.lines[1][0]
     assert sim.scenario.detail(sim, "task 99999") is None
