@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import Annotated, Any
 
 from msgspec import Meta
@@ -256,6 +257,9 @@ class Gone(Message):
     )
 
 
+_cached_handler_of = lru_cache(maxsize=64)(handler_of)
+
+
 class PoolAgent(Agent):
     """The base class of this scenario's agents. It ignores malformed messages and those meant for another role."""
 
@@ -268,6 +272,6 @@ class PoolAgent(Agent):
     )
 
     def on_message(self, sender: int, message: Any) -> None:
-        handler = getattr(self, handler_of(type(message)), None)
+        handler = getattr(self, _cached_handler_of(type(message)), None)
         if handler is not None and is_well_formed(message):
             handler(sender, message)
