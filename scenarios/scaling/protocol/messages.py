@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import lru_cache
 from typing import Annotated, Any
 
@@ -257,7 +258,7 @@ class Gone(Message):
     )
 
 
-_cached_handler_of = lru_cache(maxsize=64)(handler_of)
+_cached_handler_of: Callable[[type[Any]], str] = lru_cache(maxsize=64)(handler_of)
 
 
 class PoolAgent(Agent):

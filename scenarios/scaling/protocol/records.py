@@ -47,7 +47,7 @@ class Task(Struct):
 
 
 class WorkerRecord(Struct):
-    """What the part `Health` knows about one worker or team lead."""
+    """The state of one worker or team lead. `Health` owns it."""
 
     id: int
     name: str
@@ -61,7 +61,7 @@ class WorkerRecord(Struct):
 
 
 class WorkerPlan(Struct):
-    """What the part `Dispatcher` knows about one worker or team lead: its tasks, and when they should end."""
+    """The tasks of one worker or team lead, and when they should end. `Dispatcher` owns it."""
 
     id: int
     name: str

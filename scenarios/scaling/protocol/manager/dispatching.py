@@ -29,7 +29,7 @@ MAX_BACKOFF_DOUBLINGS = 10
 
 
 class TaskSource(Protocol):
-    """The part that reports the end of a task to whoever sent it."""
+    """The part that reports the end of a task to the clients or to the coordinator."""
 
     def complete_task(self, ctx: Context, task: Task, wait: int, service: int, worker: int) -> None:
         """Report a task that `worker` has finished. `wait` and `service` are in µs and exclude network delay."""

@@ -48,7 +48,7 @@ class Health(Part):
 
     @property
     def overdue_limit(self) -> int:
-        """By how many µs a task must miss its planned end to be taken back."""
+        """By how many µs a task must miss its planned end to be reclaimed."""
         return self._rule.lease + self._dispatcher.slack
 
     @property
