@@ -93,6 +93,7 @@ def test_the_keys_of_a_check(output_of):
     assert set(result["checks"][0]) == documented("check")
 
 
+@pytest.mark.uses()
 def test_the_keys_of_descriptions(output_of):
     assert set(output_of("list")[0]) == documented("list")
     assert set(output_of("describe", "gossip")) == documented("describe")

@@ -12,6 +12,8 @@ from scenarios.patterns import PATTERNS
 from scenarios.registry import names
 from tests.support.paths import ROOT
 
+pytestmark = pytest.mark.uses
+
 DOCS = ROOT / "docs"
 
 

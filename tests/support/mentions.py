@@ -2,18 +2,27 @@
 
 from __future__ import annotations
 
-import inspect
+import gc
 import re
 from collections.abc import Iterable, Iterator, Mapping
-from functools import cache, partial
+from functools import cache
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
 
+from scenarios.catalog import FEATURED
 from scenarios.registry import names
 from tests.support.paths import RELEASES, ROOT
 
-NAME = re.compile(rf"(?<![a-zA-Z])(?:{'|'.join(names())})(?![a-zA-Z])")
+WORDS = {
+    **{spelling: name for name in names() for spelling in (name, name.capitalize())},
+    "StartAt": "workflow",  # the key of a definition, which runs without the scenario's name
+    "SwarmscopeApp": FEATURED[0],  # the menu opens on it
+}
+"""The scenario that each word stands for."""
+WORD = re.compile(rf"(?<![a-zA-Z])(?:{'|'.join(WORDS)})(?![a-zA-Z])")
 PACKAGE = re.compile(rf"\bscenarios[./]({'|'.join(names())})\b")
+TEST_MODULES = "tests.", "test_"
+CACHED_FUNCTION = type(cache(len))
 FILE_NAME = re.compile(r"[\w./-]+\.(?:swarm|exercise|py)")
 
 
@@ -38,17 +47,23 @@ def mentioned_scenarios(values: Iterable[object], *, follows_helpers: bool = Tru
     return found
 
 
+def named_in(text: str) -> set[str]:
+    """Return the scenarios that `text` names."""
+    return {WORDS[word] for word in WORD.findall(text)}
+
+
 @cache
 def _in_text(text: str) -> frozenset[str]:
     stored = _in_file(RELEASES / text) if len(text) < 100 and FILE_NAME.fullmatch(text) else ()
-    return frozenset([*NAME.findall(text), *stored])
+    return frozenset([*named_in(text), *stored])
 
 
 @cache
 def _in_file(path: Path) -> frozenset[str]:
-    """Return the scenarios that a file of the project names, such as a page of the manual or a recording."""
-    is_readable = path.is_relative_to(ROOT) and path.is_file()
-    return frozenset(NAME.findall(path.read_text(encoding="utf-8", errors="replace")) if is_readable else ())
+    """Return the scenarios that a file of the project names, such as a page, or the exercises in a folder."""
+    files = [path, *path.glob("*.exercise")] if path.is_relative_to(ROOT) else []
+    texts = [file.read_text(encoding="utf-8", errors="replace") for file in files if file.is_file()]
+    return frozenset(named_in("\n".join(texts)))
 
 
 def _module_of(value: object) -> str:
@@ -65,21 +80,15 @@ def _parts(value: object) -> Iterable[object]:
         return [*value, *value.values()]
     if isinstance(value, tuple | list | set | frozenset):
         return value
-    if isinstance(value, partial):
-        return value.func, value.args, value.keywords
-    if (wrapped := inspect.getattr_static(value, "__wrapped__", None)) and not isinstance(value, type):
-        return [getattr(value, "__wrapped__", wrapped)]
-    if isinstance(value, ModuleType):
-        return ()
-    if not isinstance(value, FunctionType | type):
-        return [type(value), *getattr(value, "__dict__", {}).values()] if _is_data(value) else ()
-    if not _module_of(value).startswith("tests."):
-        return ()
-    return _references(value) if isinstance(value, FunctionType) else [*value.__bases__, *vars(value).values()]
-
-
-def _is_data(value: object) -> bool:
-    return _module_of(value).startswith(("tests.", "app.", "scenarios."))
+    module = _module_of(value)
+    if isinstance(value, FunctionType):  # its attributes include the function that a decorator has wrapped
+        return [*vars(value).values(), *(_references(value) if module.startswith(TEST_MODULES) else ())]
+    if isinstance(value, type):
+        return [*value.__bases__, *vars(value).values()] if module.startswith(TEST_MODULES) else ()
+    if isinstance(value, CACHED_FUNCTION):
+        return [value.__wrapped__]
+    is_data = module.startswith((*TEST_MODULES, "app.", "scenarios.", "functools", "hypothesis.core"))
+    return gc.get_referents(value) if is_data and not isinstance(value, ModuleType) else ()
 
 
 @cache
@@ -88,11 +97,11 @@ def _references(function: FunctionType) -> list[object]:
     codes = list(_codes(function.__code__))
     used = {name for code in codes for name in code.co_names}
     values = [function.__globals__[name] for name in used if name in function.__globals__]
-    modules = [vars(one) for one in values if isinstance(one, ModuleType) and one.__name__.startswith("tests.")]
+    modules = [vars(one) for one in values if isinstance(one, ModuleType) and one.__name__.startswith(TEST_MODULES)]
     return [
         *values,
         *[module[name] for module in modules for name in used if name in module],
-        *[name for name in used if PACKAGE.match(name)],
+        *[name for name in used if PACKAGE.match(name) or name == "SwarmscopeApp"],
         *[constant for code in codes for constant in code.co_consts if constant is not function.__doc__],
         *[cell.cell_contents for cell in function.__closure__ or ()],
         *(function.__defaults__ or ()),

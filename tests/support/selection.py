@@ -6,6 +6,7 @@ loads or runs, and fails it if `--scenario` would have missed it.
 
 from __future__ import annotations
 
+import inspect
 import re
 from collections.abc import Callable, Iterable
 from functools import cache, wraps
@@ -17,7 +18,7 @@ import pytest
 
 from engine.simulation import Simulation
 from scenarios import registry
-from tests.support.mentions import NAME, PACKAGE, mentioned_scenarios
+from tests.support.mentions import PACKAGE, mentioned_scenarios, named_in
 from tests.support.paths import ROOT
 
 
@@ -30,7 +31,7 @@ def scenarios_of(test: pytest.Function) -> set[str]:
     marked = [name for mark in test.iter_markers("uses") for name in mark.args or registry.names()]
     parameters = test.callspec.params.values() if hasattr(test, "callspec") else ()
     path, _, case = test.nodeid.partition("[")
-    subjects = {*PACKAGE.findall(path.partition("::")[0]), *NAME.findall(case)}
+    subjects = {*PACKAGE.findall(path.partition("::")[0]), *named_in(case)}
     if subjects:
         in_code = _in_code((test.function,), follows_helpers=False)
     else:
@@ -62,8 +63,11 @@ def _imported_by(name: str) -> set[str]:
     return set(PACKAGE.findall("\n".join(imports)))
 
 
-def watch_scenarios(monkeypatch: pytest.MonkeyPatch) -> set[str]:
-    """Return a set that collects each built-in scenario that this process looks up by name or runs from now on."""
+def watch_scenarios(test: pytest.Function, monkeypatch: pytest.MonkeyPatch) -> set[str]:
+    """Return a set that collects each built-in scenario that `test` runs or looks up by name in this process.
+
+    Only runs count in a test of the screen, because the menu looks up the scenarios that it lists.
+    """
     used: set[str] = set()
     start = Simulation.__init__
 
@@ -76,7 +80,8 @@ def watch_scenarios(monkeypatch: pytest.MonkeyPatch) -> set[str]:
         used.update(PACKAGE.findall(" ".join([base.__module__ for base in type(scenario).__mro__])))
         start(sim, scenario, *args, **options)
 
-    monkeypatch.setattr(registry, "import_module", look_up)
+    if not inspect.iscoroutinefunction(test.function):
+        monkeypatch.setattr(registry, "import_module", look_up)
     monkeypatch.setattr(Simulation, "__init__", start_run)
     return used
 

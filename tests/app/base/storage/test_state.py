@@ -82,6 +82,7 @@ def test_a_newer_list_of_runs_deletes_no_autosave(monkeypatch):
 
 
 @pytest.mark.integration
+@pytest.mark.uses("auction")
 async def test_the_application_reports_a_newer_file_once():
     store(PROGRESS, NEWER)
     app = SwarmscopeApp(clock=Clock())

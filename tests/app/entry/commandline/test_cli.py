@@ -307,6 +307,7 @@ def test_an_internal_error_has_its_own_exit_status(
 # --- list and describe ----------------------------------------------------------------------------
 
 
+@pytest.mark.uses()
 def test_list_names_every_scenario(capsys: pytest.CaptureFixture[str]) -> None:
     result = json.loads(command_output(capsys, "list", "--json"))
     assert [set(one) for one in result] == [{"name", "title", "family", "question", "teaches"}] * len(result)

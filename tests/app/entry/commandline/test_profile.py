@@ -146,6 +146,7 @@ def test_field_names_do_not_count_as_bytes() -> None:
         (("raft", "-p", "pbft.batch=2"), "pbft is not in this profile"),
     ],
 )
+@pytest.mark.uses()
 def test_invalid_arguments_are_refused(capsys: pytest.CaptureFixture[str], args: tuple[str, ...], error: str) -> None:
     assert error in command_error(capsys, "profile", *args)
 

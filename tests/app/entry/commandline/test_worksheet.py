@@ -47,6 +47,7 @@ def test_solutions_come_from_a_real_run(capsys: pytest.CaptureFixture[str]) -> N
     assert "Command: `heal`" in text
 
 
+@pytest.mark.uses()
 def test_an_ambiguous_or_unknown_tutorial_is_refused(capsys: pytest.CaptureFixture[str]) -> None:
     assert "`worksheet gossip crash` or `worksheet pbft crash`" in printed(capsys, "worksheet", "crash", status=2)
     assert "`swarmscope tutorials gossip` lists the tutorials" in printed(capsys, "worksheet", "gossip", status=2)

@@ -120,6 +120,7 @@ def test_commands_keep_their_times_in_a_release_with_other_events():
 
 
 @pytest.mark.integration(everywhere=True)
+@pytest.mark.uses("finality")
 def test_the_links_of_this_release_keep_opening(capsys):
     links = (Path(__file__).parent / "version_1.txt").read_text().split()
     assert len(links) == 3

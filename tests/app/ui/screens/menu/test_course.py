@@ -22,6 +22,7 @@ def test_each_tutorial_is_an_experiment_of_its_scenario(chapter: Chapter) -> Non
     assert chapter.tutorials and all(one in known for one in chapter.tutorials)
 
 
+@pytest.mark.uses()
 def test_a_scenario_has_one_fraction_and_its_experiments_are_not_counted() -> None:
     entries = [entry for section in CourseSource().sections("") for entry in section.entries]
     assert [entry.note[0] for entry in entries if entry.label == "Raft"] == ["0/4", "4 tutorials"]

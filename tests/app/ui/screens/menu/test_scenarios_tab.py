@@ -62,6 +62,7 @@ def test_the_name_or_title_of_a_scenario_starts_its_demo():
             assert parsed(entry.launcher.session(UNCHANGED)) == session_of(f"swarmscope play {item.name}")
 
 
+@pytest.mark.uses()
 def test_changed_parameters_apply_on_top_of_the_pattern():
     [entry] = suggested("caching")
     overrides = Overrides({"cache": "2"}, seed=3)
@@ -70,6 +71,7 @@ def test_changed_parameters_apply_on_top_of_the_pattern():
     assert parsed(session) == session_of(entry.launcher.command(overrides))
 
 
+@pytest.mark.uses()
 def test_a_sentence_names_the_users_own_key():
     [entry] = suggested("partition detection")
     assert "<findings>" in entry.launcher.introduction.text

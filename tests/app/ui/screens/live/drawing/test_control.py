@@ -224,7 +224,7 @@ async def test_a_narrow_pane_has_straight_columns(name):
         assert len({line.index("│") for line in lines if "│" in line}) == 1
         text = "\n".join(lines)
         assert "no fault" in text
-        assert re.search(r"rate \d+s| 100s", title)
+        assert re.search(r"\+\d+ · \d+s| 100s", title)
         assert ("mining luck" in text) == (name == "pow")
 
 
@@ -276,7 +276,8 @@ async def test_d_keeps_the_stall_and_the_columns_of_the_live_screen():
         await press(pilot, "d")
         for side in ("fault", "no fault"):
             frame = await read(pilot.app.screen, pilot)
-            assert [row[:2] for row in frame.rows.values()] == live_values and f"Agents: {side}" in frame.agents[0]
+            assert [row[:2] for row in frame.rows.values()][:6] == live_values  # the live screen has a plot below them
+            assert f"Agents: {side}" in frame.agents[0]
             assert "No request answered" in frame.status_line[0]
             await press(pilot, "x")
 
