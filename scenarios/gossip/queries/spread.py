@@ -16,7 +16,17 @@ def start_timing(sim: GossipRun, version: Version) -> None:
     if sim.params.protocol == "rumour":
         tally.spreading = [one for one in tally.spreading if one.version.key != version.key]
     del tally.spreading[MAX_SPREADING - 1 :]  # the oldest ones show the harm
-    tally.spreading.append(Spreading(version, sim.now, {version.origin}))
+    tally.spreading.append(Spreading(version, sim.now, {version.origin, *_holders_of_later(sim, version)}))
+
+
+def _holders_of_later(sim: GossipRun, version: Version) -> list[int]:
+    """Return the agents that will never take `version`, because they have a concurrent one that supersedes it."""
+    entries = cluster.entries_of(sim, range(len(sim.agents)), version.key)
+    return [
+        agent
+        for agent, entry in enumerate(entries)
+        if entry and Version(entry.key, entry.version, entry.origin).newer_than(version)
+    ]
 
 
 def record_holder(sim: GossipRun, agent: int, version: Version) -> None:

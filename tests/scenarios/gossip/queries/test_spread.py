@@ -15,6 +15,7 @@ from engine.simulation import Simulation
 from scenarios.gossip.checks.theory import mean_rounds_to_all
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.queries.cluster import receipt_cycle
+from scenarios.gossip.queries.spread import count_out_of_date, publication_times
 from scenarios.gossip.queries.traffic import traffic_of
 from swarmscope import simulate
 
@@ -243,3 +244,13 @@ def test_ten_thousand_agents_fit_into_little_memory() -> None:
     peak = next(line.split() for line in status.splitlines() if line.startswith("VmHWM:"))
     assert peak[2] == "kB"
     assert int(peak[1]) < 200_000
+
+
+@pytest.mark.parametrize("publishers", [("a-01", "a-04"), ("a-04", "a-01")])
+def test_no_agent_is_out_of_date_after_concurrent_versions_have_converged(publishers) -> None:
+    updates = [f"at {6 + order}s update {name} f1 {name}" for order, name in enumerate(publishers)]
+    sim = play(script="\n".join(["at 5s partition a-01,a-02 | *", *updates, "at 12s heal"]), agents=4, until=11)
+    assert count_out_of_date(sim) == 2
+    sim.run(until=40)
+    assert {agent.facts["f1"].origin for agent in sim.agents} == {3}
+    assert (count_out_of_date(sim), publication_times(sim)) == (0, [])
