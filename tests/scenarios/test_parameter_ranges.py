@@ -55,6 +55,11 @@ def test_the_ends_of_every_range_run(name):
                 assert spec.name in str(error) and not str(error).endswith(f"must be {spec.range_text}")
 
 
+def is_named_in(spec, help):
+    """Return whether `help` names the parameter `spec`, and one of its choices if it has some."""
+    return bool(re.search(rf"\b{spec.name}=" if spec.choices else rf"\b{spec.name}\b", help))
+
+
 def unstated_limits(name):
     """Return the errors for the ends of ranges that one choice refuses, if no help names both parameters."""
     kind, errors = find(name), set()
@@ -66,12 +71,14 @@ def unstated_limits(name):
                 kind(read_params(kind.Params, {other.name: choice, spec.name: value}))
             except ParameterError as error:
                 named = [one for one in parameters if one is not spec and re.search(rf"\b{one.name}\b", str(error))]
-                if not any(f"{one.name}=" in spec.help or f"{spec.name}=" in one.help for one in named):
+                named += [other] if choice in str(error).split() else []
+                is_stated = any(is_named_in(one, spec.help) or is_named_in(spec, one.help) for one in named)
+                if spec.name in str(error) and not is_stated:
                     errors.add(f"{spec.name}={value}: {error}")
     return sorted(errors)
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("name", ["pow", "hybrid", "finality"])
+@pytest.mark.parametrize("name", NAMES)
 def test_the_help_states_each_limit_that_is_narrower_than_the_range(name):
     assert unstated_limits(name) == []

@@ -20,9 +20,18 @@ Strategy = Literal["random", "flip", "split", "silent", "ambush"]
 class GeneralsParams(NetworkParams, frozen=True, kw_only=True):
     """The number of generals, the algorithm and the traitors."""
 
-    generals: Annotated[int, param("number of generals, including the commander g0", low=2, high=1_000)] = 7
+    generals: Annotated[
+        int,
+        param(
+            f"number of generals, including the commander g0; with algorithm=om, at most {MAX_MESSAGES:,} messages",
+            low=2,
+            high=1_000,
+        ),
+    ] = 7
     m: Annotated[int, param("number of traitors that the algorithm is set up to tolerate", low=0, high=1_000)] = 2
-    traitors: Annotated[int, param("actual number of traitors; the seed selects them", low=0, high=1_000)] = 1
+    traitors: Annotated[
+        int, param("actual number of traitors among the generals; the seed selects them", low=0, high=1_000)
+    ] = 1
     algorithm: Annotated[Literal["om", "sm"], param("om: oral messages; sm: signed messages")] = "om"
     strategy: Annotated[
         Strategy,

@@ -10,13 +10,19 @@ from scenarios.common.tasks import read_tasks
 from scenarios.common.work_params import WorkParams
 
 MAX_SUBTASKS = 64
+MAX_AGENTS = 5000
 
 
 class HierarchyParams(WorkParams, frozen=True, kw_only=True):
     """The shape of the tree and the jobs."""
 
     span: Annotated[int, param("members of each team", low=1, high=1000)] = 3
-    depth: Annotated[int, param("levels below the root; there are span^depth workers", low=1, high=12)] = 2
+    depth: Annotated[
+        int,
+        param(
+            f"levels below the root; there are span^depth workers, and at most {MAX_AGENTS:,} agents", low=1, high=12
+        ),
+    ] = 2
     order_cost: Annotated[float, param("time that a lead needs for each order", unit="s", low=0.0, high=3600.0)] = 0.2
     work: Annotated[
         float, param("work of a job per worker, including its serial share", unit="s", low=0.0, high=3600.0)

@@ -29,12 +29,22 @@ class PaxosParams(NetworkParams, frozen=True, kw_only=True):
     proposers: Annotated[int, param("number of proposers", low=1, high=1_000)] = 2
     learners: Annotated[int, param("number of learners besides the proposers", low=1, high=1_000)] = 1
     q1: Annotated[
-        int, param("phase 1 quorum; 0: a majority, or with flexible the smallest that is safe", low=0, high=1_000)
+        int,
+        param(
+            "phase 1 quorum, at most all acceptors; 0: a majority, or with flexible the smallest that is safe",
+            low=0,
+            high=1_000,
+        ),
     ] = 0
     q2: Annotated[
-        int, param("phase 2 quorum; 0: a majority, or with flexible a minority or what q1 needs", low=0, high=1_000)
+        int,
+        param(
+            "phase 2 quorum, at most all acceptors; 0: a majority, or with flexible a minority or what q1 needs",
+            low=0,
+            high=1_000,
+        ),
     ] = 0
-    qf: Annotated[int, param("fast quorum; 0: the smallest that is safe", low=0, high=1_000)] = 0
+    qf: Annotated[int, param("fast quorum, at most all acceptors; 0: the smallest that is safe", low=0, high=1_000)] = 0
     unsafe: Annotated[bool, param("allow quorums that do not intersect")] = False
     backoff: Annotated[
         float,

@@ -25,8 +25,10 @@ class QuorumParams(NetworkParams, frozen=True, kw_only=True):
     """The quorums, the repair mechanisms, the ring and the workload."""
 
     n: Annotated[int, param("replicas of each key; by default at most nodes", low=1, high=MAX_REPLICAS)] = 3
-    r: Annotated[int, param("replies that a read needs; by default a majority of n", low=1, high=MAX_REPLICAS)] = 2
-    w: Annotated[int, param("acks that a write needs; by default a majority of n", low=1, high=MAX_REPLICAS)] = 2
+    r: Annotated[
+        int, param("replies that a read needs, at most n; by default a majority", low=1, high=MAX_REPLICAS)
+    ] = 2
+    w: Annotated[int, param("acks that a write needs, at most n; by default a majority", low=1, high=MAX_REPLICAS)] = 2
     sloppy: Annotated[
         bool, param("replace unreachable replicas by the next nodes on the ring, which hand their writes off later")
     ] = False

@@ -31,8 +31,12 @@ DETECTORS: tuple[Detector, ...] = get_args(Detector)
 class ScalingParams(ServiceParams, frozen=True, kw_only=True):
     """The load, the pool, the scaling policy and the failure handling."""
 
-    workers: Annotated[int, param("initial number of workers; the fixed policy keeps it", low=0, high=5000)] = 3
-    min_workers: Annotated[int, param("minimum pool size, also at the start; 0: scale to zero", low=0, high=5000)] = 2
+    workers: Annotated[
+        int, param("initial number of workers; policy=fixed keeps it, and needs at least 1", low=0, high=5000)
+    ] = 3
+    min_workers: Annotated[
+        int, param("minimum pool size, also at the start, up to max_workers; 0: scale to zero", low=0, high=5000)
+    ] = 2
     max_workers: Annotated[int, param("maximum pool size, unless `workers` is larger", low=1, high=5000)] = 20
     arrivals: Arrivals = "spike"
     arrival_rate: Annotated[

@@ -26,7 +26,7 @@ TASK_LIFETIME_S = 30.0
 _REPLAY_HELP = "deny a task that has expired or whose nonce is known; unlike real Noise, the channel accepts copies"
 _MODE_HELP = "tasks: clients read and write records on workers; mpc: parties compute a sum and a vote in secret"
 _REVOKE_HELP = "time from the theft of a key to the revocation of its certificate; 0: never"
-_THRESHOLD_HELP = "t: the most parties that may pool their shares without learning an input"
+_THRESHOLD_HELP = "t: the most parties that may pool their shares without learning an input; fewer than half"
 
 
 class SecurityParams(NetworkParams, frozen=True, kw_only=True):

@@ -41,6 +41,9 @@ _RULE_HELP = (
     "copeland: most pairwise wins; irv: instant run-off; schulze: strongest paths; kemeny: best-fitting order; "
     "approval: points for the upper half. Ties are broken alphabetically"
 )
+_CANDIDATES_HELP = (
+    f"number of candidates, at most {KEMENY_MAX_CANDIDATES} with rule=kemeny; majority rules decide yes or no"
+)
 _CULTURE_HELP = (
     "source of the preferences. impartial: uniformly random; spatial: by distance in a plane; single-peaked: along one "
     "axis; mallows: near a common ranking; file: the file that profile names"
@@ -53,13 +56,15 @@ class VotingParams(NetworkParams, frozen=True, kw_only=True):
     voters: Annotated[int, param("number of voters, unless profile or weights set it", low=1, high=10_000)] = (
         DEFAULT_VOTERS
     )
-    candidates: Annotated[int, param("number of candidates; majority rules decide yes or no", low=2, high=20)] = 4
+    candidates: Annotated[int, param(_CANDIDATES_HELP, low=2, high=20)] = 4
     rule: Annotated[Rule, param(_RULE_HELP)] = "plurality"
     culture: Annotated[Culture, param(_CULTURE_HELP)] = "impartial"
     profile: Annotated[
         str, param("the preferences, such as A>B>C:3; B>A=C:2, or the path of a PrefLib file", is_input=True)
     ] = ""
-    quorum: Annotated[float, param("required turnout: a share up to 1, or a number of votes above 1", low=0.0)] = 0.5
+    quorum: Annotated[
+        float, param("required turnout: a share up to 1, or above 1 a number of votes that the voters have", low=0.0)
+    ] = 0.5
     weights: Annotated[
         str, param("votes per voter, such as 3,1,1; of the majority rules, only weighted counts them", is_input=True)
     ] = ""
