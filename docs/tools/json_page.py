@@ -38,7 +38,7 @@ BUILDERS = {
     "watch": "app.runs.real_programs.watch.coverage:coverage_data",
     "watch redis": "scenarios.real_programs.redis_streams.views:result_tables",
     "watch otlp": "scenarios.real_programs.otlp.views:result_tables",
-    "list": "app.base.reports.output:scenario_list_data",
+    "list": "app.base.reports.scenario_list:scenario_list_data",
     "describe": "app.base.reports.output:scenario_description_data",
     "protocols": "app.entry.commandline.protocols:_entries",
 }

@@ -34,20 +34,16 @@ from scenarios.blackboard.protocol.sudoku.grid import grid_of
 from scenarios.blackboard.protocol.sudoku.puzzles import DIGITS, HARD, cell_name, parse_cell, parse_puzzle
 from scenarios.blackboard.queries.cluster import board_of
 from scenarios.blackboard.queries.run import BlackboardRun
+from scenarios.catalog import introduction_of
 from scenarios.common.outcomes import list_outcomes
 
 HORIZON_MARGIN = 4  # faults and retractions may stretch an identification by this factor
 
 
 class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
-    """Knowledge sources cooperate only through a shared board. Each entry names its author and the entries that support
-    it. A controller picks the source with the best offer, and retracting an entry retracts all that rests on it. The
-    sources solve a Sudoku, or identify a hypothesis from noisy evidence."""
+    """The parts of `blackboard`. `scenarios/catalog.py` has its description."""
 
-    name = "blackboard"
-    title = "Blackboard"
-    family = "Scheduling"
-    question = "How do specialists solve a problem together without talking to each other?"
+    name, title, family, question, description = introduction_of("blackboard")
     sources = (
         "L. Erman, F. Hayes-Roth, V. Lesser and R. Reddy, The Hearsay-II Speech-Understanding System, ACM CSUR, 1980",
         "J. Doyle, A Truth Maintenance System, Artificial Intelligence 12(3), 1979",

@@ -13,6 +13,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TIME
+from scenarios.catalog import introduction_of
 from scenarios.crdt import screen
 from scenarios.crdt.checks.faults import MISBEHAVIOURS
 from scenarios.crdt.checks.invariants import CrdtInvariants
@@ -38,14 +39,9 @@ _POSITION = arg("int", "the number of characters before it; 0 is the start")
 
 
 class Crdt(CrdtMetrics, CrdtInvariants):
-    """Replicas of a counter, a set, a register or a text accept updates without coordination, even while partitioned.
-    The data type merges concurrent updates by a fixed rule, so replicas that have the same updates have the same
-    value. They exchange whole states, deltas or operations."""
+    """The parts of `crdt`. `scenarios/catalog.py` has its description."""
 
-    name = "crdt"
-    title = "CRDTs"
-    family = "Shared state"
-    question = "How do replicas agree on a value without coordinating their updates?"
+    name, title, family, question, description = introduction_of("crdt")
     sources = (
         "M. Shapiro, N. Preguiça, C. Baquero and M. Zawirski, A Comprehensive Study of Convergent and Commutative "
         "Replicated Data Types, INRIA RR-7506, 2011",

@@ -10,6 +10,7 @@ from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, hears
 from engine.declarations.partitions import ProposedPartition
 from engine.runtime.trace.trace import Noted
+from scenarios.catalog import introduction_of
 from scenarios.interop.checks import theory
 from scenarios.interop.checks.faults import MISBEHAVIOURS
 from scenarios.interop.checks.invariants import InteropInvariants
@@ -35,14 +36,9 @@ HORIZON_TIMEOUTS = 200  # per call of a task; the time that a run has after its 
 
 
 class Interop(InteropMetrics, InteropInvariants):
-    """Agents from different frameworks cooperate. A client discovers them by A2A agent cards and signed ANP
-    descriptions, and delegates tasks over A2A. They call tools over MCP, and an adapter reaches a legacy ACP agent.
-    When a reply is lost, only deduplication keeps the retry from running a tool twice."""
+    """The parts of `interop`. `scenarios/catalog.py` has its description."""
 
-    name = "interop"
-    title = "Agent protocols"
-    family = "Messaging"
-    question = "How do agents from different frameworks work together, and what does a retry do to their tools?"
+    name, title, family, question, description = introduction_of("interop")
     sources = (
         "Model Context Protocol, versions 2025-11-25 and 2026-07-28",
         "Agent2Agent (A2A) Protocol Specification 1.0",

@@ -15,6 +15,7 @@ from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, split_by_role
 from engine.runtime.events import TIME
+from scenarios.catalog import introduction_of
 from scenarios.knowledge import screen
 from scenarios.knowledge.checks import theory
 from scenarios.knowledge.checks.faults import MISBEHAVIOURS
@@ -44,14 +45,9 @@ _FACT_ARGUMENTS = {
 
 
 class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
-    """Agents gossip facts, each with its source and confidence, into a shared knowledge graph. Every agent infers new
-    facts by forward chaining, withdraws them when a premise is retracted, and resolves contradictions by its trust in
-    the sources. The graph tells who can do a task, and what would fail with an agent."""
+    """The parts of `knowledge`. `scenarios/catalog.py` has its description."""
 
-    name = "knowledge"
-    title = "Knowledge graph"
-    family = "Shared state"
-    question = "What do agents know together that none of them knew alone?"
+    name, title, family, question, description = introduction_of("knowledge")
     sources = (
         "W3C, OWL 2 Web Ontology Language Profiles (the OWL 2 RL rules), 2012",
         "A. Gupta, I. Mumick and V. Subrahmanian, Maintaining Views Incrementally, SIGMOD 1993",

@@ -16,6 +16,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
+from scenarios.catalog import introduction_of
 from scenarios.market.checks import theory
 from scenarios.market.checks.faults import MISBEHAVIOURS
 from scenarios.market.checks.invariants import MarketInvariants
@@ -48,14 +49,9 @@ ORDER_ARGS = {
 
 
 class Market(MarketMetrics, MarketInvariants):
-    """Traders publish orders to a bids topic and an asks topic. A market maker matches them by price-time priority and
-    publishes the trades. No trader knows another's value or cost, yet most of the possible surplus is realized. In
-    solvers mode, agents answer questions instead, and an aggregator takes their majority."""
+    """The parts of `market`. `scenarios/catalog.py` has its description."""
 
-    name = "market"
-    title = "Market"
-    family = "Scheduling"
-    question = "How well does a market allocate goods if its traders quote at random?"
+    name, title, family, question, description = introduction_of("market")
     sources = (
         "D. Gode and S. Sunder, Allocative Efficiency of Markets with Zero-Intelligence Traders, JPE 101(1), 1993",
         "D. Cliff, Minimal-Intelligence Agents for Bargaining Behaviors in Market-Based Environments, HP Labs, 1997",

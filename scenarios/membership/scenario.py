@@ -9,6 +9,7 @@ from engine.base.errors import CommandError
 from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
+from scenarios.catalog import introduction_of
 from scenarios.membership.checks.faults import MISBEHAVIOURS
 from scenarios.membership.checks.invariants import MembershipInvariants
 from scenarios.membership.checks.metrics import MembershipMetrics
@@ -37,14 +38,9 @@ MAX_EXTENSION_S = 86_400.0  # how long a script can keep a run going after `peri
 
 
 class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
-    """Members detect each other's failures by probes or heartbeats, and spread suspicions and refutations by gossip.
-    They advertise services, and clients route only to instances that are healthy. A member whose replies slow down
-    drains before it fails."""
+    """The parts of `membership`. `scenarios/catalog.py` has its description."""
 
-    name = "membership"
-    title = "Membership"
-    family = "Shared state"
-    question = "How does a group know which of its members are alive?"
+    name, title, family, question, description = introduction_of("membership")
     sources = (
         "A. Das, I. Gupta and A. Motivala, SWIM: Scalable Weakly-consistent Infection-style Process Group Membership "
         "Protocol, DSN 2002",

@@ -11,6 +11,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, first_half, running_agents
+from scenarios.catalog import introduction_of
 from scenarios.common.outcomes import with_failures
 from scenarios.quorum.checks import theory
 from scenarios.quorum.checks.faults import MISBEHAVIOURS, IntermittentNode
@@ -35,14 +36,9 @@ SETTLING_CYCLES = 4  # the times that each node compares with every peer before 
 
 
 class QuorumStore(QuorumInvariants):
-    """A Dynamo-style store keeps each key on n nodes of a hash ring. A read waits for r of them and a write for w.
-    Overlapping quorums give strong consistency. Smaller or sloppy ones stay available under more faults, and rely on
-    read repair, hinted handoff and anti-entropy to converge."""
+    """The parts of `quorum`. `scenarios/catalog.py` has its description."""
 
-    name = "quorum"
-    title = "Quorum replication"
-    family = "Shared state"
-    question = "What does a replicated store give up to stay available?"
+    name, title, family, question, description = introduction_of("quorum")
     sources = (
         "G. DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007",
         "P. Bailis et al., Probabilistically Bounded Staleness for Practical Partial Quorums, PVLDB 5(8), 2012",

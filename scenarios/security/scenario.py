@@ -12,6 +12,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
+from scenarios.catalog import introduction_of
 from scenarios.common.outcomes import with_failures
 from scenarios.security import screen
 from scenarios.security.checks import compliance, theory
@@ -43,14 +44,9 @@ TIMEOUTS_PER_TASK = 10  # allows for a handshake and retries under attack
 
 
 class Security(SecurityMetrics, SecurityInvariants):
-    """Clients send tasks to workers through a broker that a simulated adversary controls. Encryption, signatures,
-    replay protection and access control each stop an attack, and a Merkle log records every decision. With mode=mpc,
-    parties compute a sum and a vote without revealing their inputs."""
+    """The parts of `security`. `scenarios/catalog.py` has its description."""
 
-    name = "security"
-    title = "Security"
-    family = "Messaging"
-    question = "Which defence stops which attack, when the network cannot be trusted?"
+    name, title, family, question, description = introduction_of("security")
     sources = (
         "T. Perrin, The Noise Protocol Framework, revision 34, 2018",
         "B. Laurie, A. Langley and E. Kasper, Certificate Transparency, RFC 6962, 2013",

@@ -22,6 +22,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, Title, arg, command
 from engine.declarations.partitions import ProposedPartition
+from scenarios.catalog import introduction_of
 from scenarios.common.outcomes import with_failures
 from scenarios.streams import screen
 from scenarios.streams.checks import theory
@@ -55,14 +56,9 @@ MAX_KEY_CHARS = 200
 
 
 class Streams(StreamsMetrics, StreamsInvariants):
-    """An orchestrator writes keyed commands to a partitioned log, which brokers replicate. Workers form a consumer
-    group that divides the partitions, processes the commands and writes results to a second topic. Add or crash a
-    consumer to see a rebalance, or partition a broker to see what an acknowledgement guarantees."""
+    """The parts of `streams`. `scenarios/catalog.py` has its description."""
 
-    name = "streams"
-    title = "Partitioned streams"
-    family = "Messaging"
-    question = "How do workers share a replicated log without losing or repeating work?"
+    name, title, family, question, description = introduction_of("streams")
     sources = (
         "J. Kreps, N. Narkhede, J. Rao, Kafka: a Distributed Messaging System for Log Processing, NetDB 2011",
         "Apache Kafka documentation, and KIP-54, KIP-62, KIP-98, KIP-101, KIP-320 and KIP-429",

@@ -115,14 +115,14 @@ def check(
 @json_option
 def list_scenarios(as_json: bool) -> None:
     """List the scenarios."""
-    from app.base.reports import output
-    from scenarios.registry import find, names
+    from app.base.reports.scenario_list import format_scenario_list, scenario_list_data
 
-    scenario_classes = [find(name) for name in names()]
     if as_json:
-        print_text(output.as_json(output.scenario_list_data(scenario_classes)))
+        from app.base.reports import output
+
+        print_text(output.as_json(scenario_list_data()))
     else:
-        print_text(output.format_scenario_list(scenario_classes))
+        print_text(format_scenario_list())
 
 
 @click.command(short_help="Show a scenario's parameters, commands and metrics.")

@@ -56,7 +56,9 @@ HEAVY = ["asyncio", "networkx", "numpy", "rich", "textual"]
         (["run", "--help"], [*HEAVY, "engine.simulation", "msgspec"]),
         (["run", "gossip", "--until", "1s", "--json"], HEAVY),
         (["run", "gossip", "--until", "1s"], HEAVY),
-        (["describe", "gossip"], HEAVY),
+        (["describe", "gossip"], [*HEAVY, "scenarios.pbft"]),
+        (["list"], [*HEAVY, "scenarios.gossip"]),
+        (["list", "--json"], [*HEAVY, "scenarios.gossip"]),
     ],
 )
 def test_a_command_imports_only_what_it_needs(args: list[str], unwanted: list[str], tmp_path: Path) -> None:

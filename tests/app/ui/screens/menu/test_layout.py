@@ -26,7 +26,7 @@ def fill_catalog(monkeypatch, families):
     for number, family in enumerate(families[: max(0, 30 - len(items))]):
         name = f"extra-{number}"
         items.append(
-            catalog.CatalogItem(name, "", f"Extra scenario {number:02}", family, "", "A summary.", (), 999, ())
+            catalog.CatalogItem(name, "", f"Extra scenario {number:02}", family, "", "A summary.", "", "", (), 999, ())
         )
         monkeypatch.setitem(registry.SCENARIOS, name, registry.SCENARIOS["gossip"])
     monkeypatch.setattr(catalog, "CATALOG", tuple(items))
