@@ -35,9 +35,8 @@ class ForgetfulDispatcher(Dispatcher):
 class GivesOutOnce(Coordinator):
     """never retries a task"""
 
-    def start_timers(self) -> None:
+    def is_planted(self) -> None:
         self.dispatcher.__class__ = ForgetfulDispatcher  # the other parts refer to this object
-        super().start_timers()
 
 
 class ExpectsOneResult(Coordinator):
@@ -64,9 +63,8 @@ class TrustingDispatcher(Dispatcher):
 class ChecksNothing(Coordinator):
     """never checks its workers or their lists of tasks"""
 
-    def start_timers(self) -> None:
+    def is_planted(self) -> None:
         self.dispatcher.__class__ = TrustingDispatcher
-        super().start_timers()
 
     def handle_timer(self, name: Any) -> None:
         if name != ("check_workers",):
@@ -81,9 +79,8 @@ class UnlimitedSizing(Sizing):
 class TakesAnybodyIn(Coordinator):
     """registers any worker, even if the pool is full"""
 
-    def start_timers(self) -> None:
+    def is_planted(self) -> None:
         self.sizing.__class__ = UnlimitedSizing
-        super().start_timers()
 
 
 class ImpatientHealth(Health):
@@ -94,9 +91,8 @@ class ImpatientHealth(Health):
 class LetsGoTooSoon(Coordinator):
     """terminates a worker without draining it"""
 
-    def start_timers(self) -> None:
+    def is_planted(self) -> None:
         self.health.__class__ = ImpatientHealth
-        super().start_timers()
 
 
 class SubmitsOnce(Client):

@@ -18,9 +18,9 @@ from scenarios.scaling.protocol.notes import Done
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster
-from scenarios.scaling.scenario import Scaling
 from tests.scenarios.scaling.planted import LetsGoTooSoon
 from tests.support.invariants import violations
+from tests.support.planted import Planted, with_fault
 
 STEADY = {"policy": "fixed", "workers": 5, "arrivals": "poisson", "arrival_rate": 3.0, "horizon": 60}
 
@@ -311,11 +311,6 @@ class IgnoresMaximum(Coordinator):
     ],
 )
 def test_a_broken_coordinator_is_caught(kind: type[Coordinator], invariant: str, detail: str) -> None:
-    class Broken(Scaling):
-        def create(self, name: str, role: str) -> Any:
-            made = super().create(name, role)
-            return kind(self.params) if isinstance(made, Coordinator) else made
-
     settings = {
         "policy": "queue-length",
         "arrivals": "poisson",
@@ -327,7 +322,7 @@ def test_a_broken_coordinator_is_caught(kind: type[Coordinator], invariant: str,
         settings |= {"routing": "central", "startup": 30}
     if kind is LetsGoTooSoon:
         settings |= {"target": 4, "workers": 12, "service_rate": 0.3}
-    sim = Simulation(Broken(read_params(ScalingParams, settings)), 1)
+    sim = Simulation(with_fault(Planted("scaling", kind))(read_params(ScalingParams, settings)), 1)
     sim.run(until=60)
     assert not notes(sim, "failed")
     actual = violations(sim)
