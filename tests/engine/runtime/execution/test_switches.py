@@ -104,10 +104,10 @@ def test_the_routing_survives_a_restart_of_the_coordinator() -> None:
     script = "at 1s switch routing least-loaded\nat 2s crash coordinator\nat 2.2s restart *"
     params = {"policy": "fixed", "arrivals": "poisson", "arrival_rate": 8}
     sim = simulate("scaling", params=params, script=script, until=10)
-    assert sim.agents[0].waiting == 0  # a central queue would hold the overload
+    assert sim.agents[0].dispatcher.waiting == 0  # a central queue would hold the overload
     sim.apply("switch routing central")
     sim.run(15)
-    assert sim.agents[0].waiting > 10
+    assert sim.agents[0].dispatcher.waiting > 10
 
 
 def test_a_switch_reaches_only_the_sides_that_have_the_parameter() -> None:
