@@ -224,7 +224,7 @@ async def test_a_narrow_pane_has_straight_columns(name):
         assert len({line.index("│") for line in lines if "│" in line}) == 1
         text = "\n".join(lines)
         assert "no fault" in text
-        assert re.search(r"\+\d+ ?· ?\d+s", title)
+        assert re.search(r"rate \d+s" if name == "gossip" else r"\+\d+ ?· ?\d+s", title)  # all of gossip's rows fit
         assert ("mining luck" in text) == (name == "pow")
 
 
