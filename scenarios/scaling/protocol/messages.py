@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from functools import lru_cache
 from typing import Annotated, Any
 
@@ -258,7 +257,7 @@ class Gone(Message):
     )
 
 
-_cached_handler_of: Callable[[type[Any]], str] = lru_cache(maxsize=64)(handler_of)
+_cached_handler_of = lru_cache(maxsize=64)(handler_of)
 
 
 class PoolAgent(Agent):
@@ -273,6 +272,7 @@ class PoolAgent(Agent):
     )
 
     def on_message(self, sender: int, message: Any) -> None:
-        handler = getattr(self, _cached_handler_of(type(message)), None)
+        kind: Any = type(message)
+        handler = getattr(self, _cached_handler_of(kind), None)
         if handler is not None and is_well_formed(message):
             handler(sender, message)
