@@ -124,6 +124,9 @@ class MetricTable(LineList):
         self._lay_out(fit_columns(needed, self.size.width - 2), plot)
         if self.rows > self.visible_rows and self._widths.sparkline:  # keep the sparklines off the scroll bar
             self._lay_out(fit_columns(needed, self.size.width - 3), plot)
+        totals = [metric for metric in self._metrics if metric.cumulative]
+        marks_totals = all(_row_text(metric, self._widths).mark for metric in totals)
+        self.window_titles = window_titles(self._metrics, marks_totals=marks_totals)
         if (self.header, self.footer) != margins:
             self.clear_cache()
             if self.has_cursor and self.cursor is not None:
@@ -138,8 +141,6 @@ class MetricTable(LineList):
         self.rows = len(self._metrics)
         if self.rows:
             self.cursor = min(self.cursor or 0, self.rows - 1)
-        marks_totals = all(_row_text(metric, widths).mark for metric in self._metrics if metric.cumulative)
-        self.window_titles = window_titles(self._metrics, marks_totals=marks_totals)
         header = 1 if widths.control else 0
         self._footer_lines = plot or self._draw_notes(header)
         self.header, self.footer = header, len(self._footer_lines)
