@@ -20,6 +20,7 @@ WORDS = {
 }
 """The scenario that each word stands for."""
 WORD = re.compile(rf"(?<![a-zA-Z])(?:{'|'.join(WORDS)})(?![a-zA-Z])")
+COMMAND_ON_ALL = re.compile(r"^ +swarmscope (?:list|tutorials|protocols) *(?:#|$)", re.MULTILINE)
 PACKAGE = re.compile(rf"\bscenarios[./]({'|'.join(names())})\b")
 TEST_MODULES = "tests.", "test_"
 CACHED_FUNCTION = type(cache(len))
@@ -49,6 +50,8 @@ def mentioned_scenarios(values: Iterable[object], *, follows_helpers: bool = Tru
 
 def named_in(text: str) -> set[str]:
     """Return the scenarios that `text` names."""
+    if COMMAND_ON_ALL.search(text):
+        return set(names())
     return {WORDS[word] for word in WORD.findall(text)}
 
 

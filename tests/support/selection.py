@@ -87,8 +87,15 @@ def watch_scenarios(test: pytest.Function, monkeypatch: pytest.MonkeyPatch) -> s
 
 
 def check_selection(test: pytest.Function, used: set[str]) -> None:
-    """Fail if `--scenario` does not select `test` for each of the scenarios that it has `used`."""
-    if used and (missed := sorted(used - scenarios_of(test))):
+    """Fail if `--scenario` does not select `test` for each of the scenarios that it has `used`.
+
+    The menu's tests are exempt, because it previews each scenario that the cursor passes. One test covers the previews.
+    """
+    if (
+        used
+        and not test.nodeid.startswith("tests/app/ui/screens/menu/")
+        and (missed := sorted(used - scenarios_of(test)))
+    ):
         mark = f"@pytest.mark.uses({', '.join(map(repr, missed))})"
         pytest.fail(f"`make test-scenario` would miss this test; mark it {mark}, or uses() for all", pytrace=False)
 

@@ -129,6 +129,7 @@ OVERTAKEN = [("let_happen", 30), ("give", "at event 30 crash 1"), ("give", "heal
 @example(("gossip", {"agents": 6}, 7, "at 5s crash 1", BETWEEN))
 @example(("pbft", {}, 7, "", OVERTAKEN))
 @settings(max_examples=50, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
+@pytest.mark.uses()
 def test_any_walk_matches_a_direct_run_of_its_commands(
     monkeypatch: pytest.MonkeyPatch, walk: tuple[str, Params, int, str, list[tuple[str, Any]]]
 ) -> None:

@@ -73,6 +73,7 @@ async def test_escape_first_closes_the_form_the_search_and_the_list():
         assert pilot.app.screen is screen
 
 
+@pytest.mark.uses("pbft")
 async def test_another_run_replaces_the_one_that_was_left():
     async with open_live_screen() as (first, pilot):
         await press(pilot, "m", "4")

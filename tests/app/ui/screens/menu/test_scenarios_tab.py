@@ -77,6 +77,7 @@ def test_a_sentence_names_the_users_own_key():
     assert "<findings>" in entry.launcher.introduction.text
 
 
+@pytest.mark.uses("auction", "messaging", "scaling")
 async def test_enter_starts_the_pattern_with_its_sentence():
     async with open_menu() as (_, pilot):
         await press(pilot, "/")

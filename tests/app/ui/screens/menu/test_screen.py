@@ -173,6 +173,7 @@ async def test_the_preview_runs_the_demo_preset_with_the_changed_parameters(smal
 
 
 @pytest.mark.integration
+@pytest.mark.uses()
 async def test_every_scenario_has_a_preview(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("app.ui.screens.menu.preview.MAX_FRAME_S", float("inf"))
     async with open_menu(size=NARROW) as (menu, pilot):
