@@ -76,7 +76,7 @@ class Ranking(Struct, frozen=True):
 
     @property
     def weight_verb(self) -> str:
-        """What `weighted` does to a bid."""
+        """The verb for what `weighted` does to a bid."""
         return "multiplies" if self.rising else "divides"
 
     @property
@@ -86,7 +86,7 @@ class Ranking(Struct, frozen=True):
 
     @property
     def unweight_sign(self) -> str:
-        """The same for `unweighted`."""
+        """The operator between an amount and a trust in `unweighted`."""
         return "÷" if self.rising else "×"
 
     def describe_trust(self) -> str:

@@ -1,1 +1,1 @@
-"""What happened and why: the guide, the status line, the stories, the reasons and the tutorials."""
+"""The guide, the status line, the stories, the reasons and the tutorials."""

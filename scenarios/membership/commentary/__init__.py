@@ -1,1 +1,1 @@
-"""What happened and why: the guide, the stories and the tutorials."""
+"""The guide, the stories and the tutorials."""

@@ -1,4 +1,4 @@
-"""What a subclass of a built-in scenario keeps of its guide and its commentary."""
+"""A subclass of a built-in scenario inherits its guide, and not its commentary."""
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.commentary import Commentary, commentary_of
