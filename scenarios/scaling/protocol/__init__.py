@@ -1,6 +1,6 @@
 """The agents of the worker pool, and everything that they know, send and report.
 
-    Kubernetes Horizontal Pod Autoscaler    autoscaler/formula.py, and its limits in policies.py
+    Kubernetes Horizontal Pod Autoscaler    autoscaler/formula.py, and its limits in autoscaler/policies.py
     Winters 1960                            autoscaler/forecast.py
     Erlang 1917                             manager/dispatching.py, with its central queue
     Mitzenmacher 2001                       manager/routing.py

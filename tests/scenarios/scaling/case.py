@@ -14,7 +14,8 @@ CRASH_RUNS = (
         300,
         {
             "Client": "load=raises sizes=raises arrived=none-lost pending=none-lost closed=notes",
-            "Manager": "open=none-lost queues=all-tasks-end records=all-tasks-end occupancy=idle_probability",
+            "Manager": "open=none-lost queues=all-tasks-end plans=all-tasks-end records=all-tasks-end "
+            "occupancy=idle_probability",
             "Worker": "session=wait_mean finished=executions",
             "Coordinator": "accepted=none-lost",
         },

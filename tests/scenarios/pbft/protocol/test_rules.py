@@ -115,7 +115,6 @@ def test_no_other_file_computes_or_words_a_rule():
 @pytest.mark.parametrize(
     ("declaration", "words"),
     [
-        (Pbft, f"f Byzantine replicas out of {rules.GROUP}"),
         (Pbft.view, f"replica ({rules.describe_primary('view')})"),
         (Pbft.height, f"executed on {rules.ROUNDS} replicas"),
         (Colluder, f"{rules.JOIN} colluders break"),
@@ -127,6 +126,10 @@ def test_no_other_file_computes_or_words_a_rule():
 )
 def test_a_docstring_that_the_screen_shows_states_the_rule(declaration, words):
     assert words in " ".join(declaration.__doc__.split())
+
+
+def test_the_description_states_the_size_of_the_group():
+    assert f"f Byzantine replicas out of {rules.GROUP}" in Pbft.description
 
 
 def test_the_manual_states_the_rules():

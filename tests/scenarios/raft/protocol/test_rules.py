@@ -95,14 +95,17 @@ def test_no_other_file_computes_or_words_a_rule():
 @pytest.mark.parametrize(
     ("declaration", "words"),
     [
-        (Raft, f"elect a leader by {rules.QUORUM} vote"),
-        (Raft, f"once a {rules.QUORUM} has stored it"),
         (Raft.every_request_is_answered, f"once a {rules.QUORUM} of the servers"),
         (ChangesAtOnce, f"disjoint {rules.QUORUMS}"),
     ],
 )
 def test_a_docstring_that_the_screen_shows_states_the_rule(declaration, words):
     assert words in " ".join(declaration.__doc__.split())
+
+
+def test_the_description_states_the_quorum():
+    assert f"elect a leader by {rules.QUORUM} vote" in Raft.description
+    assert f"once a {rules.QUORUM} has stored it" in Raft.description
 
 
 def test_the_manual_states_the_quorum():

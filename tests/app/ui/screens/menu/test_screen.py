@@ -214,14 +214,13 @@ async def test_search_matches_families_and_tags(query: str, expected: set[str]) 
 
 
 @pytest.mark.integration
-async def test_search_matches_summaries_and_descriptions(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(find("voting"), "description", "Counts aardvarks.")
+async def test_search_matches_summaries_and_descriptions() -> None:
     async with open_menu() as (menu, pilot):
         await write(pilot, "/autoscaler adds")
         assert listed(menu) == ["scaling"]
         await press(pilot, "ctrl+u")
-        await write(pilot, "aardvark")
-        assert listed(menu) == ["voting"]
+        await write(pilot, "proposers duel")  # only the description has these words
+        assert listed(menu) == ["paxos"]
 
 
 @pytest.mark.integration
