@@ -121,5 +121,6 @@ def test_every_part_inherits_only_from_part_and_has_a_run():
     kinds = [kind for kind in Part.__subclasses__() if kind.__module__.startswith("scenarios.")]
     assert kinds and {kind.__module__.split(".")[1] for kind in kinds} <= RUNS.keys()
     for kind in kinds:
-        heirs = [one for one in kind.__subclasses__() if one.__name__ != kind.__name__]  # explanations make namesakes
+        built_in = [one for one in kind.__subclasses__() if one.__module__.startswith("scenarios.")]
+        heirs = [one for one in built_in if one.__name__ != kind.__name__]  # explanations make namesakes
         assert (kind.__bases__, heirs) == ((Part,), [])

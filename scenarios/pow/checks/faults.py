@@ -94,13 +94,15 @@ class PrivateMining(Strategy):
         super().deactivate(miner)
 
     def consider_block(self, miner: Miner, record: BlockRecord, sender: int) -> None:
-        if miner.fork_choice.prefers(miner, record, miner.visible_tip()):
+        rule, public = miner.fork_choice, miner.visible_tip()
+        if rule.prefers(miner, record, public):
             miner.public_tip = record
             miner.relay_tip(record, sender)
-            self.public_chain_grew(miner)
+            if not rule.is_tie(record, public) or rule.priority(miner, record) > rule.priority(miner, public):
+                self.public_chain_grew(miner)
 
     def public_chain_grew(self, miner: Miner) -> None:
-        """React to a new public tip."""
+        """React to a new public tip that has won by more than a tie-break."""
 
     def extend_private_branch(self, miner: Miner, record: BlockRecord) -> None:
         """Extend the private branch with `record`."""

@@ -56,7 +56,10 @@ class ForkChoice(Struct, frozen=True):
 
     @property
     def tie_advantage(self) -> str:
-        """The advantage that wins a tie, such as "a lower hash" or "a later arrival"; empty if there is none."""
+        """The advantage that wins a tie, such as "a lower hash" or "a later arrival"; empty if there is none.
+
+        The screen names a block by the last digits of its hash, so a reader cannot see which of two hashes is lower.
+        """
         return ""
 
     def tie_rank(self, tip: BlockRecord) -> int:

@@ -72,7 +72,8 @@ class PowParams(NetworkParams, frozen=True, kw_only=True):
         int, param("private blocks that a double-spender mines before paying; the papers assume 1", low=0, high=1)
     ] = 1
     gamma: Annotated[
-        float, param("share of the honest hash power that mines on a selfish miner's block in a tie", low=0.0, high=1.0)
+        float,
+        param("share of the honest hash power that a selfish miner's block reaches first in a tie", low=0.0, high=1.0),
     ] = 0.0
     confirmations: Annotated[
         int, param("blocks needed to confirm a transaction, counting its own", low=1, high=1_000)

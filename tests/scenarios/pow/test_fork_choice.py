@@ -11,7 +11,7 @@ import pytest
 
 from engine.declarations.display import receiver_rule
 from engine.declarations.labels import display_of
-from engine.declarations.params import read_params
+from engine.declarations.params import read_params, specs
 from engine.declarations.stories import MAX_TEXT_CELLS
 from scenarios.catalog import CATALOG
 from scenarios.guides import declared_faults
@@ -34,7 +34,7 @@ CLAIMS = {
     "counts_work": r"(most|more|less|as much|compares) work",
     "counts_blocks": r"the most blocks|(with|has) (more|fewer|as many) blocks",
     "keeps_first": r"(saw|seen|had|received) (it )?first|first seen|keep the first|next block (breaks|decides|goes)"
-    r"|builds on its block in a tie",
+    r"|builds on its block in a tie|mines on a selfish miner's block",
     "takes_last": r"(later|latest) arrival|(latest|last) seen",
     "takes_lower_hash": r"lowe(r|st) hash",
 }
@@ -55,11 +55,12 @@ each_other_rule = pytest.mark.parametrize("other", OTHER_RULES)
 
 
 def false_sentences(texts, rule):
-    """Return the sentences of `texts` that state what `rule` does not do, except for those about the default."""
+    """Return the sentences of `texts` that state what `rule` does not do, unless they name the default or a setting."""
     observed, claims = observe(rule)._asdict(), {**CLAIMS, "longer_wins": LONGER_WINS}
     false = "|".join([phrases for fact, phrases in claims.items() if not observed[fact]])
     sentences = [sentence for text in texts for sentence in re.split(r"(?<=[.?])\s", " ".join(text.split()))]
-    return [one for one in sentences if re.search(false, one, re.IGNORECASE) and "by default" not in one.lower()]
+    unconditional = [one for one in sentences if not re.search(r"by default|`\w+=", one, re.IGNORECASE)]
+    return [one for one in unconditional if re.search(false, one, re.IGNORECASE)]
 
 
 # --- No other module has the rule -------------------------------------------------------------------
@@ -174,6 +175,17 @@ def test_after_the_last_block_nodes_must_still_agree_on_the_winner_of_a_tie_brea
     assert sim.scenario.one_chain(sim).startswith("2 tips")
 
 
+def test_a_selfish_miner_keeps_its_block_private_if_only_a_tie_break_changes_the_public_tip(monkeypatch):
+    change_rule(monkeypatch, "lowest hash")
+    sim = quiet_run("byzantine miner-4 selfish")
+    node = sim.agents[3]
+    lower, higher = tied_blocks(node)
+    receive_blocks(node, higher)
+    mine_blocks(sim, 4)
+    receive_blocks(node, lower)
+    assert (node.public_tip, len(node.hidden)) == (lower, 1)
+
+
 def test_the_lead_of_a_branch_is_in_blocks():
     node = idle_miner()
     genesis = node.tree.tip
@@ -224,7 +236,10 @@ def fixed_texts(name):
     """Return the texts about a scenario that cannot read the parameters of a run, except for its tutorials."""
     kind, item = find(name), next(item for item in CATALOG if item.name == name)
     fields = launch(name, {}, 1).agents[0].display.fields
-    return [kind.description, kind.guide.summary, kind.guide.main_view, item.summary, *[one.meaning for one in fields]]
+    page = (ROOT / "docs" / "scenarios" / f"{name}.md").read_text(encoding="utf-8")
+    helps = [spec.help for spec in (*specs(kind.Params), *kind.metrics) if not getattr(spec, "choices", ())]
+    texts = [kind.description, kind.guide.summary, kind.guide.main_view, item.summary, *helps]
+    return [*texts, *[one.meaning for one in fields], page]
 
 
 def texts_of_tutorial(tutorial):
@@ -262,6 +277,13 @@ def test_no_parameter_that_a_tutorial_leaves_open_makes_its_text_or_answer_false
         if sentences := false_sentences(texts_of_tutorial(tutorial), rule):
             false[tutorial.name] = sentences
     assert not false, f"set the parameter in the `params` of these tutorials, or reword them: {false}"
+
+
+@each_other_rule
+def test_the_manual_and_the_help_claim_no_tie_break_except_by_default(other, monkeypatch):
+    change_rule(monkeypatch, other)
+    rule = launch("pow", {}, 1).params.fork_choice
+    assert [one for one in false_sentences(fixed_texts("pow"), rule) if "in a tie" in one.lower()] == []
 
 
 def test_the_tutorials_of_finality_state_the_default_rule():
