@@ -74,6 +74,7 @@ async def test_the_save_dialog_names_a_command_that_the_shell_finds(program: str
         ("sweep gossip -p agents=4,5 --seeds 2 --jobs 1 --until 1", "play gossip --preset defaults -p agents="),
     ],
 )
+@pytest.mark.uses()
 def test_a_subcommand_prints_a_command_that_the_shell_finds(capsys, program: str, typed: str, offered: str) -> None:
     main(typed.split())
     assert_offers("".join(capsys.readouterr()), f"{program} {offered}")

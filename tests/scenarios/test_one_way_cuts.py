@@ -140,7 +140,7 @@ def test_the_standby_takes_over_and_the_old_leader_follows_it_after_a_heal():
     sim.run(until=20)
     assert standby.is_leader and not manager.is_leader
     sim.run(until=32)
-    assert standby.is_leader and not manager.acting
+    assert standby.is_leader and not manager.leadership.acting
     sim.run(until=40)
     assert manager.is_leader
     assert_safe(sim)

@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 
+from app.ui.screens.menu.preview import PreviewRun
 from engine.simulation import Simulation
 from scenarios import registry
 from tests.support.mentions import PACKAGE, mentioned_scenarios, named_in
@@ -66,10 +67,11 @@ def _imported_by(name: str) -> set[str]:
 def watch_scenarios(test: pytest.Function, monkeypatch: pytest.MonkeyPatch) -> set[str]:
     """Return a set that collects each built-in scenario that `test` runs or looks up by name in this process.
 
-    Only runs count in a test of the screen, because the menu looks up the scenarios that it lists.
+    Only runs count in a test of the screen, because the menu looks up the scenarios that it lists. Its previews do not
+    count either, because they start on a timer.
     """
     used: set[str] = set()
-    start = Simulation.__init__
+    start, preview = Simulation.__init__, PreviewRun.__init__
 
     def look_up(module: str) -> ModuleType:
         used.update(PACKAGE.findall(module))
@@ -80,7 +82,16 @@ def watch_scenarios(test: pytest.Function, monkeypatch: pytest.MonkeyPatch) -> s
         used.update(PACKAGE.findall(" ".join([base.__module__ for base in type(scenario).__mro__])))
         start(sim, scenario, *args, **options)
 
-    if not inspect.iscoroutinefunction(test.function):
+    def start_preview(*args: Any, **options: Any) -> None:
+        before = set(used)
+        try:
+            preview(*args, **options)
+        finally:
+            used.intersection_update(before)
+
+    if inspect.iscoroutinefunction(test.function):
+        monkeypatch.setattr(PreviewRun, "__init__", start_preview)
+    else:
         monkeypatch.setattr(registry, "import_module", look_up)
     monkeypatch.setattr(Simulation, "__init__", start_run)
     return used
@@ -89,7 +100,7 @@ def watch_scenarios(test: pytest.Function, monkeypatch: pytest.MonkeyPatch) -> s
 def check_selection(test: pytest.Function, used: set[str]) -> None:
     """Fail if `--scenario` does not select `test` for each of the scenarios that it has `used`.
 
-    The menu's tests are exempt, because it previews each scenario that the cursor passes. One test covers the previews.
+    The menu's tests are exempt, because they open scenarios by their place in the list.
     """
     if (
         used
