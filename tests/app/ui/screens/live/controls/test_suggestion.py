@@ -32,11 +32,11 @@ FREEZE = FaultToTry(
 
 @pytest.fixture
 def suggest(monkeypatch):
-    """Give gossip a guide with these faults, and no stories, like a user's scenario."""
+    """Give gossip a guide with these faults, and no commentary, like a user's scenario."""
 
     def set_faults(*faults):
         monkeypatch.setattr(find("gossip"), "guide", Guide(faults=faults), raising=False)
-        set_stories(monkeypatch, find("gossip"), None)
+        monkeypatch.delattr(find("gossip"), "commentary")
 
     return set_faults
 
