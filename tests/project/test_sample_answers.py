@@ -65,6 +65,7 @@ async def test_the_history_of_a_pbft_request_has_exactly_the_steps_of_its_sample
 
 
 @pytest.mark.parametrize("position", range(3))
+@pytest.mark.uses()
 async def test_the_samples_of_reasons_are_whole_answers(position):
     pattern = r"In `(\w+)` with `(.+?)`, at `(\d+)s`.*?```text\n(Why: (.+?)\n.*?)```"
     samples = re.findall(pattern, section("reference/explanations.md", "Reasons"), re.DOTALL)

@@ -71,6 +71,8 @@ def watch_scenarios(test: pytest.Function, monkeypatch: pytest.MonkeyPatch) -> s
     count either, because they start on a timer.
     """
     used: set[str] = set()
+    if any(not mark.args for mark in test.iter_markers("uses")):  # every scenario selects it
+        return used
     start, preview = Simulation.__init__, PreviewRun.__init__
 
     def look_up(module: str) -> ModuleType:
