@@ -19,4 +19,5 @@ SCOREBOARD = ScoreboardSpec(
     work=("tasks completed", "tasks done", "done"),
     latency=("wait to start", "wait"),
     gauges=(PresentCount(("lowest trust", "trust"), _lowest_trust),),
+    omitted=("tasks_open",),
 )

@@ -15,4 +15,4 @@ def _margin(sim: GossipRun) -> AgentMargin:
     return AgentMargin((f"agents with {name}", f"with {name}"), propagation.count_current(sim), cluster.live_count(sim))
 
 
-SCOREBOARD = ScoreboardSpec(level="agents out of date", margin=_margin)
+SCOREBOARD = ScoreboardSpec(level="agents out of date", margin=_margin, omitted=("coverage",))

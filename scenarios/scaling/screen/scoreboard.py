@@ -10,4 +10,5 @@ SCOREBOARD = ScoreboardSpec(
         PresentCount(("workers ready", "ready"), lambda sim: len(cluster.ready_workers(sim))),
         PresentCount(("workers desired", "desired"), cluster.desired_size),
     ),
+    omitted=("workers", "in_system"),
 )

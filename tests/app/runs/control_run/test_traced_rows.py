@@ -19,7 +19,7 @@ from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.app.runs.control_run.support import history_of
-from tests.support.scoreboard import row_values, summarize
+from tests.support.scoreboard import row_values, summarize, summary_of
 from tests.support.traced_work import COMPLETE_READERS, READERS, Reading, Trace
 from widgets.metrics.level_chart import column_levels
 
@@ -257,3 +257,16 @@ def test_each_row_and_column_of_any_demo_agrees_with_the_two_traces(name, seed, 
 def test_each_row_and_column_agrees_with_the_two_traces_in_an_outage(name, seconds, fault, repair):
     start = seconds * SECOND + 500
     sweep(name, 1, [(start, fault), (start + history_of(name, 1, "", 0).sim.meters.window, repair)])
+
+
+@pytest.mark.parametrize(
+    ("name", "row", "repetition"),
+    [("gossip", "agents with f1", "coverage"), ("scaling", "workers ready", "workers")],
+)
+def test_the_summary_omits_a_metric_that_another_row_gives(name, row, repetition):
+    sim = launch(name, {}, 1, record=True)
+    sim.run(events=50)
+    summary = summary_of(sim)
+    labels = [one.labels[0] for one in (*summary.rows, *summary.spare_rows)]
+    assert row in labels and repetition not in labels
+    assert repetition in [metric.label for metric in sim.scenario.metric_views(sim)]

@@ -27,7 +27,9 @@ async def test_all_panes_agree_on_the_coverage_in_every_frame(agents):
         panes = screen.panes
         await until(pilot, lambda: panes.metrics.scoreboard.display)
         panes.metrics.shown_view = "table"
-        await until(pilot, lambda: "coverage" in "".join(within(panes.metrics, screen_text(screen.app).splitlines())))
+        await until(
+            pilot, lambda: "time to all" in "".join(within(panes.metrics, screen_text(screen.app).splitlines()))
+        )
         for number in range(first_frame, first_frame + 30):
             await play_to(screen, pilot, number / 30, everything=not counts)
             lines = screen_text(screen.app).splitlines()
