@@ -15,10 +15,12 @@ from engine.base.streams import Stream
 from engine.runtime.events import NOBODY
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.raft.protocol.notes import Follows
+from scenarios.raft.protocol.notes import Committed, Follows
 from scenarios.raft.queries.cluster import current_leader
+from scenarios.raft.queries.counters import LATENCY
 from tests.support.bulk_runs import start_run
 from tests.support.fidelity import Row, agree, mean
+from tests.support.moments import notes_of
 
 pytestmark = pytest.mark.fidelity
 
@@ -145,9 +147,11 @@ def test_messages_per_election_and_entry(request: pytest.FixtureRequest) -> None
     sim.apply("put c-1 x 1")
     sim.run_to(400 * MILLISECOND)
     expect("an entry", "AppendEntries Appended", 4, 4, since=asked)
-    latency = sim.meters.distributions
-    rows.append(Row("delays until it is committed", 2, latency["commit"].lowest / 0.01, 0.0, 1))
-    rows.append(Row("delays until its client knows", 4, latency["answer"].lowest / 0.01, 0.0, 1))
+    delay = 10 * MILLISECOND
+    appended = asked + delay
+    committed = next(note.time for note in notes_of(sim, Committed) if note.time > asked)
+    rows.append(Row("delays until it is committed", 2, (committed - appended) / delay, 0.0, 1))
+    rows.append(Row("delays until its client knows", 4, LATENCY.distribution(sim).lowest / 0.01, 0.0, 1))
     sim.apply("crash s1")
     sim.apply("campaign s2")
     sim.run_to(500 * MILLISECOND)
