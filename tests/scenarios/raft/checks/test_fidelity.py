@@ -149,7 +149,7 @@ def test_messages_per_election_and_entry(request: pytest.FixtureRequest) -> None
     expect("an entry", "AppendEntries Appended", 4, 4, since=asked)
     delay = 10 * MILLISECOND
     appended = asked + delay
-    committed = next(note.time for note in notes_of(sim, Committed) if note.time > asked)
+    committed = next(note.time for note in notes_of(sim, Committed) if note.time > asked and note.data.commands)
     rows.append(Row("delays until it is committed", 2, (committed - appended) / delay, 0.0, 1))
     rows.append(Row("delays until its client knows", 4, LATENCY.distribution(sim).lowest / 0.01, 0.0, 1))
     sim.apply("crash s1")
