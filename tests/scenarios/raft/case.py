@@ -39,7 +39,7 @@ CRASH_RUNS = (
         {"requests": 60, "rate": 4.0},
         script(*(f"at 1s put c-1 k{number} {number}" for number in range(6)), crashes("c-1", 1.05, 0.7, 0.2, 10)),
         40,
-        {"Client": "backlog=committed is_manual=notes"},
+        {"Client": "arrivals=raises backlog=committed is_manual=notes"},
         side=find("raft"),
     ),
 )
@@ -49,7 +49,6 @@ CASE = Case(
     faults=three_faults("leader", "s1,s2,c-1", "loss 30%", at=(6, 13, 14, 17, 17)),
     crash_runs=CRASH_RUNS,
     durable_exemptions={
-        "raft Client.arrivals": "only the summary in Metrics reads it; its tests crash a client",
         "raft Client.operation": "without it the operation stays open, which the checker allows",
     },
     progress=lambda sim: sim.meters.value("answered"),
