@@ -74,7 +74,7 @@ class TaskLease(Struct, frozen=True):
     # Overdue work
 
     def is_overdue(self, held_for: int, promised: int, extension: int) -> bool:
-        """Return whether a manager refuses to renew a lease that is `held_for` so long, on work of `promised` time."""
+        """Return whether a manager refuses to renew a lease of age `held_for`, on work of `promised` time."""
         return held_for > OVERDUE_FACTOR * promised + self.length + extension
 
     def describe_overdue(self) -> str:

@@ -27,7 +27,7 @@ class StopRule(Struct, frozen=True):
     help: ClassVar[str]
     """Says when it stops, for the help of the parameter `removal`."""
     brief_help: ClassVar[str]
-    """The same, after a sentence about unnecessary contacts."""
+    """A shorter `help`, which follows a sentence about unnecessary contacts."""
 
     def stops(self, count: int, rng: Stream) -> bool:
         """Return whether an agent stops after an unnecessary contact, which makes `count` of them in a row."""
