@@ -14,7 +14,7 @@ from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.declarations.stories import MAX_BRIEF_CELLS, MAX_TEXT_CELLS, Story, screen_time
-from engine.runtime.observers.story_log import ToldStop
+from engine.runtime.stories.log import ToldStop
 from scenarios.launch import read_script
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find

@@ -7,8 +7,8 @@ from functools import partial
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
+from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
-from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
 from scenarios.auction.commentary.why import attacks, leadership, status

@@ -9,7 +9,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.panes import Headline
 from engine.declarations.stories import screen_time
-from engine.runtime.observers.story_log import ENDING_DISPLAY_TIME_S
+from engine.runtime.stories.log import ENDING_DISPLAY_TIME_S
 from engine.simulation import Simulation
 from scenarios.delegation.queries import progress
 from scenarios.delegation.queries.outages import Reading, latest_outage

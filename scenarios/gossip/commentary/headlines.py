@@ -9,8 +9,8 @@ from functools import partial
 from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
+from engine.runtime.behaviours import active_attackers
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
-from engine.views.behaviours import active_attackers
 from engine.views.headline import ATTACK, NEWS, QUIET
 from engine.views.stopped import running
 from scenarios.gossip.commentary.why.status import explain_avoidance, explain_silence, explain_spread

@@ -7,10 +7,10 @@ from functools import partial
 
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
+from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.fault_kinds import HONEST
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
-from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
 from engine.views.stopped import stopped_label

@@ -10,8 +10,8 @@ from operator import attrgetter
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
+from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
-from engine.views.behaviours import active_attackers, count_during_attack
 from engine.views.headline import ACTED, ATTACK
 from scenarios.pow.checks import faults
 from scenarios.pow.commentary.why.attacks import explain_attack, explain_eclipse

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
+from engine.runtime.behaviours import active_attackers
 from engine.tools.explanation.reasons.statements import Statement, by_rule
-from engine.views.behaviours import active_attackers
 from engine.views.parts.countdowns import timer_countdown
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import clock_moment, faults_of, latest_note
