@@ -258,6 +258,13 @@ class Network:
         """Return whether a partition blocks messages from `source` to `target`."""
         return target in self.blocked_targets[source] and target != source
 
+    def is_open(self, source: int, target: int) -> bool:
+        """Return whether `source` can reach `target`: neither a partition nor total loss stops it."""
+        if self.blocks(source, target):
+            return False
+        may_be_dead = source != target and (self.default_link.loss == MILLION or (source, target) in self.links)
+        return not may_be_dead or self.link_settings(source, target).loss != MILLION
+
     def send(self, ctx: Context, to: int, message: Any, kind: Kind, word: int | None = None) -> int:
         """Send `message` on the slow path, through the sender's misbehaviour if it has one.
 

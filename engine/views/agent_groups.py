@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from engine.base.plural import join_with_and
+from engine.runtime.behaviours import shared_intent
 from engine.runtime.events import NOBODY
 from engine.runtime.observers.fault_kinds import HONEST
 from engine.runtime.trace.trace import Noted
-from engine.views.behaviours import shared_intent
 from engine.views.events import describe_clock, describe_speed, scenario_event_line
 from engine.views.messages.roles import inflect, singular_roles
 

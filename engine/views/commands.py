@@ -10,11 +10,11 @@ from engine.base.commands.reference import BUILTIN
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.declarations.theory import verb_of
+from engine.runtime.behaviours import describe_intent
 from engine.runtime.observers.active_faults import asks_for_fault, link_setting
 from engine.runtime.observers.meters import UserCommand
 from engine.runtime.trace.trace import Noted
 from engine.views.agent_groups import describe_group
-from engine.views.behaviours import describe_intent
 from engine.views.events import lines_of_event
 from engine.views.headline import COMMANDED, DISPLAY_TIME_S, note_texts
 

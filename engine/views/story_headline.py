@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
 from engine.base.viewdata.headline_text import dated_texts
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import StoryHeadline
+from engine.base.viewdata.story_lines import Obstacle, StoryHeadline
+from engine.declarations.stories import screen_time
+from engine.runtime.liveness.stalls import Stall, stall_of
+from engine.runtime.stories.harm import worst_obstacle
 from engine.views.events import lines_of_event
-from engine.views.headline import COMMANDED, FAILED
+from engine.views.headline import COMMANDED, DISPLAY_TIME_S, FAILED, causes_in, describe_outage
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -18,26 +22,58 @@ if TYPE_CHECKING:
 TOLD = FAILED - 1  # the rank of a stop
 
 
-def story_headline(sim: Simulation) -> StoryHeadline | None:
-    """Return the present stop of the story that is being told, or None."""
+def story_headline(sim: Simulation, candidates: Sequence[Headline]) -> StoryHeadline | None:
+    """Return the present stop of the story that is being told, or None. `candidates` are the run's other headlines.
+
+    If work has stopped, the stop says so.
+    """
     log = sim.fault_log.stories
     story = log.current
     if story is None:
         return None
     told = log.stops[-1]
     stop = story.restate(sim) or told.stop
-    label = f"{told.number}/{told.total}" if told.total > 1 else ""
-    texts = [f"{label} {text}".lstrip() for text in (stop.text, stop.brief) if text]
-    index = stop.note.index if stop.note else 0
-    return StoryHeadline(tuple(texts), stop.tone, TOLD, index=index, label=label, is_numbered=told.total > 1)
+    texts, tone = [text for text in (stop.text, stop.brief) if text], stop.tone
+    obstacle, stall = worst_obstacle(candidates), stall_of(sim)
+    if obstacle or stall:
+        tone = "bad" if tone == "bad" else "warn"
+        if not stop.names_harm:
+            is_fresh = sim.now < told.time + screen_time(sim, DISPLAY_TIME_S)
+            is_response = is_fresh and not (obstacle or told.is_last)
+            texts = _with_harm(
+                texts, _describe_harm(sim, obstacle, stall), is_first=told.is_last and not told.is_opening
+            )
+            texts += [stop.brief or stop.text] if is_response else _describe_harm(sim, obstacle, stall)
+    label = "" if told.total == 1 else f"{told.number}/{told.total or '…'}"
+    labelled = tuple([f"{label} {text}".lstrip() for text in texts])
+    return StoryHeadline(
+        labelled, tone, TOLD, index=stop.note.index if stop.note else 0, label=label, is_numbered=bool(label)
+    )
 
 
-def with_story(sim: Simulation, headline: Headline) -> Headline:
+def _describe_harm(sim: Simulation, obstacle: Obstacle | None, stall: Stall | None) -> list[str]:
+    """Return sentences about the work that has stopped, the longest first."""
+    outages = [f"{describe_outage(stall.work, stall.duration)[0]}."] if stall else []
+    causes = [f"{_capitalize(sim, cause)}." for cause in causes_in(obstacle)] if obstacle else []
+    return [*[f"{outage} {cause}" for outage in outages for cause in causes], *causes, *outages]
+
+
+def _capitalize(sim: Simulation, clause: str) -> str:
+    """Return `clause` with a capital letter, unless it starts with the name of an agent."""
+    return clause if clause.startswith(tuple(sim.names)) else clause[0].upper() + clause[1:]
+
+
+def _with_harm(texts: Sequence[str], harms: Sequence[str], *, is_first: bool) -> list[str]:
+    """Return each of the `texts` of a stop with each of the `harms`, which `is_first` in a conclusion."""
+    return [f"{harm} {text}" if is_first else f"{text} {harm}" for text in texts for harm in harms]
+
+
+def with_story(sim: Simulation, headline: Headline, candidates: Sequence[Headline]) -> Headline:
     """Return the present stop in place of `headline`, unless that is news about a command or a failure.
 
     The stop follows a violation where there is room. The header keeps a violation from before the story.
     """
-    log, stop = sim.fault_log.stories, story_headline(sim)
+    log, stop = sim.fault_log.stories, story_headline(sim, candidates)
     if stop is None or log.latest is None:
         return headline
     event = log.stops[-1].event
@@ -46,7 +82,7 @@ def with_story(sim: Simulation, headline: Headline) -> Headline:
     ):
         return headline
     failures = [*[one.index for one in sim.invariant_checker.broken.values()], *[one.event for one in sim.failures]]
-    if headline.rank >= FAILED and max(failures, default=0) >= log.latest.start_event:
+    if headline.rank >= FAILED and max(failures, default=0) >= log.latest.change.event:
         joined = [f"{headline.texts[-1]} · {text}" for text in stop.texts]
         texts = *joined, *dated_texts(headline)
         return StoryHeadline(texts, headline.tone, headline.rank, headline.answer, headline.index)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Hashable
 
+from engine.base.plural import list_names
 from engine.base.viewdata.main_view import Countdown
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
@@ -11,8 +12,8 @@ from engine.views.parts.countdowns import timer_countdown
 
 
 def is_silent(sim: Simulation, agent: int, observer: int) -> bool:
-    """Return whether `observer` can get no message from `agent`, because of a crash, a freeze or a partition."""
-    return not sim.lifecycle.is_up(agent) or sim.network.blocks(agent, observer)
+    """Return whether `observer` can get no message from `agent`, whichever fault is the cause."""
+    return not sim.lifecycle.is_up(agent) or not sim.network.is_open(agent, observer)
 
 
 def silence_countdown(
@@ -30,8 +31,28 @@ def silence_countdown(
 
 
 def can_exchange(sim: Simulation, agent: int, other: int) -> bool:
-    """Return whether both agents are running, and no partition blocks either direction between them."""
+    """Return whether both agents are running, and messages pass between them in both directions."""
     return not is_silent(sim, agent, other) and not is_silent(sim, other, agent)
+
+
+def describe_absence(sim: Simulation, agents: Collection[int], observer: int) -> str:
+    """Return why the `agents` cannot exchange messages with `observer`, as in `s1 and s2 are frozen`."""
+    predicates = {absence_of(sim, agent, observer, is_plural=len(agents) > 1) for agent in agents}
+    names = list_names([sim.names[agent] for agent in agents])
+    return f"{names} {predicates.pop() if len(predicates) == 1 else 'take no part'}"
+
+
+def absence_of(sim: Simulation, agent: int, observer: int, *, is_plural: bool = False) -> str:
+    """Return a predicate such as `is frozen`, or "" unless `agent` has stopped, or a link to `observer` is closed."""
+    be, have = ("are", "have") if is_plural else ("is", "has")
+    if agent in sim.lifecycle.left:
+        return f"{have} left"
+    if not sim.lifecycle.is_up(agent):
+        return "crashed" if sim.lifecycle.is_down(agent) else f"{be} frozen"
+    can_send, can_hear = sim.network.is_open(agent, observer), sim.network.is_open(observer, agent)
+    if can_send or can_hear:
+        return "" if can_send and can_hear else f"cannot {'hear' if can_send else 'reach'} {sim.names[observer]}"
+    return f"{be} cut off" if sim.network.blocks(agent, observer) else f"{have} no link to {sim.names[observer]}"
 
 
 def describe_isolation(sim: Simulation, agent: int, peers: Collection[int], noun: str) -> str:

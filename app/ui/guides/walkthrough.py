@@ -132,7 +132,7 @@ class Walkthrough:
     @property
     def ending(self) -> Ending | None:
         """The return to normal, if the story has come to that. A story that the run tells has its own ending."""
-        if self._stories.latest is not None:
+        if self._stories.has_conclusion:
             return None
         periods = [sim.fault_log.periods[-1] if sim.fault_log.periods else None for sim in self._sims]
         if not any(periods) or self.is_waiting or self._next_step_of_fault() or self._repair():
@@ -177,7 +177,7 @@ class Walkthrough:
                 return (stories.count, stories.latest) != told
 
             return _Skip(title, lambda _: self._driver.sim.now if has_arrived() else stories.next_time + 1, has_arrived)
-        if turn and turn.trial and self.is_waiting:
+        if turn and turn.trial and self.is_waiting and not stories.has_conclusion:
             return _Skip(SKIP_TO_EFFECT, partial(self._find_verdict, turn.trial), lambda: not self.is_waiting)
         if (ending := self.ending) and not ending.is_reached:
             return _Skip(SKIP_TO_NORMAL, self._run_until(self._has_ended, needs_control=True), self._has_ended)
@@ -313,7 +313,7 @@ class Walkthrough:
         except CommandError as error:
             self._record(started)
             raise CommandError(f"Skipped “{step.title}”: {error.message}") from None
-        is_told = self._stories.count > stops
+        is_told = self._stories.count > stops and self._stories.has_conclusion
         self._record(started, step, None if is_told else trial, target=target, report=report_faults(self._sims, before))
         self._set_remark(self._describe_skip(asked_at, goal), "Added work" if has_added_work else "")
 

@@ -11,6 +11,7 @@ from engine.base.commands import vocabulary as c
 from engine.base.commands.values import Selector
 from engine.base.tone import Tone
 from engine.base.viewdata.note_glyphs import GLYPHS
+from engine.declarations.stories import Effect
 
 HONEST = "honest"
 NORMAL_SLOWNESS = 1000
@@ -100,6 +101,30 @@ TRAITS = {
     FaultKind.EDITED_MESSAGE: FaultTraits("edited message"),
     FaultKind.RESCHEDULED_MESSAGE: FaultTraits("rescheduled message"),
 }
+
+EFFECTS = {
+    FaultKind.PARTITION: Effect.SILENCE,
+    FaultKind.CRASH: Effect.SILENCE,
+    FaultKind.FAILURE: Effect.SILENCE,
+    FaultKind.FREEZE: Effect.SILENCE,
+    FaultKind.DEPARTURE: Effect.SILENCE,
+    FaultKind.BYZANTINE: Effect.LIES,
+    FaultKind.EDITED_MESSAGE: Effect.LIES,
+    FaultKind.SLOWDOWN: Effect.PACE,
+    FaultKind.SPEEDUP: Effect.PACE,
+    FaultKind.SKEW: Effect.CLOCK,
+    FaultKind.DRIFT: Effect.CLOCK,
+    FaultKind.LOSS: Effect.LOSS,
+    FaultKind.DROPPED_MESSAGE: Effect.LOSS,
+    FaultKind.LATENCY: Effect.DELAY,
+    FaultKind.REORDER: Effect.DELAY,
+    FaultKind.BANDWIDTH: Effect.DELAY,
+    FaultKind.RESCHEDULED_MESSAGE: Effect.DELAY,
+    FaultKind.DUPLICATE: Effect.DUPLICATES,
+    FaultKind.DUPLICATED_MESSAGE: Effect.DUPLICATES,
+    FaultKind.SCENARIO: Effect.COMMAND,
+}
+"""What a protocol can observe of each kind. A crash that waits for its crash point has no effect yet."""
 
 LINK_COMMANDS: dict[FaultKind, Callable[..., c.Command]] = {
     FaultKind.LOSS: c.SetLoss,

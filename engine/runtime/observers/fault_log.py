@@ -22,9 +22,9 @@ from engine.runtime.observers.active_faults import (
     link_setting,
 )
 from engine.runtime.observers.fault_spans import FaultSpans
-from engine.runtime.observers.story_log import StoryLog
 from engine.runtime.observers.totals import RunTotals, totals_of
 from engine.runtime.observers.work_trail import WorkTrail
+from engine.runtime.stories.log import StoryLog
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation

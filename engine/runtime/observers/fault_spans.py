@@ -17,12 +17,15 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.base.commands import vocabulary as c
+from engine.base.commands.values import MILLION
 from engine.base.duration import NEVER
 from engine.base.tone import Health
+from engine.declarations.stories import Effect
 from engine.runtime.observers.active_faults import is_faulty_setting, is_offered_as_fault
 from engine.runtime.observers.fault_endings import spans_ended_by
 from engine.runtime.observers.fault_kinds import (
     AGENT_KINDS,
+    EFFECTS,
     HONEST,
     LINK_COMMANDS,
     MESSAGE_FAULTS,
@@ -96,6 +99,21 @@ class FaultSpan(Struct, frozen=True):
     def is_setup(self) -> bool:
         """Whether the run began with it, as with a traitor that a parameter asks for."""
         return self.start.event == 0
+
+    @property
+    def effect(self) -> Effect | None:
+        """What a protocol can observe of it. A link that loses every message is silent."""
+        return Effect.SILENCE if self.kind is FaultKind.LOSS and self.value == MILLION else EFFECTS.get(self.kind)
+
+    def silences(self, source: int, target: int) -> bool:
+        """Return whether it keeps every message from `source` from being handled by `target`."""
+        if self.effect is not Effect.SILENCE:
+            return False
+        if self.agent is not None:
+            return self.agent in (source, target)
+        return bool(
+            self.target.blocks(source, target) if self.kind is FaultKind.PARTITION else self.has_link(source, target)
+        )
 
     def has_link(self, source: int, target: int) -> bool:
         """Return whether this fault of links includes the link from `source` to `target`."""

@@ -1,30 +1,40 @@
-"""Runs the story of the latest fault or repair, and records its stops. See `engine/declarations/stories.py`.
+"""Chooses the response to tell for the latest fault or repair, runs its story, and records the stops.
 
-The log is part of each checkpoint, and not of the digest. It does no work per event, and none between two stories.
+The log is part of each checkpoint, and not of the digest. It does no work per event, and none between two stories,
+except that it listens for cues for a while after each change. See `engine/declarations/stories.py`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import NEVER, format_span
 from engine.declarations.commentary import commentary_of
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.stories import ChooseStory, Stage, Story, StoryStop, Trigger, screen_time
+from engine.declarations.stories import Effect, Stage, Stories, Story, StoryStop, screen_time
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.stories.change import Change
+from engine.runtime.stories.harm import has_stopped_work
+from engine.runtime.stories.opening import Opening
+from engine.runtime.trace.trace import Noted
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 CHECK_INTERVAL_S = 0.05  # on the screen
-ENDING_DISPLAY_TIME_S = 10.0  # on the screen
-MAX_STOPS = 100
+INTERVALS_BETWEEN_STORIES = 4  # between two looks for a cue
+LISTENING_RESPONSE_TIMES = 8  # for which a cue counts as a response to a fault; half as many after a repair
+MAX_KEPT_STOPS = 100
 MAX_NOTES = 400  # of each class, in one story
 
 
 class ToldStop(NamedTuple):
-    """The stop `number` of `total` in its story, which the run reached at `time` (µs), after the event `event`."""
+    """The stop `number` of `total` in its story, which the run reached at `time` (µs), after the event `event`.
+
+    `total` is 0 while it is not known how the protocol will respond.
+    """
 
     stop: StoryStop
     time: int
@@ -32,6 +42,7 @@ class ToldStop(NamedTuple):
     number: int
     total: int
     is_missed: bool = False  # whether it only says that the awaited stop did not come in time
+    is_opening: bool = False  # whether it reports the fault or the repair itself
 
     @property
     def is_last(self) -> bool:
@@ -43,10 +54,15 @@ class StoryLog:
 
     def __init__(self, sim: Simulation) -> None:
         self._sim = sim
-        choose = commentary_of(type(sim.scenario)).stories
-        self._choose: ChooseStory | None = choose if sim.record and sim.twins is None else None
+        declared = commentary_of(type(sim.scenario)).stories
+        self._stories: Stories | None = declared if sim.record and sim.twins is None else None
+        self._choose: Any = None
+        if callable(self._stories):
+            self._choose, self._stories = self._stories, Stories(())
+        self.change: Change | None = None
+        """The latest change to the faults."""
         self.latest: Story | None = None
-        """The story of the latest change to the faults, which may be over. None if that change had none."""
+        """The latest story of that change, which may be over. None if it has had none."""
         self.stops: list[ToldStop] = []
         """The latest stops of all stories, oldest first."""
         self.count = 0
@@ -55,6 +71,10 @@ class StoryLog:
         """Each class of story that the run has had."""
         self.next_time = NEVER
         """The time (µs) at which `update` must be called."""
+        self._place = 0  # of the latest story among the responses; only those before it are listened for
+        self._listens_until = 0  # µs
+        self._cued: dict[int, Story] = {}  # the stories that wait for their first stop, by their place
+        self._unnumbered = 0  # 1 if the latest story has no first stop, so that it counts from its first stage
         self._changes = 0  # to the faults, as of the latest look at them
         self._noticed = 0  # the time (µs) of that look
         self._active: frozenset[int] = frozenset()  # the numbers of the faults that were active then
@@ -63,7 +83,13 @@ class StoryLog:
     @property
     def has_stories(self) -> bool:
         """Whether a fault can start a story in this run."""
-        return self._choose is not None
+        return self._stories is not None
+
+    @property
+    def has_conclusion(self) -> bool:
+        """Whether the latest story says how the change turns out. Otherwise that is left to the verdict."""
+        story = self.latest
+        return story is not None and not (isinstance(story, Opening) and not story.plan)
 
     @property
     def interval(self) -> int:
@@ -76,7 +102,7 @@ class StoryLog:
         story, sim = self.latest, self._sim
         if story is None or not story.is_over:
             return story
-        is_recent = sim.now < self.stops[-1].time + screen_time(sim, ENDING_DISPLAY_TIME_S)
+        is_recent = sim.now < self.stops[-1].time + screen_time(sim, story.display_time_s)
         return story if is_recent or story.lasts(sim) else None
 
     @property
@@ -94,46 +120,72 @@ class StoryLog:
     def update(self) -> None:
         """Respond to the faults that have started or ended without a command, and test the next stage if it is due."""
         self.notice_faults()
-        if self.next_time <= self._sim.now and self.latest is not None:
+        if self.next_time <= self._sim.now:
             with self._ending_on_error():
-                self._continue(self.latest)
+                self._continue()
 
     def notice_faults(self) -> None:
-        """Let the scenario choose a story, if a fault has started or ended since the last call."""
+        """Begin a story if a fault has started or was repaired since the last call.
+
+        A fault that ends by itself, as a burst does, is part of the story that is being told.
+        """
         sim, spans = self._sim, self._sim.fault_log.spans
-        if self._choose is None or spans.changes == self._changes:
+        if self._stories is None or spans.changes == self._changes:
             return
         recent = spans.between(self._noticed, NEVER)
-        started = [span for span in recent if span.number > self._changes and not span.is_setup]
+        started = [span for span in recent if span.number > self._changes and span.effect and not span.is_setup]
         active = frozenset([span.number for span in spans.active()])
         ended = [span for span in recent if span.number in self._active - active]
         self._changes, self._noticed, self._active = spans.changes, sim.now, active
-        if started or ended:
+        has_reached_crash_point = any(span.effect is None for span in ended)
+        ended = [span for span in ended if span.effect]
+        is_repair = any(span.end and span.end.command for span in ended)
+        if started or is_repair:
+            is_asked_for = is_repair or has_reached_crash_point or any(span.start.command for span in started)
             with self._ending_on_error():
-                is_manual = sim.holds.holds_everything  # the user delivers each message, and no time passes
-                story = None if is_manual else self._choose(sim, Trigger(started, ended, self.latest))
-                if story is not self.latest:
-                    self._begin(story)
+                self._respond(self._stories, started, ended, is_asked_for=is_asked_for)
 
-    def _begin(self, story: Story | None) -> None:
+    def _respond(
+        self, stories: Stories, started: Sequence[FaultSpan], ended: Sequence[FaultSpan], *, is_asked_for: bool
+    ) -> None:
+        """Begin the first response that the state calls for, or else say what the user has changed."""
         sim = self._sim
-        self.latest, self.next_time = story, NEVER
-        if story is None:
+        if sim.holds.holds_everything:  # the user delivers each message, and no time passes
+            self._end()
             return
-        if type(story) not in self.begun:
-            self.begun.append(type(story))
-        notes = sim.trace.notes
-        self._serial = next((serial for serial, note in notes.newest() if note.index < sim.events), 0)
-        self._read_notes(story)
+        change = Change.of(sim, started, ended, self.latest, stories.role)
+        offered = enumerate(kind.at_change(sim, change) for kind in stories.responses)
+        place, story = next((one for one in offered if one[1] is not None), (len(stories.responses), None))
+        if self._choose:
+            story = self._choose(sim, change)
+        response_times = LISTENING_RESPONSE_TIMES // (2 if change.is_repair else 1)
+        self.change, self._place, self._cued = change, place, {}
+        self._listens_until = sim.now + response_times * stories.response_time(sim) if is_asked_for else 0
+        if story is not None and story is self.latest:
+            if story.is_over:
+                self._schedule(intervals=1)
+            return
+        if story is None and is_asked_for and _has_sentence(change):
+            story = Opening(sim, change, stories)
+        self._serial = next((serial for serial, note in sim.trace.notes.newest() if note.index < sim.events), 0)
+        self.latest, self._unnumbered = story, 0
+        if story is not None:
+            story.change = change._replace(previous=None)  # or each story would keep all earlier ones
+            self._read_notes()
+            self._tell(story, story.open(sim), sim.now)
         self._schedule(intervals=2)  # at least a whole one, so that the first stop has a moment of its own
-        self._tell(story, story.open(sim), sim.now)
 
-    def _continue(self, story: Story) -> None:
-        sim, stage = self._sim, self.next_stage
-        assert stage is not None
-        self._read_notes(story)
-        story.follow(sim)
+    def _continue(self) -> None:
+        self._read_notes()
+        story, stage = self.latest, self.next_stage
+        is_held_back = isinstance(story, Opening) and self._cued  # it would say that no response was needed
+        if not self._begin_cued_story() and story and stage and not is_held_back:
+            self._test_stage(story, stage)
         self._schedule(intervals=1)
+
+    def _test_stage(self, story: Story, stage: Stage) -> None:
+        sim = self._sim
+        story.follow(sim)
         stop, waited = stage.find(story, sim), sim.now + 1 - self.stops[-1].time
         if stop is not None:
             self._tell(story, stop, sim.now + 1)
@@ -141,28 +193,83 @@ class StoryLog:
             missed = f"{stage.missed.format_map(vars(story))} within {format_span(waited)}."
             self._tell(story, StoryStop(missed, tone="warn", is_ending=True), sim.now + 1, is_missed=True)
 
+    def _begin_cued_story(self) -> bool:
+        """Tell the first of the cued stories that has a stop. Return whether there is one."""
+        sim = self._sim
+        for place, story in sorted(self._cued.items()):
+            story.follow(sim)
+            if stop := story.stages()[0].find(story, sim):
+                follows_first_stop = self.latest is not None and self.stops[-1].is_opening and self.latest.stops == 1
+                self.latest, self._place, self._unnumbered = story, place, int(not follows_first_stop)
+                self._cued = {other: cued for other, cued in self._cued.items() if other < place}
+                self._tell(story, stop, sim.now + 1)
+                return True
+            if sim.now - story.start >= story.stage_timeout(sim):
+                del self._cued[place]
+        return False
+
+    def _awaited_responses(self) -> list[tuple[int, type[Story]]]:
+        """Return the responses whose cue would begin a story now, each after its place."""
+        if self._stories is None or self._sim.now >= self._listens_until:
+            return []
+        earlier = enumerate(self._stories.responses[: self._place])
+        return [(place, kind) for place, kind in earlier if kind.cues and place not in self._cued]
+
     def _schedule(self, intervals: int) -> None:
-        """Set the next test to 1 µs before the time of its stop.
+        """Set the next test to 1 µs before the time of its stop, if a stop can still come.
 
         A command at a stop's time then follows the test, whether a key gives it there or a replay does.
         """
+        if not (self._cued or (self.latest and not self.latest.is_over)):
+            if not self._awaited_responses():
+                self.next_time = NEVER
+                return
+            intervals = INTERVALS_BETWEEN_STORIES
         self.next_time = ((self._sim.now + 1) // self.interval + intervals) * self.interval - 1
 
-    def _read_notes(self, story: Story) -> None:
-        notes = self._sim.trace.notes
-        for note in notes.after_serial(self._serial, unless=lambda kind: kind not in story.hears):
-            heard = story.heard.setdefault(type(note.data), [])
-            if len(heard) < MAX_NOTES:
-                heard.append(note)
-        self._serial = notes.total
+    def _read_notes(self) -> None:
+        """Offer the new notes to the responses as cues, and give each story those that it hears."""
+        awaited, told = self._awaited_responses(), [self.latest] if self.latest and not self.latest.is_over else []
+        wanted = {note for _, kind in awaited for note in (*kind.cues, *kind.hears)}
+        wanted.update(*[story.hears for story in (*told, *self._cued.values())])
+        ring = self._sim.trace.notes
+        notes, self._serial = list(ring.after_serial(self._serial, unless=lambda kind: kind not in wanted)), ring.total
+        if not notes:
+            return
+        for place, kind in awaited:
+            self._offer_cues(place, kind, notes)
+        for story in (*told, *self._cued.values()):
+            for note in notes:
+                if type(note.data) in story.hears and note.index >= story.start_event:
+                    heard = story.heard.setdefault(type(note.data), [])
+                    if len(heard) < MAX_NOTES:
+                        heard.append(note)
+
+    def _offer_cues(self, place: int, kind: type[Story], notes: Sequence[Noted[Any]]) -> None:
+        assert self.change is not None
+        for note in notes:
+            if type(note.data) in kind.cues and (story := kind.at_cue(self._sim, self.change, note)):
+                story.change, story.stops = self.change._replace(previous=None), 1
+                story.start, story.start_event = note.time, note.index
+                self._cued[place] = story
+                return
 
     def _tell(self, story: Story, stop: StoryStop, time: int, *, is_missed: bool = False) -> None:
+        sim = self._sim
+        if type(story) not in self.begun:
+            self.begun.append(type(story))
+        if stop.tone == "good" and has_stopped_work(sim):
+            stop = stop._replace(tone="warn")
         story.stops += 1
-        total = story.stops if stop.is_ending else max(story.stops, 1 + len(story.stages()))
-        self.stops = [*self.stops, ToldStop(stop, time, self._sim.events, story.stops, total, is_missed)][-MAX_STOPS:]
+        last = story.stops if stop.is_ending else max(story.stops, 1 + len(story.stages()))
+        story.is_over = story.stops == last
+        total = 0 if isinstance(story, Opening) and not story.is_over else last - self._unnumbered
+        told = ToldStop(stop, time, sim.events, story.stops - self._unnumbered, total, is_missed, story.stops == 1)
+        self.stops = [*self.stops, told][-MAX_KEPT_STOPS:]
         self.count += 1
-        if story.stops == total:
-            story.is_over, self.next_time = True, NEVER
+
+    def _end(self) -> None:
+        self.latest, self._cued, self._listens_until, self.next_time = None, {}, 0, NEVER
 
     @contextmanager
     def _ending_on_error(self) -> Iterator[None]:
@@ -171,12 +278,19 @@ class StoryLog:
             yield
         except SCENARIO_ERRORS as error:
             self._sim.sample_error = self._sim.sample_error or error
-            self.latest, self.next_time = None, NEVER
+            self._end()
 
     def state(self) -> dict[str, Any]:
         """Return the log for a checkpoint."""
-        return {name: value for name, value in vars(self).items() if name not in ("_sim", "_choose")}
+        return {name: value for name, value in vars(self).items() if name not in ("_sim", "_stories", "_choose")}
 
     def load(self, state: dict[str, Any]) -> None:
         """Restore the log from a checkpoint."""
         vars(self).update(state)
+
+
+def _has_sentence(change: Change) -> bool:
+    """Return whether the record says enough about `change`. Otherwise the answer to its command says more."""
+    return change.effect is not Effect.COMMAND and not any(
+        span.is_brief and span.agent is None for span in change.started
+    )

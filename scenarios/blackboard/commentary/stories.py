@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.stories.change import Change as FaultChange
 from scenarios.blackboard.checks.faults import Wrong
 from scenarios.blackboard.protocol import notes
 from scenarios.blackboard.protocol.entries import Claim, Entry, with_dependents
@@ -15,13 +16,12 @@ from scenarios.blackboard.protocol.sudoku.backtracking import resolve_contradict
 from scenarios.blackboard.protocol.sudoku.grid import Grid, grid_of
 from scenarios.blackboard.queries.cluster import board_of
 from scenarios.blackboard.queries.run import BlackboardRun
-from scenarios.common.planned_story import PlannedStory, violation_stop
 from scenarios.common.sole_fault import sole_fault
 
 MIN_CONSEQUENCES = 5  # of the guess for which `N` waits
 
 
-def choose(sim: BlackboardRun, trigger: Trigger) -> Story | None:
+def choose(sim: BlackboardRun, trigger: FaultChange) -> Story | None:
     """Return the story of a guesser that falsifies its guesses, if the run has a checker and no other fault."""
     fault = sole_fault(sim, trigger, FaultKind.BYZANTINE)
     if fault is None or fault.value != Wrong().name or not sim.alive(Checker):
@@ -53,7 +53,7 @@ def _steps_to_contradiction(entries: list[Entry]) -> int | None:
     return len(deduced)
 
 
-class WrongGuess(PlannedStory):
+class WrongGuess(Story):
     """Follows the first `entry` of a guesser that deductions can refute, and the `dependents` that rest on it."""
 
     hears = (notes.Guessed,)

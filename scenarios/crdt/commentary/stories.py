@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, fitting_text, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import fitting_text, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.crdt.queries.cluster import replica_of, replicas_of
 from scenarios.crdt.queries.conflicts import Update
 from scenarios.crdt.queries.history import history_of
@@ -16,7 +16,7 @@ MAX_ELEMENT_LENGTH = 10  # in a sentence
 CONFLICT_TIMEOUT_FACTOR = 3  # times the usual one, because a conflict needs a coincidence
 
 
-def choose(sim: CrdtRun, trigger: Trigger) -> Story | None:
+def choose(sim: CrdtRun, trigger: Change) -> Story | None:
     """Return a story if the only fault cuts off one replica of an observed-remove set, or if that has just ended."""
     active, previous = sim.fault_log.spans.active(), trigger.previous
     if isinstance(previous, Divergence) and not active and not trigger.started:

@@ -8,8 +8,7 @@ from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.panes import Headline
-from engine.declarations.stories import screen_time
-from engine.runtime.stories.log import ENDING_DISPLAY_TIME_S
+from engine.declarations.stories import ENDING_DISPLAY_TIME_S, screen_time
 from engine.simulation import Simulation
 from scenarios.delegation.queries import progress
 from scenarios.delegation.queries.outages import Reading, latest_outage

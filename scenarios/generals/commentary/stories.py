@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.plural import list_names, plural
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.protocol.messages import Order
 from scenarios.generals.protocol.notes import Decides, Verdict
@@ -18,7 +18,7 @@ from scenarios.generals.queries.run import GeneralsRun
 MIN_TESTS_PER_ROUND = 4  # with shorter rounds, the next order could replace the one that the story follows
 
 
-def choose(sim: GeneralsRun, trigger: Trigger) -> Story | None:
+def choose(sim: GeneralsRun, trigger: Change) -> Story | None:
     """Return the story if the only fault is a commander that splits its orders, and oral messages tolerate it."""
     params, started = sim.params, trigger.started_of(FaultKind.BYZANTINE)
     if [(span.target, span.value) for span in started] != [(COMMANDER, "split")]:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
-from scenarios.common.planned_story import fitting_brief, violation_stop
+from engine.declarations.stories import Story, StoryStop, fitting_brief, stage, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.common.sole_fault import sole_crash
 from scenarios.hierarchy.protocol import notes
 from scenarios.hierarchy.protocol.layout import ROOT
@@ -16,7 +16,7 @@ from scenarios.hierarchy.protocol.worker import Worker
 from scenarios.hierarchy.queries.run import HierarchyRun
 
 
-def choose(sim: HierarchyRun, trigger: Trigger) -> Story | None:
+def choose(sim: HierarchyRun, trigger: Change) -> Story | None:
     """Return the story of a lead's crash, if no other fault is active and its whole team is at work on the job."""
     lead = sole_crash(sim, trigger)
     if not isinstance(lead, Lead) or not _is_at_work(sim, lead):

@@ -4,10 +4,11 @@ from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import CauseHeadline
 from engine.protocols.embedding import GuestTimer
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
-from engine.views.headline import BROKEN, CauseHeadline
+from engine.views.headline import BROKEN
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from scenarios.common.silence import is_silent
 from scenarios.hybrid.protocol.committee import CommitteeNode

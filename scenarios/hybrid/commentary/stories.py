@@ -5,10 +5,10 @@ from __future__ import annotations
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import list_names, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.stories.change import Change
 from engine.simulation import Simulation
-from scenarios.common.planned_story import PlannedStory, violation_stop
 from scenarios.hybrid.protocol import notes
 from scenarios.hybrid.protocol.casper import is_supermajority
 from scenarios.hybrid.protocol.gadget import GadgetNode
@@ -18,7 +18,7 @@ STALLED_EPOCHS = 2  # by which the chain grows after the first checkpoint withou
 TIMEOUT_EPOCHS = 20
 
 
-def choose(sim: Simulation, trigger: Trigger) -> Story | None:
+def choose(sim: Simulation, trigger: Change) -> Story | None:
     """Return a story if the only faults are silent validators that stall finality, or if those have all ended."""
     stakes, active = sim.params.stakes, sim.fault_log.spans.active()
     if not stakes or not stakes.keys() <= set(sim.present()):
@@ -38,7 +38,7 @@ def is_finality_current(sim: Simulation) -> bool:
     return all(node.final.height and node.epoch_of(node.justified) == epoch for node in nodes(sim))
 
 
-class FinalityStory(PlannedStory):
+class FinalityStory(Story):
     """Follows the last finalized block. The block tree draws a line after it."""
 
     def stage_timeout(self, sim: Simulation) -> int:

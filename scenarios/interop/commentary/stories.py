@@ -7,10 +7,10 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.common.sole_fault import sole_fault
 from scenarios.interop.protocol import notes
 from scenarios.interop.protocol.a2a_server import ActiveTask
@@ -21,7 +21,7 @@ from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.queries.run import InteropRun
 
 
-def choose(sim: InteropRun, trigger: Trigger) -> Story | None:
+def choose(sim: InteropRun, trigger: Change) -> Story | None:
     """Return the story of loss on the links from the tool server, if calls have keys and no other fault is active."""
     params, loss = sim.params, sole_fault(sim, trigger, FaultKind.LOSS)
     if loss is None or not params.deduplicate or params.timeout <= params.longest_call:

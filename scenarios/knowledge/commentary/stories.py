@@ -5,9 +5,9 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.knowledge.protocol.facts import CAN, NEEDS, Fact, fact_text
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.protocol.questions import impact
@@ -17,7 +17,7 @@ from scenarios.knowledge.queries.run import KnowledgeRun
 MISSED_STATEMENTS = 3  # so that the outage lasts long enough for the graphs to differ visibly
 
 
-def choose(sim: KnowledgeRun, trigger: Trigger) -> Story | None:
+def choose(sim: KnowledgeRun, trigger: Change) -> Story | None:
     """Return a story if the only fault is the crash of a task's only provider, or if that has just ended."""
     active, previous = sim.fault_log.spans.active(), trigger.previous
     if isinstance(previous, LostProvider) and not active and not trigger.started:
@@ -44,7 +44,7 @@ def _count_missed(sim: KnowledgeRun, agent: int) -> int:
     return max([len(peer.replica.newer_than(versions)) for peer, _ in groups(sim)], default=0)
 
 
-class LostProvider(PlannedStory):
+class LostProvider(Story):
     """Follows the task that only the crashed agent can do, and what depends on that task."""
 
     usual_plan = ("dependents", "missed_statements")

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from engine.base.duration import format_moment, format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Story, StoryStop, Trigger, screen_time, stage
+from engine.declarations.stories import Story, StoryStop, screen_time, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.common.sole_fault import sole_fault
 from scenarios.market.protocol import notes
 from scenarios.market.protocol.book import RestingOrder
@@ -19,7 +19,7 @@ OUTAGE_SHOWN_S = 2  # on the screen
 BUSY_BOOK_ORDERS = 2  # on each side
 
 
-def choose(sim: MarketRun, trigger: Trigger) -> Story | None:
+def choose(sim: MarketRun, trigger: Change) -> Story | None:
     """Return the story of the market maker's crash in an open period, or of its restart, if it is the only fault."""
     if not (sim.params.is_trading and sim.params.rate):
         return None

@@ -5,9 +5,9 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, fitting_text, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import PlannedStory, fitting_text, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.peer import suspicion_timeout
@@ -18,7 +18,7 @@ from scenarios.membership.queries.run import MembershipRun
 EXTRA_PERIODS = 10  # besides the timeout, for a probe or for gossip
 
 
-def choose(sim: MembershipRun, trigger: Trigger) -> Story | None:
+def choose(sim: MembershipRun, trigger: Change) -> Story | None:
     """Return a story if the only fault is the crash of a member that seemed alive, or if that has just ended."""
     active, previous, params = sim.fault_log.spans.active(), trigger.previous, sim.params
     if isinstance(previous, Detection) and not active and not trigger.started:
@@ -66,7 +66,7 @@ def _with_other_suspects(sim: MembershipRun, text: str) -> str:
     )
 
 
-class Detection(PlannedStory):
+class Detection(Story):
     """Follows a crashed member from the first unanswered ping until it is dead in every view."""
 
     hears = (notes.Suspected, notes.DeclaredDead)

@@ -6,10 +6,10 @@ from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_moment, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.runtime.events import KIND, SENT, SOURCE, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import PlannedStory, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.common.sole_fault import sole_fault
 from scenarios.messaging.protocol import notes
 from scenarios.messaging.queries import counters
@@ -20,7 +20,7 @@ from scenarios.messaging.queries.traffic import Hop, Traffic
 MIN_TIMEOUT_LATENCIES = 3  # with a shorter timeout, a sender may retry before its ack is due
 
 
-def choose(sim: MessagingRun, trigger: Trigger) -> Story | None:
+def choose(sim: MessagingRun, trigger: Change) -> Story | None:
     """Return the story of message loss on all links, if direct messages are retried and no other fault is active."""
     params, loss = sim.params, sole_fault(sim, trigger, FaultKind.LOSS)
     is_plain = params.pattern == "direct" and params.batch == 1 and not (params.steps or params.pool or params.ttl)
@@ -30,7 +30,7 @@ def choose(sim: MessagingRun, trigger: Trigger) -> Story | None:
     return None
 
 
-class LostAck(PlannedStory):
+class LostAck(Story):
     """Follows the first message, on the link `hop`, whose ack is lost and whose first retry gets through."""
 
     hears = (notes.Duplicate,)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
-from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.common.sole_fault import sole_crash
 from scenarios.negotiation.protocol import notes
 from scenarios.negotiation.protocol.amounts import format_amounts
@@ -17,7 +17,7 @@ from scenarios.negotiation.queries.run import NegotiationRun
 MAX_NAME_LENGTH = 12  # of a resource, or of a job from a file
 
 
-def choose(sim: NegotiationRun, trigger: Trigger) -> Story | None:
+def choose(sim: NegotiationRun, trigger: Change) -> Story | None:
     """Return the story of a holder's crash, if no other fault is active and a job waits for that holder alone."""
     holder = sole_crash(sim, trigger)
     owner = _blocked_owner(sim, holder) if isinstance(holder, Process) else None

@@ -5,10 +5,10 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.acceptor import Acceptor
 from scenarios.paxos.protocol.messages import Accept, Accepted
@@ -16,7 +16,7 @@ from scenarios.paxos.protocol.proposer import PREPARING, Proposer
 from scenarios.paxos.queries.run import PaxosRun
 
 
-def choose(sim: PaxosRun, trigger: Trigger) -> Story | None:
+def choose(sim: PaxosRun, trigger: Change) -> Story | None:
     """Return a story if the only fault is the crash of a proposer that has a value, or if that has just ended."""
     active, previous = sim.fault_log.spans.active(), trigger.previous
     if isinstance(previous, MissedChoice) and not active and not trigger.started:

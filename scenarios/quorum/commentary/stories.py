@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, Kind
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.quorum.protocol import notes
 from scenarios.quorum.protocol.client import Client
 from scenarios.quorum.protocol.messages import Read, Write
@@ -30,7 +30,7 @@ def has_keys(sim: QuorumRun, node: int) -> bool:
     return any(node in ring.replicas(key) for key in known_keys(sim))
 
 
-def choose(sim: QuorumRun, trigger: Trigger) -> Story | None:
+def choose(sim: QuorumRun, trigger: Change) -> Story | None:
     """Return a story if the only fault is the crash of a replica, or if that has just ended and left it stale."""
     active, previous, params = sim.fault_log.spans.active(), trigger.previous, sim.params
     if isinstance(previous, MissedWrite) and not active and not trigger.started:

@@ -7,7 +7,7 @@ from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.raft.commentary.stories.elections import LeaderCrash, LeaderCutOff
+from scenarios.raft.commentary.stories.elections import LeaderCutOff, LeaderStops
 from scenarios.raft.commentary.stories.followers import Rejoin
 from scenarios.raft.commentary.stories.outages import SlowNetwork
 from scenarios.raft.protocol.rules import QUORUM, spare_servers
@@ -47,7 +47,7 @@ def faults_to_try(sim: RaftRun) -> Iterator[FaultToTry]:
         command="crash leader",
         effect="A follower times out, and wins the next election.",
         causes="leader_changes > {start.leader_changes}",
-        story=LeaderCrash,
+        story=LeaderStops,
     )
     heal = StoryStep(
         title="Heal",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.base.commands.values import Constant, Uniform
+from engine.base.commands.values import MILLION, Constant, Uniform
 from engine.base.viewdata.main_view import Countdown
 from engine.runtime.topology.latency import FileLatency
 from engine.views.memoize import memoize
@@ -12,8 +12,6 @@ from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.params import timeout_advice
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.run import RaftRun
-
-TOTAL_LOSS = 1_000_000  # A link's loss is in millionths.
 
 
 def servers(sim: RaftRun) -> list[Server]:
@@ -67,24 +65,19 @@ def reachable_members(sim: RaftRun, leader: Server) -> list[Server]:
     members = set(leader.members.servers)
     running = [server for server in servers(sim) if server.id in members and sim.lifecycle.is_up(server.id)]
     network = sim.network
-    if not network.cuts and not network.links and network.default_link.loss != TOTAL_LOSS:
+    if not network.cuts and not network.links and network.default_link.loss != MILLION:
         return running
     return [
         server
         for server in running
-        if server is leader or (_is_open(sim, leader.id, server.id) and _is_open(sim, server.id, leader.id))
+        if server is leader or (sim.network.is_open(leader.id, server.id) and sim.network.is_open(server.id, leader.id))
     ]
 
 
 def reached_members(sim: RaftRun, leader: Server) -> set[int]:
     """Return the ids of the running members that messages from `leader` can reach, including the leader."""
     running = filter(sim.lifecycle.is_up, leader.members.servers)
-    return {member for member in running if member == leader.id or _is_open(sim, leader.id, member)}
-
-
-def _is_open(sim: RaftRun, source: int, target: int) -> bool:
-    """Return whether any message from `source` can reach `target`."""
-    return not sim.network.blocks(source, target) and sim.network.link_settings(source, target).loss != TOTAL_LOSS
+    return {member for member in running if member == leader.id or sim.network.is_open(leader.id, member)}
 
 
 def supporters(sim: RaftRun, leader: Server) -> set[int]:

@@ -8,9 +8,10 @@ from functools import partial
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import CauseHeadline
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Reason
-from engine.views.headline import ATTACK, CauseHeadline
+from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts, timer_countdown
 from scenarios.common.silence import describe_isolation
 from scenarios.scaling.commentary.why import attacks, load, obstacles, status

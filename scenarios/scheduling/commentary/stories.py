@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.common import busy_time
-from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_crash
 from scenarios.scheduling.protocol import notes
 from scenarios.scheduling.protocol.records import TaskRecord
@@ -18,7 +18,7 @@ from scenarios.scheduling.queries.run import SchedulingRun
 MAX_NAME_LENGTH = 10  # of a task from a file
 
 
-def choose(sim: SchedulingRun, trigger: Trigger) -> Story | None:
+def choose(sim: SchedulingRun, trigger: Change) -> Story | None:
     """Return the story of a busy worker's crash, if no other fault is active and another worker can run its task."""
     worker, scheduler = sole_crash(sim, trigger), scheduler_of(sim)
     if not isinstance(worker, Worker) or worker.task is None or not (runs := recent_runs(sim)):

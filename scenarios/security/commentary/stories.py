@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, fitting_brief, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import fitting_brief, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.security.checks.adversary import adversary_of
 from scenarios.security.protocol import notes
 from scenarios.security.protocol.worker import Worker
@@ -14,7 +14,7 @@ from scenarios.security.queries.evidence import Case, evidence_of
 from scenarios.security.queries.run import SecurityRun
 
 
-def choose(sim: SecurityRun, trigger: Trigger) -> Story | None:
+def choose(sim: SecurityRun, trigger: Change) -> Story | None:
     """Return a story if the only fault is an impersonation, or if the adversary returns from that to its replays."""
     active, adversary, params = sim.fault_log.spans.active(), adversary_of(sim), sim.params
     if not params.signatures or adversary.stolen_serial is not None:

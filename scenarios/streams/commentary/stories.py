@@ -5,10 +5,10 @@ from __future__ import annotations
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.stories.change import Change
 from scenarios.common.agent_names import names_of
-from scenarios.common.planned_story import violation_stop
 from scenarios.common.sole_fault import sole_fault
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.consumer import Consumer
@@ -16,7 +16,7 @@ from scenarios.streams.queries import cluster
 from scenarios.streams.queries.run import StreamsRun
 
 
-def choose(sim: StreamsRun, trigger: Trigger) -> Story | None:
+def choose(sim: StreamsRun, trigger: Change) -> Story | None:
     """Return the story of the crash of a consumer that has partitions, if no other fault is active."""
     crash, group = sole_fault(sim, trigger, FaultKind.CRASH), cluster.coordinator(sim).group
     member = group.members.get(crash.target) if crash else None

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.planned_story import violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.voting.protocol import notes
 from scenarios.voting.protocol.roles import CHAIR, Voter
 from scenarios.voting.queries import VotingRun, chair_of
 
 
-def choose(sim: VotingRun, trigger: Trigger) -> Story | None:
+def choose(sim: VotingRun, trigger: Change) -> Story | None:
     """Return the story if the only faults are crashed voters, and the others are too few for a quorum."""
     poll, active = chair_of(sim).poll, sim.fault_log.spans.active()
     if not trigger.started or any(span.kind is not FaultKind.CRASH or span.target == CHAIR for span in active):

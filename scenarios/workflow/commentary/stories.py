@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Story, StoryStop, Trigger, stage
-from scenarios.common.planned_story import fitting_brief, fitting_text, violation_stop
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
+from engine.runtime.stories.change import Change
 from scenarios.common.sole_fault import sole_crash
 from scenarios.workflow.protocol import notes
 from scenarios.workflow.protocol.asl.execution import Execution, TaskRequest
@@ -18,7 +18,7 @@ MAX_NAME_LENGTH = 18  # of a state in a user's definition
 MAX_NAMED_STEPS = 2
 
 
-def choose(sim: WorkflowRun, trigger: Trigger) -> Story | None:
+def choose(sim: WorkflowRun, trigger: Change) -> Story | None:
     """Return the story of a worker's crash, if no other fault is active and its step has just had its effect."""
     worker = sole_crash(sim, trigger)
     task = _unreported_task(sim, worker) if isinstance(worker, Worker) else None

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from engine.base.duration import NEVER, brief_duration
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.notes import ENGINE_NOTE_KINDS
+from engine.runtime.behaviours import behaviour_summary
 from engine.runtime.events import CAUSE, SENT, SOURCE, TARGET, TIME
 from engine.runtime.observers.fault_kinds import (
     AGENT_KINDS,
@@ -26,7 +27,6 @@ from engine.tools.explanation.shared.fault_names import describe_period
 from engine.tools.explanation.shared.faults import RecordedFault, faults_by_start
 from engine.tools.explanation.shared.message_fates import SentMessage, sent_messages
 from engine.tools.explanation.shared.trace_queries import first_traced_event, line_of, named_agents
-from engine.views.behaviours import behaviour_summary
 from engine.views.events import is_silent
 
 MAX_PEERS = 3  # that a count names

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from engine.declarations.stories import Story, Trigger
+from engine.declarations.stories import Story
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
+from engine.runtime.stories.change import Change
 from scenarios.auction.checks.faults import FAKES_WORK
 from scenarios.auction.commentary.stories.cheat import Cheat, CheatStops
 from scenarios.auction.commentary.stories.contractors import ContractorRestart, IdleCrash, WinnerCrash, WinnerRestart
@@ -20,7 +21,7 @@ _TOLD_KINDS = (*DOWN_KINDS, FaultKind.BYZANTINE)
 _UNTOLD_CAUSES = (FaultKind.PARTITION, FaultKind.FREEZE)  # of a failover, which a story would attribute to a crash
 
 
-def choose(sim: AuctionRun, trigger: Trigger) -> Story | None:
+def choose(sim: AuctionRun, trigger: Change) -> Story | None:
     """Return the story of a crash, of a defaulter, or of the repair of either. Any other fault ends the story."""
     changes = trigger.started or trigger.ended
     if sim.params.is_sale or sim.params.is_peer_trading or sim.lifecycle.left:

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from engine.base.commands.values import MILLION
-from engine.declarations.stories import Story, Trigger
+from engine.declarations.stories import Story
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.stories.change import Change
 from scenarios.gossip.checks.faults import Falsifier, holders_of_false_text
 from scenarios.gossip.commentary.stories.faults import Crash, Loss, Partition
 from scenarios.gossip.commentary.stories.lies import Lie, LieEnded
@@ -21,7 +22,7 @@ from scenarios.gossip.queries.tally import Tracked, tally_of
 MAX_AGENTS = 100  # a stage reads every agent
 
 
-def choose(sim: GossipRun, trigger: Trigger) -> Story | None:
+def choose(sim: GossipRun, trigger: Change) -> Story | None:
     """Return the story of the change. The stories describe anti-entropy in a mesh, under the faults that they know."""
     params = sim.params
     if (params.protocol, params.topology) != ("anti-entropy", "mesh") or len(sim.agents) > MAX_AGENTS:
@@ -46,7 +47,7 @@ def _is_known(span: FaultSpan) -> bool:
     return span.kind is FaultKind.CRASH
 
 
-def _choose_for_fault(sim: GossipRun, trigger: Trigger) -> Story | None:
+def _choose_for_fault(sim: GossipRun, trigger: Change) -> Story | None:
     if attackers := trigger.started_of(FaultKind.BYZANTINE):
         return Lie(sim, [span.target for span in attackers])
     kind: type[Partition | Crash | Loss]
@@ -59,7 +60,7 @@ def _choose_for_fault(sim: GossipRun, trigger: Trigger) -> Story | None:
     return kind(sim, update, awaits_update=update is None)
 
 
-def _choose_for_repair(sim: GossipRun, trigger: Trigger) -> Story | None:
+def _choose_for_repair(sim: GossipRun, trigger: Change) -> Story | None:
     live = live_ids(sim)
     if attackers := [span.target for span in trigger.ended_of(FaultKind.BYZANTINE) if span.target in live]:
         return _choose_after_lies(sim, attackers)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.declarations.stories import Story, StoryStop, Trigger
+from engine.declarations.stories import Story, StoryStop
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.stories.change import Change
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.commentary.stories.lie import Lie
@@ -21,7 +22,7 @@ REPLICA_FAULTS = (*DOWN_KINDS, FaultKind.FREEZE, FaultKind.DEPARTURE, FaultKind.
 REPAIR_VERBS = {FaultKind.FREEZE: "thawed", FaultKind.BYZANTINE: "turned honest"}
 
 
-def choose(sim: PbftRun, trigger: Trigger) -> Story | None:
+def choose(sim: PbftRun, trigger: Change) -> Story | None:
     """Return the story of a change to the faults. A missing quorum comes first, then a new fault, then a repair.
 
     A fault of a link or a client has no story. Neither has any attack but silence and a single lying primary.

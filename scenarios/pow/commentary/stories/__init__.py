@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from engine.declarations.stories import Story, Trigger
+from engine.declarations.stories import Story
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.stories.change import Change
 from scenarios.pow.checks.faults import DoubleSpender
 from scenarios.pow.commentary.stories.double_spend import DoubleSpend
 from scenarios.pow.commentary.stories.hash_power import HashPower
@@ -13,7 +14,7 @@ from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
 
 
-def choose(sim: PowRun, trigger: Trigger) -> Story | None:
+def choose(sim: PowRun, trigger: Change) -> Story | None:
     """Return the story of the faults that have changed. A partition outranks an attack, which outranks the others."""
     if not cluster.hash_power_shares(sim) or any(node.eclipsed_by for node in cluster.miners(sim)):
         return None
@@ -34,14 +35,14 @@ def _attackers(sim: PowRun) -> set[int]:
     return {span.target for span in sim.fault_log.spans.active(FaultKind.BYZANTINE)}
 
 
-def _leaves_attack(sim: PowRun, trigger: Trigger, attack: DoubleSpend) -> bool:
+def _leaves_attack(sim: PowRun, trigger: Change, attack: DoubleSpend) -> bool:
     """Return whether the story of `attack` continues. An attacker turns honest by itself when its one attempt ends."""
     if attack.is_over:
         return not trigger.started and trigger.ended == trigger.ended_of(FaultKind.BYZANTINE)
     return attack.can_continue(sim) and not trigger.started_of(FaultKind.BYZANTINE)
 
 
-def _during_partition(sim: PowRun, trigger: Trigger) -> Story | None:
+def _during_partition(sim: PowRun, trigger: Change) -> Story | None:
     """Return the story of a partition into two sides, each of which has running miners, and only honest ones."""
     sides, previous = sides_of(sim, sim.network.cuts), trigger.previous
     if sides is None or _attackers(sim):
@@ -51,7 +52,7 @@ def _during_partition(sim: PowRun, trigger: Trigger) -> Story | None:
     return previous if isinstance(previous, Partition) and previous.sides == sides else None
 
 
-def _among_honest_miners(sim: PowRun, trigger: Trigger) -> Story | None:
+def _among_honest_miners(sim: PowRun, trigger: Change) -> Story | None:
     """Return the story of a change in a network that has no partition and no attacker."""
     previous, spans = trigger.previous, sim.fault_log.spans
     if healed := trigger.ended_of(FaultKind.PARTITION):

@@ -5,9 +5,10 @@ from __future__ import annotations
 from typing import ClassVar
 
 from engine.base.duration import format_span
-from engine.declarations.stories import StoryStop, stage
+from engine.declarations.stories import StoryStop, fitting_brief, stage
+from engine.runtime.stories.change import Change
 from engine.runtime.trace.trace import Noted
-from scenarios.common.planned_story import fitting_brief
+from scenarios.common.silence import absence_of
 from scenarios.raft.commentary.stories.subject import (
     RaftStory,
     awaits_acks,
@@ -30,18 +31,22 @@ STALE_REQUEST_TIMEOUTS = 3  # election timeouts for which a story waits for a cl
 
 
 class Election(RaftStory):
-    """A timer runs out, a majority votes, and the new leader commits. `cause` is the clause that opens the story."""
+    """A timer runs out, a majority votes, and the new leader commits."""
 
+    cues = (notes.Stands,)
     hears = (notes.Stands, notes.Elected, notes.Committed)
     usual_plan: ClassVar[tuple[str, ...]] = ("timeout", "vote", "commit", "outcome")
 
-    def __init__(self, sim: RaftRun, cause: str) -> None:
+    def __init__(self, sim: RaftRun) -> None:
         super().__init__(sim)
-        self.cause = cause
         self.timers: dict[int, tuple[int, int]] = {}  # by server: the duration and the end of its election timeout
         self.term = 0  # of the latest stop
         self.first_commit: Noted[notes.Committed] | None = None  # by a leader that was elected since the start
         self._read_timers(sim)
+
+    @classmethod
+    def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
+        return cls(sim) if _needs_election(sim) else None
 
     def follow(self, sim: RaftRun) -> None:
         terms = {elected.data.term for elected in self.notes(notes.Elected)}
@@ -56,11 +61,11 @@ class Election(RaftStory):
 
     def open(self, sim: RaftRun) -> StoryStop:
         server = next(server for server in cluster.servers(sim) if could_win(sim, server))
-        reach = describe_reach(sim, server)
+        cause, reach = self.change.cause, describe_reach(sim, server)
         return StoryStop(
-            f"{self.cause}. No leader can commit, but {reach} can reach each other, and an election needs "
+            f"{cause}. No leader can commit, but {reach} can reach each other, and an election needs "
             f"{server.members.quorum_size:,} votes.",
-            fitting_brief(f"{self.cause}. {reach} can elect a leader.", f"{reach} can elect a leader."),
+            fitting_brief(f"{cause}. {reach} can elect a leader.", f"{reach} can elect a leader."),
         )
 
     @stage("Wait for a timeout", "No server started an election")
@@ -131,37 +136,56 @@ class Election(RaftStory):
         )
 
 
-class LeaderCrash(Election):
-    """The followers replace a leader that has crashed."""
+class LeaderStops(Election):
+    """The followers replace a leader that no longer runs."""
+
+    cues = ()
 
     def __init__(self, sim: RaftRun, leader: Server) -> None:
-        super().__init__(sim, f"{leader.name}, the leader of term {leader.term:,}, crashed")
+        super().__init__(sim)
         self.server = leader.id
 
+    @classmethod
+    def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
+        leader = _lost_leader(sim, change)
+        return cls(sim, leader) if leader and not sim.lifecycle.is_up(leader.id) else None
+
     def open(self, sim: RaftRun) -> StoryStop:
+        leader, absence = server_of(sim, self.server), absence_of(sim, self.server, self.server)
         return StoryStop(
-            f"{self.cause}. Its heartbeats no longer reset the followers' election timers, and nothing can be "
-            "committed without a leader.",
-            f"The leader {sim.names[self.server]} crashed. No heartbeat resets the election timers now.",
+            f"{leader.name}, the leader of term {leader.term:,}, {absence}. Its heartbeats no longer reset the "
+            "followers' election timers, and nothing can be committed without a leader.",
+            f"The leader {leader.name} {absence}. No heartbeat resets the election timers.",
+            names_harm=True,
         )
 
 
 class LeaderCutOff(Election):
     """The majority replaces a leader that still runs, and whose new entries stay uncommitted."""
 
+    cues = ()
     usual_plan = ("timeout", "vote", "commit", "old_leader", "outcome")
 
     def __init__(self, sim: RaftRun, leader: Server) -> None:
-        super().__init__(sim, f"The leader {leader.name} is cut off")
+        super().__init__(sim)
         self.server = self.old = leader.id
+
+    @classmethod
+    def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
+        leader = _lost_leader(sim, change)
+        return cls(sim, leader) if leader and sim.lifecycle.is_up(leader.id) and not could_win(sim, leader) else None
 
     def open(self, sim: RaftRun) -> StoryStop:
         leader = server_of(sim, self.old)
-        reach, needed = describe_reach(sim, leader), leader.members.quorum_size
+        cause, reach, needed = (
+            f"The leader {leader.name} is cut off",
+            describe_reach(sim, leader),
+            leader.members.quorum_size,
+        )
         return StoryStop(
-            f"{self.cause}: its side has {reach}, and a commit needs {needed:,}. On the other side, no heartbeat "
+            f"{cause}: its side has {reach}, and a commit needs {needed:,}. On the other side, no heartbeat "
             "resets the election timers.",
-            f"{self.cause} with {reach}. A commit needs {needed:,}.",
+            f"{cause} with {reach}. A commit needs {needed:,}.",
         )
 
     @stage("Look at the old leader", "The old leader did not respond")
@@ -188,3 +212,34 @@ class LeaderCutOff(Election):
         self.mark_entry(index, f"{old.name} cannot commit it")
         failure = f"cannot commit entry {index:,}: {describe_ack_limit(sim, old, index)}."
         return StoryStop(f"{unaware} It {failure}", f"{old.name} {failure}")
+
+
+def _needs_election(sim: RaftRun) -> bool:
+    """Return whether no leader can commit, and a majority that can elect one will time out."""
+    leader = cluster.current_leader(sim)
+    if not any(could_win(sim, server) for server in cluster.servers(sim)):
+        return False
+    if leader is None or not sim.lifecycle.is_up(leader.id):
+        return True
+    reached = cluster.reached_members(sim, leader)  # its heartbeats keep these from timing out
+    running = [server for server in cluster.servers(sim) if sim.lifecycle.is_up(server.id)]
+    unled = {one.id for one in running if one.id not in reached or one.term > leader.term}
+    return not cluster.can_commit(sim, leader) and leader.members.is_quorum(unled)
+
+
+def _lost_leader(sim: RaftRun, change: Change) -> Server | None:
+    """Return the latest leader, if `change` has separated it from a server, so that it must be replaced."""
+    elected = [(term, winner) for term, (winner,) in leaders_by_term(sim).items() if winner >= 0]
+    if not elected or not _needs_election(sim):
+        return None
+    term, winner = max(elected)
+    leader = server_of(sim, winner)
+    is_lost = any(change.separates(winner, other) for other in leader.members.voters)
+    return (
+        leader
+        if is_lost
+        and leader.term == term
+        and leader.raft_state == "leader"
+        and (winner in change.agents or sim.lifecycle.is_up(winner))
+        else None
+    )

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.duration import format_span
-from engine.base.plural import abbreviate_list, plural
-from engine.declarations.stories import StoryStop, stage
+from engine.base.plural import plural
+from engine.declarations.stories import StoryStop, fitting_brief, stage
 from engine.runtime.events import SOURCE
-from scenarios.common.planned_story import fitting_brief
+from engine.runtime.stories.change import Change
+from scenarios.common.silence import describe_absence
 from scenarios.raft.commentary.stories.subject import RaftStory, count_copies, describe_reach, server_of
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.rules import QUORUM
@@ -27,8 +28,15 @@ class FollowerLoss(RaftStory):
         super().__init__(sim)
         self.leader, self.server, self.name = leader.id, lost[0].id, lost[0].name
         self.last = leader.log.last
-        verb = "crashed" if not sim.lifecycle.is_alive(self.server) else f"{'is' if len(lost) == 1 else 'are'} cut off"
-        self.cause = f"{abbreviate_list([server.name for server in lost], 2)} {verb}"
+        self.cause = describe_absence(sim, [server.id for server in lost], leader.id)
+
+    @classmethod
+    def at_change(cls, sim: RaftRun, change: Change) -> FollowerLoss | None:
+        leader = cluster.current_leader(sim)
+        if leader is None or not cluster.can_commit(sim, leader):
+            return None
+        lost = [server_of(sim, voter) for voter in leader.members.voters if change.separates(leader.id, voter)]
+        return cls(sim, leader, lost) if lost else None
 
     def open(self, sim: RaftRun) -> StoryStop:
         leader = server_of(sim, self.leader)
@@ -65,11 +73,10 @@ class Rejoin(RaftStory):
     hears = (notes.NewTerm, notes.StepsDown, notes.Overwrites, notes.Installed)
     usual_plan = ("step_down", "repair", "outcome")
 
-    def __init__(self, sim: RaftRun, leader: Server, returned: Sequence[Server], *, has_restarted: bool) -> None:
+    def __init__(self, sim: RaftRun, leader: Server, returned: Sequence[Server]) -> None:
         super().__init__(sim)
         server = max(returned, key=lambda one: (one.raft_state == "leader", one.term > leader.term, -one.log.last))
         self.leader, self.server, self.name = leader.id, server.id, server.name
-        self.has_restarted = has_restarted
         self.matched = _last_common_index(server, leader)
         self.missing = max(0, self.committed - self.matched)
         self.repaired_at = 0
@@ -78,6 +85,15 @@ class Rejoin(RaftStory):
         self.follow(sim)
         if server.raft_state != "leader" and server.term <= leader.term:
             self.omit("step_down")
+
+    @classmethod
+    def at_change(cls, sim: RaftRun, change: Change) -> Rejoin | None:
+        leader = cluster.current_leader(sim)
+        if leader is None or not cluster.can_commit(sim, leader):
+            return None
+        reachable = cluster.reachable_members(sim, leader)
+        back = [one for one in reachable if one is not leader and change.reconnects(leader.id, one.id)]
+        return cls(sim, leader, back) if back else None
 
     def follow(self, sim: RaftRun) -> None:
         """Mark a conflicting entry, which an outdated leader can still accept after the heal."""
@@ -93,18 +109,18 @@ class Rejoin(RaftStory):
     def open(self, sim: RaftRun) -> StoryStop:
         server, leader = server_of(sim, self.server), server_of(sim, self.leader)
         lacks = f"lacks {plural(self.missing, 'committed entry')}" if self.missing else "has every committed entry"
-        if self.has_restarted:
+        if self.change.has_restarted(sim, self.server):
             return StoryStop(
                 f"{self.name} restarts as a follower, with the term and the log from its disk. It {lacks}.",
                 f"{self.name} restarts with the log from its disk, and {lacks}.",
             )
         if server.raft_state == "leader":
             return StoryStop(
-                f"The partition has healed. {self.name} still acts as the leader of term {server.term:,}, but "
+                f"{self.change.cause}. {self.name} still acts as the leader of term {server.term:,}, but "
                 f"{leader.name} leads term {leader.term:,}. {self.name} {lacks}.",
                 f"Healed. {self.name} still leads term {server.term:,}, but {leader.name} leads term {leader.term:,}.",
             )
-        brief = f"The partition has healed. {self.name} {lacks}."
+        brief = f"{self.change.cause}. {self.name} {lacks}."
         if server.term > leader.term:
             return StoryStop(f"{brief} Its failed elections have raised its term to {server.term:,}.", brief)
         return StoryStop(brief)

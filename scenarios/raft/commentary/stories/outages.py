@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.declarations.stories import StoryStop, stage
+from engine.declarations.stories import Story, StoryStop, stage
+from engine.runtime.stories.change import Change
 from scenarios.raft.commentary.stories.subject import (
     RaftStory,
     awaits_acks,
+    could_win,
     count_reachable,
     describe_ack_limit,
     describe_reach,
@@ -56,12 +58,13 @@ class NoMajority(Outage):
 
     usual_plan = ("attempt", "outcome")
 
-    @staticmethod
-    def applies(sim: RaftRun) -> bool:
-        """Return whether the servers agree on one set of voters, so that a count explains the outage."""
-        return len({(server.members.voters, server.members.old) for server in _running_voters(sim)}) <= 1 and not any(
-            server.members.old for server in cluster.servers(sim)
-        )
+    @classmethod
+    def at_change(cls, sim: RaftRun, change: Change) -> Story | None:
+        """Return the story only if the servers agree on one set of voters, so that a count explains the outage."""
+        servers = cluster.servers(sim)
+        if any(could_win(sim, server) or server.members.old for server in servers):
+            return None
+        return cls(sim) if len({server.members.voters for server in _running_voters(sim)}) <= 1 else None
 
     def __init__(self, sim: RaftRun) -> None:
         super().__init__(sim)
@@ -119,13 +122,14 @@ class SlowNetwork(Outage):
 
     usual_plan = ("timeout", "second_timeout", "outcome")
 
-    @staticmethod
-    def applies(sim: RaftRun) -> bool:
-        """Return whether every message outlasts the longest election timeout. PreVote would protect the leader."""
+    @classmethod
+    def at_change(cls, sim: RaftRun, change: Change) -> Story | None:
+        """Return the story if every message outlasts the longest election timeout. PreVote would protect the leader."""
         running = _running_voters(sim)
         if len(running) < 2 or sim.params.prevote or not cluster.slow_network_advice(sim):
-            return False
-        return cluster.typical_delay(sim, running[0].id, running[1].id) > running[0].max_election_timeout
+            return None
+        is_slow = cluster.typical_delay(sim, running[0].id, running[1].id) > running[0].max_election_timeout
+        return cls(sim) if is_slow else None
 
     def __init__(self, sim: RaftRun) -> None:
         super().__init__(sim)

@@ -5,9 +5,8 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import StoryStop
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, violation_stop
 from engine.runtime.trace.trace import Noted
-from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.server import Server
@@ -15,8 +14,10 @@ from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import COMMITTED, leaders_by_term
 from scenarios.raft.queries.run import RaftRun
 
+GUARANTEE = "No committed entry was lost"
 
-class RaftStory(PlannedStory):
+
+class RaftStory(Story):
     """Follows a server and, once there is one, an entry."""
 
     def __init__(self, sim: RaftRun) -> None:
@@ -38,10 +39,9 @@ class RaftStory(PlannedStory):
 
     def conclude(self, sim: RaftRun, reason: str, cost: str, brief_cost: str) -> StoryStop:
         """Return the last stop: the guarantee as checked in this run, the clause `reason` for it, and the `cost`."""
-        guarantee = "No committed entry was lost"
         return violation_stop(sim, cost) or StoryStop(
-            fitting_text(f"{guarantee}: {reason}. {cost}", f"{guarantee}. {cost}"),
-            fitting_brief(f"{guarantee}. {brief_cost}", f"{guarantee}."),
+            fitting_text(f"{GUARANTEE}: {reason}. {cost}", f"{GUARANTEE}. {cost}"),
+            fitting_brief(f"{GUARANTEE}. {brief_cost}", f"{GUARANTEE}."),
             tone="good",
             is_ending=True,
         )

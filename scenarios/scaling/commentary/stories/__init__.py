@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from engine.declarations.stories import Story, Trigger
+from engine.declarations.stories import Story
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.stories.change import Change
 from scenarios.scaling.commentary.stories.load import Burst, Overload, can_shed, largest_capacity
 from scenarios.scaling.commentary.stories.workers import SlowWorker, WorkerCrash, WorkerRestart, unfinished_task
 from scenarios.scaling.protocol.messages import COORDINATOR
@@ -13,7 +14,7 @@ from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
 
 
-def choose(sim: ScalingRun, trigger: Trigger) -> Story | None:
+def choose(sim: ScalingRun, trigger: Change) -> Story | None:
     """Return the story of the latest fault or repair. Every story needs one coordinator that reaches its workers."""
     if sim.params.lead_count or not sim.lifecycle.is_up(COORDINATOR) or sim.network.cuts:
         return None
@@ -25,7 +26,7 @@ def choose(sim: ScalingRun, trigger: Trigger) -> Story | None:
     return trigger.previous if all(_ends_by_itself(sim, span) for span in trigger.ended) else None
 
 
-def _story_of_faults(sim: ScalingRun, trigger: Trigger) -> Story | None:
+def _story_of_faults(sim: ScalingRun, trigger: Change) -> Story | None:
     if trigger.started_of(FaultKind.SCENARIO):
         return _story_of_spike(sim)
     ready = {record.id for record in cluster.records_in_state(sim, "ready")}

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import join_with_and, plural
-from engine.declarations.stories import StoryStop, stage
+from engine.declarations.stories import StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.trace.trace import Noted
-from scenarios.common.planned_story import fitting_brief, fitting_text
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.queries import arrivals, cluster

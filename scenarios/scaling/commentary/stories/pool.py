@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.declarations.stories import StoryStop
-from scenarios.common.planned_story import PlannedStory, fitting_brief, fitting_text, violation_stop
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, violation_stop
 from scenarios.scaling.queries import arrivals, cluster, counters
 from scenarios.scaling.queries.run import ScalingRun
 
 
-class PoolStory(PlannedStory):
+class PoolStory(Story):
     """A story that ends with the coordinator's guarantee."""
 
     def __init__(self, sim: ScalingRun) -> None:

@@ -8,10 +8,9 @@ from typing import NamedTuple
 from engine.base.duration import SECOND, format_moment, format_span
 from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.formatting import format_decimal
-from engine.declarations.stories import Story, StoryStop, stage
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.runtime.trace.trace import Noted
-from scenarios.common.planned_story import fitting_brief, fitting_text
 from scenarios.scaling.checks.faults import SLOWDOWN
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool
 from scenarios.scaling.protocol import notes

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from engine.base.duration import SECOND
-from scenarios.raft.commentary.stories.elections import Election, LeaderCrash, LeaderCutOff
+from scenarios.raft.commentary.stories.elections import Election, LeaderCutOff, LeaderStops
 from scenarios.raft.commentary.stories.followers import FollowerLoss, Rejoin
 from scenarios.raft.commentary.stories.outages import NoMajority, SlowNetwork
 from scenarios.raft.protocol import notes
@@ -18,7 +18,7 @@ from widgets.main_view.registry import draw
 
 pytestmark = pytest.mark.integration
 
-SUGGESTED = [LeaderCrash, Rejoin, LeaderCutOff, Rejoin, SlowNetwork, Election]
+SUGGESTED = [LeaderStops, Rejoin, LeaderCutOff, Rejoin, SlowNetwork, Election]
 FOLLOWER_CRASHES = "at 0.9s crash 1 of state:follower; at 2s crash 2 of state:follower; at 3.5s restart *"
 FAULTS_AND_REPAIRS = (
     "crash leader",

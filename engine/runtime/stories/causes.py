@@ -1,0 +1,146 @@
+"""Says what a fault or a repair does, from its record alone. Each function returns a clause, and a fuller form."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Sequence
+from typing import TYPE_CHECKING, Any
+
+from engine.base.commands.values import MILLION, Constant, Uniform
+from engine.base.duration import SECOND
+from engine.base.plural import list_names, plural
+from engine.runtime.behaviours import describe_start
+from engine.runtime.observers.fault_kinds import CLOCK_KINDS, DOWN_KINDS, LINK_COMMANDS, NORMAL_SLOWNESS, FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+_SHARE_VERBS = {FaultKind.LOSS: "loses", FaultKind.DUPLICATE: "duplicates", FaultKind.REORDER: "reorders"}
+
+
+def agents_of(spans: Sequence[FaultSpan]) -> tuple[int, ...]:
+    """Return the agents that have these faults, are the smallest side of a cut, or are an end of each faulty link."""
+    agents: set[int] = set()
+    for span in spans:
+        if span.agent is not None:
+            agents.add(span.agent)
+        elif span.kind is FaultKind.PARTITION:
+            agents |= min(span.target.parts, key=len)
+        elif span.kind in LINK_COMMANDS and span.target:
+            agents |= set.intersection(*map(set, span.target)) or set().union(*span.target)
+    return tuple(sorted(agents))
+
+
+def describe_fault(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[[Any, int], str]) -> tuple[str, str]:
+    """Describe the faults of one kind that have just started. `role` gives the word before the name of one agent."""
+    span, agents = spans[-1], agents_of(spans)
+    who, is_one = _list(sim, agents), len(agents) == 1
+    if is_one and (word := role(sim, agents[0])):
+        who = f"The {word}" if word == who else f"The {word} {who}"
+    be = "is" if is_one and not who.endswith("s") else "are"
+    if span.kind is FaultKind.PARTITION:
+        return _describe_partition(sim, span, f"{who} {be}")
+    if span.kind in LINK_COMMANDS:
+        return _describe_links(sim, span), _describe_links(sim, span)
+    detail = ""
+    match span.kind:
+        case FaultKind.CRASH:
+            cause = f"{who} crashed"
+        case FaultKind.FREEZE:
+            cause, detail = f"{who} {be} frozen", f", so {'its' if be == 'is' else 'their'} messages and timers wait"
+        case FaultKind.DEPARTURE:
+            cause = f"{who} left the run"
+        case FaultKind.BYZANTINE:
+            cause = f"{who} {be} now Byzantine ({span.value})"
+            return cause, describe_start(sim, sim.names[span.target], span.value) if is_one else cause
+        case FaultKind.SLOWDOWN:
+            cause = f"{who} {be} now {span.value / NORMAL_SLOWNESS:g}× slower"
+        case FaultKind.SPEEDUP:
+            cause = f"{who} {be} now {round(NORMAL_SLOWNESS / span.value, 3):g}× faster"
+        case FaultKind.SKEW:
+            cause = f"{_clocks(sim, agents)} {_format_time(abs(span.value))} {'ahead' if span.value > 0 else 'behind'}"
+        case FaultKind.DRIFT:
+            cause = f"{_clocks(sim, agents)} {_percent(abs(span.value))} too {'fast' if span.value > 0 else 'slow'}"
+        case _ if span.traits.adjective:
+            cause = f"{who} {be} {span.traits.adjective}"
+        case _:
+            cause = f"The command “{span.start.command or span.noun}” has run"
+    return cause, cause + detail
+
+
+def describe_repair(sim: Simulation, spans: Sequence[FaultSpan]) -> tuple[str, str]:
+    """Describe the end of faults of one kind."""
+    span, agents = spans[-1], agents_of(spans)
+    who, be, detail = _list(sim, agents), "is" if len(agents) == 1 else "are", ""
+    if span.kind is FaultKind.PARTITION:
+        cause = "A partition has healed" if sim.network.cuts else "The network has healed"
+    elif span.kind in DOWN_KINDS:
+        cause, detail = f"{who} restarted", f" from {'its' if len(agents) == 1 else 'their'} durable state"
+    elif span.kind is FaultKind.FREEZE:
+        cause, detail = f"{who} thawed", ", and can handle the messages that waited"
+    elif span.kind is FaultKind.BYZANTINE:
+        cause = f"{who} {be} honest again"
+    elif span.kind in CLOCK_KINDS:
+        cause = f"{_clocks(sim, agents)} correct again"
+    else:
+        cause = f"The {span.noun} has ended"
+    return cause, cause + detail
+
+
+def _describe_partition(sim: Simulation, span: FaultSpan, subject: str) -> tuple[str, str]:
+    """Describe a cut. `subject` names its smallest side, and ends with the verb."""
+    cut = span.target
+    if cut.one_way:
+        cause = f"Messages from {_name_side(sim, cut.source)} to {_name_side(sim, cut.target)} are blocked"
+        return cause, f"{cause}, in that direction only"
+    if len(cut.groups) > 2:
+        cause = f"The network is split into {len(cut.groups)} sides"
+        return cause, cause
+    _, larger = sorted(cut.groups, key=len)
+    return f"{subject} cut off", f"{subject} cut off from {_name_side(sim, larger)}"
+
+
+def _describe_links(sim: Simulation, span: FaultSpan) -> str:
+    links = ""
+    if span.target:
+        sources, targets = ({link[end] for link in span.target} for end in (0, 1))
+        ends = agents_of([span])
+        if len(span.target) == 2 and sources == targets:
+            links = f" between {_list(sim, ends)}"
+        elif sources.isdisjoint(targets):
+            links = f" from {_name_side(sim, sources)} to {_name_side(sim, targets)}"
+        else:
+            links = f" to and from {_list(sim, ends)}" if len(ends) == 1 else f" on {plural(len(span.target), 'link')}"
+    if span.kind in _SHARE_VERBS:
+        share = "all" if span.value == MILLION else f"{_percent(span.value)} of the"
+        return f"The network {_SHARE_VERBS[span.kind]} {share} messages{links}"
+    if span.kind is FaultKind.BANDWIDTH:
+        return f"The messages{links} are limited to {span.value:,} bytes/s on each link"
+    match span.value:
+        case Constant(delay):
+            return f"A message{links} now takes {_format_time(delay)}"
+        case Uniform(low, high):
+            return f"A message{links} now takes {_format_time(low)} to {_format_time(high)}"
+    return f"The latency{links} is now {span.value}"
+
+
+def _list(sim: Simulation, agents: Collection[int]) -> str:
+    return list_names([sim.names[agent] for agent in sorted(agents)])
+
+
+def _name_side(sim: Simulation, side: Collection[int]) -> str:
+    """Name the agents of one side, or say that it has all but one."""
+    return "all other agents" if len(side) > 2 and len(side) >= len(sim.present()) - 1 else _list(sim, side)
+
+
+def _clocks(sim: Simulation, agents: Collection[int]) -> str:
+    return f"The clock of {_list(sim, agents)} is" if len(agents) == 1 else f"The clocks of {_list(sim, agents)} are"
+
+
+def _percent(millionths: int) -> str:
+    return f"{100 * millionths / MILLION:g}%"
+
+
+def _format_time(duration: int) -> str:
+    """Format a setting (µs) without rounding it."""
+    return f"{duration / SECOND:,g} s"

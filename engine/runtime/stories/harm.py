@@ -1,0 +1,24 @@
+"""Finds out whether work has stopped, so that no stop of a story reassures the user meanwhile."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from operator import attrgetter
+from typing import TYPE_CHECKING
+
+from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import Obstacle
+from engine.runtime.liveness.stalls import stall_of
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+
+def worst_obstacle(headlines: Iterable[Headline]) -> Obstacle | None:
+    """Return the obstacle with the highest rank among the `headlines`, or None."""
+    return max([one for one in headlines if isinstance(one, Obstacle)], key=attrgetter("rank"), default=None)
+
+
+def has_stopped_work(sim: Simulation) -> bool:
+    """Return whether the run is stalled, or its scenario reports an obstacle."""
+    return stall_of(sim) is not None or worst_obstacle(sim.scenario.headlines(sim) or ()) is not None

@@ -1,0 +1,100 @@
+"""The story of a change for which no response is due yet. A cue may replace it after its first stop."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from engine.base.duration import SECOND, format_span
+from engine.base.plural import plural
+from engine.declarations.commentary import commentary_of
+from engine.declarations.stories import Effect, Stories, Story, StoryStop, fitting_text, stage, violation_stop
+from engine.declarations.work import Work, work_of
+from engine.runtime.stories.change import Change
+from engine.runtime.stories.harm import has_stopped_work
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
+
+FIRST_STOP_DISPLAY_TIME_S = 3.0  # on the screen, if the verdict follows it
+MAX_RESPONSE_TIMES = 4  # for which the conclusion waits for completed work, or for an attacker to act
+NOTABLE_GROWTH = 2  # of the latency or the waiting work
+MIN_NOTABLE_UNITS = 4
+
+_OFFERS = {
+    Effect.LOSS: "Follow the lost messages",
+    Effect.DELAY: "Follow the delayed messages",
+    Effect.DUPLICATES: "Follow the duplicates",
+    Effect.LIES: "Watch the attack",
+    Effect.REPAIR: "Watch the recovery",
+}
+
+
+class Opening(Story):
+    """Says what has changed. If the scenario has a rule for the effect, it concludes with that and with the cost."""
+
+    def __init__(self, sim: Simulation, change: Change, stories: Stories) -> None:
+        super().__init__(sim)
+        self.offer = _OFFERS.get(change.effect, "Watch the effect")
+        self._response_time = stories.response_time(sim)
+        self._work = work_of(sim)
+        self._delays = _delays(sim, self._work)
+        if change.effect not in stories.rules:
+            self.plan, self.display_time_s = [], FIRST_STOP_DISPLAY_TIME_S
+
+    def stage_timeout(self, sim: Simulation) -> int:
+        return (MAX_RESPONSE_TIMES + 1) * self._response_time
+
+    @stage("{offer}", "The protocol did not respond")
+    def conclude(self, sim: Simulation) -> StoryStop | None:
+        waited = sim.now - self.start
+        if violation := self._violation(sim):
+            return violation
+        if waited < self._response_time:
+            return None
+        stories, work, before = commentary_of(type(sim.scenario)).stories, work_of(sim), self._work
+        assert stories is not None
+        is_stopped = has_stopped_work(sim)
+        is_idle = work is not None and before is not None and work.done <= before.done
+        is_latent = not self.change.is_repair and not sim.lifecycle.yet_to_act.isdisjoint(self.change.agents)
+        if (is_idle or is_latent) and not is_stopped and waited < MAX_RESPONSE_TIMES * self._response_time:
+            return None
+        rule = stories.rules[self.change.effect](sim, self.change)
+        if is_stopped:
+            return rule if rule and rule.names_harm else StoryStop(stories.guarantee, tone="warn")
+        cost, is_harmful = self._describe_cost(sim, work, before) if work and before else ("", False)
+        rule = rule or StoryStop(stories.guarantee)
+        brief = rule.brief or rule.text
+        return rule._replace(
+            text=fitting_text(f"{rule.text} {cost}".strip(), f"{brief} {cost}" if is_harmful else rule.text),
+            brief=brief,
+            tone="warn" if is_harmful else "good" if rule.tone == "plain" and not is_latent else rule.tone,
+        )
+
+    def _violation(self, sim: Simulation) -> StoryStop | None:
+        """Return the last stop if an invariant was violated since the change, or if the time for a response is over."""
+        is_new = any(one.index >= self.start_event for one in sim.invariant_checker.broken.values())
+        return violation_stop(sim) if is_new or sim.now - self.start >= self._response_time else None
+
+    def _describe_cost(self, sim: Simulation, work: Work, before: Work) -> tuple[str, bool]:
+        """Return a sentence on the worst that has happened to the work since the change, and whether that is a harm."""
+        since = f"since the {'repair' if self.change.is_repair else 'fault'}"
+        for harm, earlier in zip(work.harms, before.harms, strict=False):
+            if harm.origins is None and harm.verb == earlier.verb and harm.count > earlier.count:
+                return f"{plural(harm.count - earlier.count, harm.noun)} {harm.verb} {since}.", True
+        if work.done <= before.done:
+            return f"No {work.noun} {work.verb} {since}.", work.waiting != 0
+        waiting, earlier_waiting = work.waiting or 0, before.waiting or 0
+        if waiting >= max(MIN_NOTABLE_UNITS, NOTABLE_GROWTH * earlier_waiting) + earlier_waiting:
+            return f"{plural(waiting, work.noun)} now wait, against {earlier_waiting:,} before.", True
+        (old_total, old_count), (total, count) = self._delays, _delays(sim, work)
+        if not self.change.is_repair and min(old_count, count - old_count) >= MIN_NOTABLE_UNITS:
+            usual, present = old_total // old_count, (total - old_total) // (count - old_count)
+            if present >= NOTABLE_GROWTH * usual and format_span(present) != format_span(usual):
+                return f"The mean latency is {format_span(present)}, against {format_span(usual)} before.", False
+        return f"{work.describe(work.done - before.done)} {since}.", False
+
+
+def _delays(sim: Simulation, work: Work | None) -> tuple[int, int]:
+    """Return the sum (µs) and the number of the latencies of `work` so far."""
+    delays = sim.meters.distributions.get(work.spread_time or work.delay) if work else None
+    return (round(delays.total * SECOND), delays.count) if delays else (0, 0)
