@@ -38,6 +38,8 @@ class VerdictForm(Enum):
 
     STOPPED = auto()
     FORKED = auto()
+    STUCK = auto()
+    """A few units wait for a repair, while others are completed."""
     CATCHING_UP = auto()
     BACKLOG = auto()
     SLOWER = auto()
@@ -48,7 +50,7 @@ class VerdictForm(Enum):
     """There is too little evidence for any other form."""
 
 
-_BLOCKED_FORMS = (VerdictForm.STOPPED, VerdictForm.CATCHING_UP, VerdictForm.BACKLOG)
+_BLOCKED_FORMS = (VerdictForm.STOPPED, VerdictForm.STUCK, VerdictForm.CATCHING_UP, VerdictForm.BACKLOG)
 
 
 class HeldForm(NamedTuple):
@@ -146,8 +148,11 @@ class _Evidence:
                 return state.sign is HarmSign.STOPPED
             case VerdictForm.FORKED:
                 return now.own.fork > 0
+            case VerdictForm.STUCK:
+                return self._is_stuck_for(WINDOW)
             case VerdictForm.CATCHING_UP:
-                return now.own.waiting > 1 and (now.own.waiting < self._peak or self._is_draining)
+                is_shrinking = now.own.waiting < self._peak or self._is_draining
+                return now.own.waiting > 1 and is_shrinking and not self._is_stuck_for(WINDOW // 2)
             case VerdictForm.BACKLOG:
                 return now.own.waiting > 1 and not self._is_draining
             case VerdictForm.SLOWER:
@@ -158,7 +163,7 @@ class _Evidence:
             case VerdictForm.LESS_WORK:
                 return state.gap > 0
             case VerdictForm.WORKING:
-                return not self._has_changed_since(self._states[self._index - 1].reading.time)
+                return not (self._has_changed_since(self._states[self._index - 1].reading.time) or self._is_overdue)
         return True
 
     def applies(self, form: VerdictForm) -> bool:
@@ -172,6 +177,8 @@ class _Evidence:
                 is_explained = continues or any(span.kind in FORKING_KINDS for span in recent)
                 is_long = self._state.is_harmed and self._state.sign is HarmSign.FORKED
                 return self._work.fork_length is not None and self._now.own.fork > 0 and (is_explained or is_long)
+            case VerdictForm.STUCK:
+                return self._now.own.waiting < MIN_BACKLOG and self._is_stuck_for(WINDOW)
             case VerdictForm.CATCHING_UP:
                 return self._has_backlog and self._is_draining
             case VerdictForm.BACKLOG:
@@ -217,6 +224,20 @@ class _Evidence:
         return now.backlog >= MIN_BACKLOG and is_clear
 
     @property
+    def _is_overdue(self) -> bool:
+        """Whether a unit of a queue has waited far longer than any in the control, and not by bad luck on a link."""
+        has_queue = not (self._has_luck or self._work.is_broadcast)
+        return has_queue and not (self._is_intermittent or self._state.is_over) and self._state.has_overdue_unit
+
+    def _is_stuck_for(self, steps: int) -> bool:
+        """Return whether an active fault has kept the same overdue unit waiting for the last `steps`."""
+        if not self._kinds or self._index < steps or not self._is_overdue:
+            return False
+        earlier = self._states[self._index - steps].reading
+        is_same_unit = self._now.own.longest_open - earlier.own.longest_open >= self._now.time - earlier.time
+        return is_same_unit and not self._faults.has_repair_between(earlier.time, self._now.time)
+
+    @property
     def _is_only_waiting(self) -> bool:
         """Whether the work that completes is no slower than usual, under faults that block work and delay none."""
         if self._is_intermittent or not self._kinds.isdisjoint(DELAYING_KINDS):
@@ -257,7 +278,12 @@ class _Evidence:
     @property
     def _is_draining(self) -> bool:
         """Whether the backlog has shrunk by more than chance. After an outage or a repair, any fall counts."""
-        if self._is_intermittent or self._is_split or self._state.sign is HarmSign.STOPPED:
+        if (
+            self._is_intermittent
+            or self._is_split
+            or self._state.sign is HarmSign.STOPPED
+            or self._is_stuck_for(WINDOW // 2)
+        ):
             return False
         if self._work.is_broadcast:  # each new update raises the count for a while
             return not self._kinds
@@ -307,7 +333,7 @@ class _Evidence:
         is_comparable = not (self._is_intermittent or self._has_luck or self._work.is_broadcast)
         has_caught_up = is_comparable and (state.is_level or has_drained)
         has_caught_up |= continues and state.disturbed <= self._states[self._last.since].reading.time
-        if (state.is_harmed and not has_caught_up) or self._is_split:
+        if (state.is_harmed and not has_caught_up) or self._is_split or self._is_overdue:
             return False
         may_fork = self._work.fork_length is not None and not self._kinds.isdisjoint(FORKING_KINDS)
         if may_fork or abs(now.relative_hash_power - 1) > NORMAL_HASH_POWER_CHANGE:

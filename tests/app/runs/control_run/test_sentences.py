@@ -420,3 +420,40 @@ def test_a_recovery_from_an_outage_names_the_work_that_it_lost():
     expired = run.sim.metrics()["tasks_expired"]
     assert re.fullmatch(rf"Recovered after an outage of \d+ s, with {expired} tasks expired.*", texts[0])
     assert texts[-2] == f"Recovered, with {expired} tasks expired"
+
+
+def sentences_between(run, start, end, step):
+    return [run.sentence(start + number * step) for number in range(round((end - start) / step))]
+
+
+@pytest.mark.parametrize("seed", [101, 102, 103])
+@pytest.mark.parametrize(("name", "fault", "start", "end"), [("raft", 0.8, 1.8, 4), ("pbft", 3, 6, 12)])
+def test_there_is_no_good_news_while_a_client_is_cut_off(name, fault, start, end, seed):
+    told = sentences_between(Run(name, seed, f"at {fault}s partition c-1 | *"), start, end, (end - start) / 40)
+    assert not [text for text in told if text.startswith(("Recovered", "Working", "Catching up"))]
+
+
+def test_one_stuck_request_has_a_steady_verdict_with_its_age():
+    run = Run("raft", 101, "at 0.8s partition c-1 | *")
+    told = sentences_between(run, 1.8, 4, 0.05)
+    assert {text.rpartition(" for ")[0] for text in told} == {"Stuck: a request has waited"}
+    sentence = run.sentence(4.25)
+    assert sentence.endswith(f" {(run.sim.now - min(work_of(run.sim).open_arrivals(run.sim))) // 100_000 / 10} s")
+
+
+def test_the_worst_latency_includes_the_work_that_still_waited_after_the_repair():
+    params = with_preset(find("scaling"), DEMO, {"policy": "fixed", "workers": 5})
+    run = Run("scaling", 50269, "at 17.753s loss 20%; at 33.306s loss 0%", params)
+    assert run.sentence(44.35) == "Recovered after a latency of up to 8.5 s"
+
+
+def test_the_downtime_of_a_miner_is_no_propagation_time():
+    params = with_preset(find("pow"), DEMO, {"miners": 4, "mining": "sampled"})
+    run = Run("pow", 72494, "at 97.845s crash miner-1; at 194.368s restart *", params)
+    assert not [text for text in sentences_between(run, 200, 300, 10) if "propagation" in text]
+
+
+def test_a_recovery_during_a_fault_is_not_said_to_follow_it():
+    told = sentences_between(Run("scaling", 19638, "at 12.6s partition 50% of worker | *", {}), 13, 80, 2)
+    recoveries = [text for text in told if text.startswith("Recovered") and "partition" in text]
+    assert recoveries and all(text.startswith("Recovered despite the partition") for text in recoveries)
