@@ -265,6 +265,13 @@ class Network:
         may_be_dead = source != target and (self.default_link.loss == MILLION or (source, target) in self.links)
         return not may_be_dead or self.link_settings(source, target).loss != MILLION
 
+    def is_open_to_newcomer(self, agent: int) -> bool:
+        """Return whether the next agent to join could exchange messages with `agent`."""
+        new = len(self._sim.agents)
+        cuts = [cut.with_newcomer(new) for cut in self.cuts]
+        is_cut_off = any(cut.blocks(agent, new) or cut.blocks(new, agent) for cut in cuts)
+        return not is_cut_off and self.default_link.loss != MILLION
+
     def send(self, ctx: Context, to: int, message: Any, kind: Kind, word: int | None = None) -> int:
         """Send `message` on the slow path, through the sender's misbehaviour if it has one.
 

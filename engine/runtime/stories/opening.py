@@ -62,6 +62,7 @@ class Opening(Story):
         if is_stopped:
             return rule if rule and rule.names_harm else StoryStop(stories.guarantee, tone="warn")
         cost, is_harmful = self._describe_cost(sim, work, before) if work and before else ("", False)
+        cost = f"{cost} {stories.other_cause(sim, self.start)}".strip()
         rule = rule or StoryStop(stories.guarantee)
         brief = rule.brief or rule.text
         return rule._replace(
