@@ -64,6 +64,17 @@ class Change(NamedTuple):
         """The `cause` as a sentence that fits `StoryStop.brief`."""
         return fitting_brief(f"{self.cause}.", "A fault has ended." if self.is_repair else "A fault has begun.")
 
+    @property
+    def noun(self) -> str:
+        """A word such as `crash`, `partition` or `repair`, as in "4 s after the crash"."""
+        return self.started[-1].noun if self.started else "repair"
+
+    def concerns(self, agent: int, other: int) -> bool:
+        """Return whether it is a fault that can affect the messages between two agents, or `reconnects` them."""
+        if self.is_repair:
+            return self.reconnects(agent, other)
+        return not self.agents or agent in self.agents or other in self.agents
+
     def separates(self, agent: int, other: int) -> bool:
         """Return whether it stops all messages between two agents, in at least one direction."""
         return _silences(self.started, agent, other)

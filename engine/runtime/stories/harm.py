@@ -19,6 +19,11 @@ def worst_obstacle(headlines: Iterable[Headline]) -> Obstacle | None:
     return max([one for one in headlines if isinstance(one, Obstacle)], key=attrgetter("rank"), default=None)
 
 
+def has_obstacle(sim: Simulation) -> bool:
+    """Return whether the scenario reports work that cannot be done until a repair."""
+    return worst_obstacle(sim.scenario.headlines(sim) or ()) is not None
+
+
 def has_stopped_work(sim: Simulation) -> bool:
     """Return whether the run is stalled, or its scenario reports an obstacle."""
-    return stall_of(sim) is not None or worst_obstacle(sim.scenario.headlines(sim) or ()) is not None
+    return stall_of(sim) is not None or has_obstacle(sim)
