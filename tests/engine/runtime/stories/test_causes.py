@@ -1,0 +1,44 @@
+"""The first stop that the engine writes for each fault and repair."""
+
+import pytest
+
+from tests.engine.runtime.stories.support import run
+
+FAULTS = {
+    "crash server-1": "The server server-1 crashed",
+    "crash server-[23]": "server-2 and server-3 crashed",
+    "freeze server-2": "server-2 is frozen, so its messages and timers wait",
+    "leave server-2": "server-2 left the run",
+    "partition server-2 | *": "server-2 is cut off from all other agents",
+    "partition server-2 | server-3": "server-2 is cut off from server-3",
+    "partition server-2 | server-3 | *": "The network is split into 3 sides",
+    "partition * > server-2": "Messages from all other agents to server-2 are blocked, in that direction only",
+    "loss 2.5%": "The network loses 2.5% of the messages",
+    "loss 100% server-2 - server-3": "The network loses all messages between server-2 and server-3",
+    "duplicate 5% server-2 > server-3": "The network duplicates 5% of the messages from server-2 to server-3",
+    "reorder 5% server-2 - *": "The network reorders 5% of the messages to and from server-2",
+    "latency 2ms": "A message now takes 0.002 s",
+    "latency 0.1s..2s server-2 > *": "A message from server-2 to all other agents now takes 0.1 s to 2 s",
+    "bandwidth 64kB/s": "The messages are limited to 64,000 bytes/s on each link",
+    "skew server-2 -250ms": "The clock of server-2 is 0.25 s behind",
+    "skew server-[23] +5%": "The clocks of server-2 and server-3 are 5% too fast",
+    "slow server-2 10x": "server-2 is now 10× slower",
+}
+REPAIRS = {
+    ("crash server-2", "restart *"): "server-2 restarted from its durable state",
+    ("freeze server-[23]", "thaw *"): "server-2 and server-3 thawed, and can handle the messages that waited",
+    ("partition server-2 | *", "heal"): "The network has healed",
+    ("loss 5%", "loss 0%"): "The message loss has ended",
+    ("skew server-2 +1s", "skew server-2 +0s"): "The clock of server-2 is correct again",
+}
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_a_fault_is_described_from_its_record(fault):
+    assert run(f"at 1s {fault}", 1.1).fault_log.stories.change.full_cause == FAULTS[fault]
+
+
+@pytest.mark.parametrize(("fault", "repair"), REPAIRS)
+def test_a_repair_is_described_from_its_record(fault, repair):
+    change = run(f"at 1s {fault}; at 2s {repair}", 2.1).fault_log.stories.change
+    assert change.is_repair and change.full_cause == REPAIRS[fault, repair]

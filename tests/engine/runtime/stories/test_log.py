@@ -1,0 +1,83 @@
+"""Which response is told for a fault, and when."""
+
+import pytest
+
+from engine.base.duration import NEVER
+from engine.declarations.stories import Effect
+from engine.runtime.observers.fault_kinds import EFFECTS, FaultKind
+from scenarios.launch import launch
+from tests.engine.runtime.stories.support import Requests, run, status, told
+
+SILENCING_FAULTS = [
+    "crash server-1",
+    "freeze server-1",
+    "leave server-1",
+    "partition server-1 | *",
+    "partition server-1 > *",
+    "partition * > server-1",
+    "loss 100% client-1 - server-1",
+]
+
+
+def test_each_kind_of_fault_has_an_effect():
+    assert set(FaultKind) - set(EFFECTS) == {FaultKind.WAITING_CRASH}
+    assert set(EFFECTS.values()) == set(Effect) - {Effect.REPAIR}
+
+
+@pytest.mark.parametrize("fault", SILENCING_FAULTS)
+def test_one_response_is_told_for_every_fault_that_provokes_it(fault):
+    first, *others = told(run(f"at 2.5s {fault}", 6))
+    assert first.startswith("1/3 ") and others == ["2/3 The client retries.", "3/3 All is well."]
+
+
+def test_a_cue_continues_the_first_stop():
+    assert told(run("at 2.5s loss 60%", 8))[:3] == [
+        "1/1 The network loses 60% of the messages.",
+        "2/3 The client retries.",
+        "3/3 All is well.",
+    ]
+
+
+def test_only_an_earlier_response_follows_a_conclusion_and_it_is_told_once():
+    assert told(run("at 2.5s crash server-1", 60))[2:] == ["3/3 All is well.", "1/1 The client gives up."]
+
+
+def test_a_fault_without_a_response_concludes_with_the_rule_and_the_work():
+    sim = run("at 2.5s duplicate 50%", 3)
+    assert status(sim).texts[0] == "1/… The network duplicates 50% of the messages."
+    sim.run(until=11)
+    assert status(sim).texts[0] == "2/2 The client counts one answer. 8 requests answered since the fault."
+    assert status(sim).tone == "good"
+
+
+def test_a_fault_without_a_rule_leaves_the_status_line_after_its_first_stop():
+    sim = run("at 2.5s skew client-1 +1s", 3)
+    log = sim.fault_log.stories
+    assert status(sim).texts[0] == "The clock of client-1 is 1 s ahead." and not log.has_conclusion
+    sim.run(until=6)
+    assert log.current is None and "clock" not in status(sim).texts[0]
+
+
+def test_the_log_stops_listening_long_after_a_fault():
+    log = run("at 2.5s duplicate 50%", 100).fault_log.stories
+    assert log.next_time == NEVER and log.count == 2
+
+
+@pytest.mark.parametrize("fault", SILENCING_FAULTS)
+def test_no_stop_is_green_while_work_has_stopped_and_each_form_says_so(fault):
+    sim = run(f"at 2.5s {fault}", 5)
+    assert sim.fault_log.stories.stops[-1].stop.tone == status(sim).tone == "warn"
+    assert status(sim).texts[0] == "3/3 The client cannot reach its server. All is well."
+    assert all("The client cannot reach its server." in text for text in status(sim).texts)
+
+
+def test_a_rule_does_not_reassure_while_an_earlier_fault_stops_the_work():
+    sim = run("at 2.5s freeze client-1; at 20s duplicate 50%", 29)
+    assert status(sim).tone == "warn"
+    assert status(sim).texts[0] == "2/2 The client cannot reach its server. No invariant was violated."
+
+
+def test_a_run_without_a_screen_tells_no_story():
+    sim = launch(Requests, {}, 1, "at 2.5s crash server-1")
+    sim.run(until=6)
+    assert sim.fault_log.stories.change is None and not told(sim)
