@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from engine.declarations.scoreboard import AgentMargin
 from engine.simulation import Simulation
-from scenarios.common.silence import can_exchange
+from scenarios.common.silence import can_exchange, may_have_closed_links
 
 
 def quorum_margin(
@@ -19,7 +19,7 @@ def quorum_margin(
     running = [member for member in members if sim.lifecycle.is_up(member)]
     honest = [member for member in running if sim.agents[member].mode == "honest"]
     count = len(honest)
-    if sim.network.cuts:
+    if may_have_closed_links(sim):
         peers = {one: {other for other in honest if other == one or can_exchange(sim, one, other)} for one in honest}
         count = _mutual_reach(peers) if is_all_to_all else max(map(len, peers.values()), default=0)
     if count < len(honest):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Hashable
 
+from engine.base.commands.values import MILLION
 from engine.base.plural import list_names
 from engine.base.viewdata.main_view import Countdown
 from engine.declarations.agent import Agent
@@ -14,6 +15,12 @@ from engine.views.parts.countdowns import timer_countdown
 def is_silent(sim: Simulation, agent: int, observer: int) -> bool:
     """Return whether `observer` can get no message from `agent`, whichever fault is the cause."""
     return not sim.lifecycle.is_up(agent) or not sim.network.is_open(agent, observer)
+
+
+def may_have_closed_links(sim: Simulation) -> bool:
+    """Return False if every link is certainly open, so that a caller need not test each pair of agents."""
+    network = sim.network
+    return bool(network.cuts or network.links) or network.default_link.loss == MILLION
 
 
 def silence_countdown(
