@@ -1,12 +1,13 @@
-"""The status line of a PBFT run: a missing quorum, a view change in progress, a late request, or an attack."""
+"""The status line of a PBFT run: a missing quorum, a cut-off client, a view change, a late request, or an attack."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from functools import partial
 
-from engine.base.plural import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, list_names, plural
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import Obstacle
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.fault_kinds import HONEST
@@ -18,12 +19,20 @@ from scenarios.pbft.commentary.why import status
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import waiting
-from scenarios.pbft.queries.cluster import byzantine_warning, current_view, primary_of, replicas, votes_at_primary
+from scenarios.pbft.queries.cluster import (
+    byzantine_warning,
+    clients,
+    current_view,
+    primary_of,
+    replicas,
+    votes_at_primary,
+)
 from scenarios.pbft.queries.counters import REJECTED_FROM
 from scenarios.pbft.queries.run import PbftRun
 
 NO_QUORUM_RANK = 55
 VIEW_CHANGE_RANK = 50
+STRANDED_CLIENT_RANK = 47
 LATE_REQUEST_RANK = 45
 OUTVOTED_RANK = 20
 
@@ -34,7 +43,7 @@ def headlines(sim: PbftRun) -> Iterator[Headline]:
 
 
 def explained_headlines(sim: PbftRun) -> Iterator[ExplainedHeadline]:
-    """Yield a headline if no replica can reach a quorum, a view change is in progress, or a request is late.
+    """Yield a headline if no replica can reach a quorum, a client is cut off, a view changes, or a request is late.
 
     During a stall, the votes and timers of a view change promise nothing, and are left out.
     """
@@ -42,7 +51,9 @@ def explained_headlines(sim: PbftRun) -> Iterator[ExplainedHeadline]:
     reachable = waiting.count_reachable(sim)
     if reachable < sim.params.quorum:
         yield _no_quorum_headline(sim, reachable)
-    elif stall_of(sim):
+        return
+    working = waiting.working_replicas(sim)
+    if stall_of(sim) or (working and not waiting.has_quorum_without(sim, "liar")):
         yield from _excess_faults_headline(sim)
     elif outvoted := waiting.outvoted_replicas(sim):
         yield _outvoted_headline(sim, outvoted)
@@ -52,6 +63,8 @@ def explained_headlines(sim: PbftRun) -> Iterator[ExplainedHeadline]:
         yield _late_request_headline(sim, late)
     elif not byzantine_warning(sim):
         yield from _tolerated_attack_headline(sim)
+    if working and (stranded := waiting.stranded_clients(sim)):
+        yield _stranded_clients_headline(sim, stranded)
 
 
 def _tolerated_attack_headline(sim: PbftRun) -> Iterator[ExplainedHeadline]:
@@ -68,18 +81,38 @@ def _tolerated_attack_headline(sim: PbftRun) -> Iterator[ExplainedHeadline]:
 
 def _no_quorum_headline(sim: PbftRun, reachable: int) -> ExplainedHeadline:
     is_partitioned = bool(sim.network.cuts)
-    state = "connected" if is_partitioned else "sending" if waiting.silent_replicas(sim) else "up"
+    state = "sending" if waiting.silent_replicas(sim) else "up"
+    if is_partitioned or reachable < len(waiting.sending_replicas(sim)):
+        state = "connected"
     brief = f"No quorum: {reachable} of {sim.params.replicas} replicas {state}"
     texts = (f"{brief}, {sim.params.quorum} needed", brief, "No quorum")
-    return ExplainedHeadline(Headline(texts, "bad", NO_QUORUM_RANK, "heal" if is_partitioned else ""), status.no_quorum)
+    return ExplainedHeadline(Obstacle(texts, "bad", NO_QUORUM_RANK, "heal" if is_partitioned else ""), status.no_quorum)
+
+
+def describe_stranded(sim: PbftRun, stranded: list[Client]) -> tuple[str, ...]:
+    """Return clauses that say why the `stranded` clients get no result, the longest first."""
+    names = list_names([client.name for client in stranded])
+    if len(stranded) == 1:
+        cause = f"{names} {waiting.client_isolation(sim, stranded[0].id)}"
+        return f"{cause}, so it gets no result", cause, f"{names} gets no result"
+    if len(stranded) == len(clients(sim)) and all(sim.lifecycle.is_up(client.id) for client in stranded):
+        brief = "The clients are cut off from the quorum"
+        return f"{brief}, so no request is answered", brief
+    return f"{names} can get no results", f"{len(stranded):,} clients get no results"
+
+
+def _stranded_clients_headline(sim: PbftRun, stranded: list[Client]) -> ExplainedHeadline:
+    headline = Obstacle(describe_stranded(sim, stranded), "warn", STRANDED_CLIENT_RANK)
+    return ExplainedHeadline(headline, partial(status.stranded_clients, clients=stranded))
 
 
 def _excess_faults_headline(sim: PbftRun) -> Iterator[ExplainedHeadline]:
     """Yield a headline if more than f replicas are faulty. PBFT is not live then (Castro & Liskov 1999, §3)."""
-    faulty = [one for one in replicas(sim) if one.mode != HONEST or not sim.lifecycle.is_up(one.id)]
+    working = waiting.working_replicas(sim) or waiting.sending_replicas(sim)
+    faulty = [one for one in replicas(sim) if one.mode != HONEST or one.id not in working]
     if len(faulty) > sim.params.f:
         brief = f"{plural(len(faulty), 'replica')} faulty"
-        headline = Headline((f"{brief}; PBFT tolerates {sim.params.f}", brief), "bad", NO_QUORUM_RANK)
+        headline = Obstacle((f"{brief}; PBFT tolerates {sim.params.f}", brief), "bad", NO_QUORUM_RANK)
         yield ExplainedHeadline(headline, partial(status.excess_faults, faulty=faulty))
 
 

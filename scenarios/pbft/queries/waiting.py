@@ -8,9 +8,10 @@ from collections.abc import Iterator
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Countdown, Wait
 from engine.protocols.quorums import Votes
+from engine.views.memoize import memoize
 from engine.views.parts.countdowns import soonest, timer_countdown
 from scenarios.common.quorum_margin import quorum_margin
-from scenarios.common.silence import can_exchange
+from scenarios.common.silence import absence_of, can_exchange, may_have_closed_links
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.log import Slot
 from scenarios.pbft.protocol.params import PbftParams
@@ -48,16 +49,62 @@ def silent_replicas(sim: PbftRun) -> list[int]:
     return [replica.id for replica in _up_replicas(sim) if replica.mode == "silent"]
 
 
+def sending_replicas(sim: PbftRun) -> list[int]:
+    """Return the ids of the running replicas that are not silent."""
+    return [replica.id for replica in _up_replicas(sim) if replica.mode != "silent"]
+
+
+@memoize()
+def working_replicas(sim: PbftRun) -> tuple[int, ...]:
+    """Return the ids of the replicas that each hear and reach a quorum of one another, if there are any."""
+    group, quorum, is_open = sending_replicas(sim), sim.params.quorum, sim.network.is_open
+
+    def count_links(replica: int) -> int:
+        return min(sum([is_open(replica, one) for one in group]), sum([is_open(one, replica) for one in group]))
+
+    while may_have_closed_links(sim) and (weak := [one for one in group if count_links(one) < quorum]):
+        group = [one for one in group if one not in weak]
+    return tuple(group) if len(group) >= quorum else ()
+
+
+def has_quorum_without(sim: PbftRun, *modes: str) -> bool:
+    """Return whether the `working_replicas` are a quorum without those in one of the Byzantine `modes`."""
+    return sum([sim.agents[one].mode not in modes for one in working_replicas(sim)]) >= sim.params.quorum
+
+
+def client_isolation(sim: PbftRun, client: int) -> str:
+    """Return why `client` can get no result from the `working_replicas`, as in `is frozen`, or else ""."""
+    if not sim.lifecycle.is_up(client):
+        return absence_of(sim, client, client)
+    if not may_have_closed_links(sim):
+        return ""
+    if not any(sim.network.is_open(client, one) for one in working_replicas(sim)):
+        is_alone = not any(sim.network.is_open(client, one) for one in range(sim.params.replicas))
+        return "can reach no replica" if is_alone else "cannot reach the quorum"
+    heard = sum([sim.network.is_open(one, client) for one in sending_replicas(sim)])
+    return "" if heard >= sim.params.quorums.reply else f"hears from {'too few replicas' if heard else 'no replica'}"
+
+
+def stranded_clients(sim: PbftRun) -> list[Client]:
+    """Return the running clients that can get no result, and the frozen ones whose request waits."""
+    alive = [one for one in sim.alive(Client) if one.pending or sim.lifecycle.is_up(one.id)]
+    return [client for client in alive if client_isolation(sim, client.id)]
+
+
+@memoize()
 def count_reachable(sim: PbftRun) -> int:
     """Return the most replicas whose votes can reach one replica that can itself send, including its own.
 
-    Only a replica that hears a quorum sends a COMMIT. If too few can, those that all reach each other count.
+    A backup that hears no other replica has nothing to vote for, and only a replica that hears a quorum sends a COMMIT.
+    If too few can, those that all reach each other count.
     """
-    silent, quorum = silent_replicas(sim), sim.params.quorum
-    senders = [replica.id for replica in _up_replicas(sim) if replica.id not in silent]
-    if not sim.network.cuts:
+    senders, quorum = sending_replicas(sim), sim.params.quorum
+    if not may_have_closed_links(sim):
         return len(senders)
-    heard = [{one for one in senders if not sim.network.blocks(one, receiver)} for receiver in senders]
+    primary = cluster.primary_of(sim, cluster.current_view(sim))
+    deaf = [one for one in senders if sum([sim.network.is_open(other, one) for other in senders]) == 1]
+    senders = [one for one in senders if one == primary or one not in deaf] or senders[:1]
+    heard = [{one for one in senders if sim.network.is_open(one, receiver)} for receiver in senders]
     prepared = {receiver for receiver, voters in zip(senders, heard, strict=True) if len(voters) >= quorum}
     if prepared and all(len(voters & prepared) < quorum for voters in heard):
         return quorum_margin(sim, "replicas", senders, quorum, is_all_to_all=True).usable

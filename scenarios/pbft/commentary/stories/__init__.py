@@ -1,5 +1,29 @@
-"""The stories of PBFT's faults. `choose` has the rules of priority among them."""
+"""PBFT's responses to faults and repairs."""
 
-from scenarios.pbft.commentary.stories.choice import choose
+from __future__ import annotations
 
-__all__ = ["choose"]
+from engine.declarations.stories import Stories
+from scenarios.pbft.commentary.stories.absorbed import RULES, IdleAttack, response_time
+from scenarios.pbft.commentary.stories.group import GUARANTEE
+from scenarios.pbft.commentary.stories.lie import Lie
+from scenarios.pbft.commentary.stories.lost_replica import LostBackup, LostPrimary
+from scenarios.pbft.commentary.stories.no_quorum import NoQuorum
+from scenarios.pbft.commentary.stories.repair import CatchUp, Recovery
+from scenarios.pbft.commentary.stories.timeout import Timeout
+from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries.run import PbftRun
+
+
+def _role(sim: PbftRun, agent: int) -> str:
+    if agent >= sim.params.replicas:
+        return "client" if sim.agents[agent].role == "client" else ""
+    return "primary" if cluster.is_primary(sim, sim.agents[agent]) else "backup"
+
+
+STORIES = Stories(
+    responses=(NoQuorum, Lie, Recovery, LostPrimary, LostBackup, CatchUp, Timeout, IdleAttack),
+    rules=RULES,
+    guarantee=GUARANTEE,
+    role=_role,
+    response_time=response_time,
+)

@@ -6,10 +6,11 @@ from collections.abc import Callable, Collection
 from typing import Any, NamedTuple
 
 from engine.base.plural import join_with_and, plural
-from engine.declarations.stories import StoryStop
+from engine.declarations.stories import StoryStop, fitting_brief, fitting_text
 from engine.protocols.replicated import Request
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
-from scenarios.common.silence import can_exchange
+from engine.runtime.stories.change import Change
+from scenarios.common.silence import absence_of, describe_isolation
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.log import Slot
@@ -17,6 +18,7 @@ from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
+GUARANTEE = "The honest replicas executed requests in the same order."
 MAX_NAMES = 3
 SETTLING_TIMEOUT_SHARE = 0.25  # the longest that a stop waits for its messages to arrive
 
@@ -44,38 +46,51 @@ def list_replicas(sim: PbftRun, ids: Collection[int]) -> str:
     return join_with_and([sim.names[one] for one in sorted(ids)])
 
 
-def sides(sim: PbftRun) -> list[tuple[int, ...]] | None:
-    """Return the groups of running replicas that exchange messages, largest first. A silent replica is in none.
+def can_commit(sim: PbftRun) -> bool:
+    """Return whether the working replicas are a quorum without those that falsify their votes."""
+    return waiting.has_quorum_without(sim, "liar", "equivocator")
 
-    Return None if the partitions do not divide them into such groups, as when a cut has only one direction.
-    """
-    silent = waiting.silent_replicas(sim)
-    senders = [one for one in range(sim.params.replicas) if sim.lifecycle.is_up(one) and one not in silent]
-    if not sim.network.cuts:
-        return [tuple(senders)]
-    heard = {one: tuple([other for other in senders if not sim.network.blocks(other, one)]) for one in senders}
-    if any(heard[other] != side for side in heard.values() for other in side):
-        return None
-    return sorted(set(heard.values()), key=lambda side: (-len(side), side)) or [()]
+
+def lost_replicas(sim: PbftRun, change: Change) -> list[int]:
+    """Return the replicas that `change` has silenced, or has separated from the working ones."""
+    working, silent = waiting.working_replicas(sim), waiting.silent_replicas(sim)
+    return [
+        one
+        for one in range(sim.params.replicas)
+        if one not in working
+        and not change.is_repair
+        and ((one in silent and one in change.agents) or any(change.separates(one, other) for other in working))
+    ]
 
 
 def describe_absence(sim: PbftRun, replica: int) -> str:
-    """Return why `replica` is not on the largest side, as a predicate such as `has crashed`."""
-    if replica not in sim.present():
-        return "has left"
-    if sim.lifecycle.is_down(replica):
-        return "has crashed"
-    if not sim.lifecycle.is_up(replica):
-        return "is frozen"
-    return "is silent" if replica in waiting.silent_replicas(sim) else "is cut off"
+    """Return why `replica` is none of the working replicas, as a predicate such as `has crashed`."""
+    working = waiting.working_replicas(sim)
+    if replica in waiting.silent_replicas(sim):
+        return "is silent"
+    reasons = {absence_of(sim, replica, other) for other in working}
+    if len(reasons) == 1:
+        return "has crashed" if sim.lifecycle.is_down(replica) and replica in sim.present() else reasons.pop()
+    return describe_isolation(sim, replica, working, "other replica") or "has too few links"
 
 
-def clients_of(sim: PbftRun, replicas: Collection[int]) -> list[Client]:
-    """Return the running honest clients that can exchange messages with all `replicas`."""
-    clients = [one for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) and one.mode == "honest"]
-    if not sim.network.cuts:
-        return clients
-    return [one for one in clients if all(can_exchange(sim, one.id, replica) for replica in replicas)]
+def describe_votes(replica: Replica, slot: Slot) -> str:
+    """Return the votes that `replica` has in the present phase of `slot`, as in `2 of the 3 commits`."""
+    votes, needed = (
+        len(waiting.counted_voters(replica, slot)),
+        replica.params.quorums.in_phase(is_prepared=slot.prepared),
+    )
+    return f"{votes} of the {needed} {'commits' if slot.prepared else 'prepare votes'}" if votes < needed else ""
+
+
+def running_clients(sim: PbftRun) -> list[Client]:
+    """Return the honest clients that run."""
+    return [one for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) and one.mode == "honest"]
+
+
+def served_clients(sim: PbftRun) -> list[Client]:
+    """Return the honest clients that can get a result from the working replicas."""
+    return [one for one in running_clients(sim) if not waiting.client_isolation(sim, one.id)]
 
 
 def oldest_request(clients: Collection[Client]) -> RequestId | None:
@@ -132,5 +147,6 @@ def with_guarantee(sim: PbftRun, text: str, brief: str) -> StoryStop:
     if broken:
         result = f"The invariant {next(iter(broken))} is violated."
         return StoryStop(f"{text} {result}", f"{brief} An invariant is violated.", tone="bad", is_ending=True)
-    result = "The honest replicas executed requests in the same order."
-    return StoryStop(f"{text} {result}", f"{brief} The honest replicas agree.", tone="good", is_ending=True)
+    agreed = "The honest replicas agree."
+    text, brief = fitting_text(f"{text} {GUARANTEE}", f"{text} {agreed}"), fitting_brief(f"{brief} {agreed}", brief)
+    return StoryStop(text, brief, tone="good", is_ending=True)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from engine.declarations.stories import StoryStop, stage
+from engine.declarations.stories import Effect, StoryStop, stage
 from engine.protocols.replicated import Batch
 from engine.runtime.events import MESSAGE, SENT, TARGET
+from engine.runtime.stories.change import Change
 from engine.runtime.trace.trace import Noted
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
@@ -21,9 +22,10 @@ class Lie(RequestStory):
 
     hears = (*RequestStory.hears, observed.Equivocates)
     title = "The primary lies"
+    blames_primary = True
 
-    def __init__(self, sim: PbftRun, side: tuple[int, ...]) -> None:
-        super().__init__(sim, side)
+    def __init__(self, sim: PbftRun) -> None:
+        super().__init__(sim)
         self.primary_name = sim.names[self.primary]
         self.lie: Noted[observed.Equivocates] | None = None
         self.seq = 0
@@ -36,6 +38,15 @@ class Lie(RequestStory):
         """Whether B was executed earlier, with another sequence number."""
         self.kept = ""
         """The version that the new view carries over, if any."""
+
+    @classmethod
+    def at_change(cls, sim: PbftRun, change: Change) -> Lie | None:
+        """Begin if the primary has turned into an equivocator, and the other working replicas are an honest quorum."""
+        story = cls(sim)
+        attackers = {one: sim.agents[one].mode for one in story.side if sim.agents[one].mode != "honest"}
+        is_new = change.effect is Effect.LIES and story.primary in change.agents
+        can_replace = group.can_commit(sim) and group.served_clients(sim) and not waiting.changing_replicas(sim)
+        return story if is_new and attackers == {story.primary: "equivocator"} and can_replace else None
 
     def figure(self, stop: int) -> Figure:
         return Figure.VIEW_CHANGE if stop == NEW_VIEW_STOP else Figure.PHASES
@@ -51,7 +62,7 @@ class Lie(RequestStory):
         return self.describe_new_view(sim) if self.stops == NEW_VIEW_STOP and not self.is_over else None
 
     def follow(self, sim: PbftRun) -> None:
-        lies = [note for note in self.heard.pop(observed.Equivocates, []) if note.agent == self.primary]
+        lies = [note for note in self.take(observed.Equivocates) if note.agent == self.primary]
         if lies and self.lie is None:
             self._record_lie(sim, lies[0])
         super().follow(sim)
@@ -65,7 +76,7 @@ class Lie(RequestStory):
                 letter = self.letters.setdefault(message.digest, "B" if self.letters else "A")
                 self.batches[letter] = message.batch
                 self.told[letter] = sorted({*self.told.get(letter, ()), event[TARGET]})
-        self.choose_request(RequestId.of(self.batches["A"][0]))
+        self.choose_request(sim, RequestId.of(self.batches["A"][0]))
         other = self.batches["B"][0]
         self.is_replay = cluster.replicas(sim)[self.primary].bank.last_timestamp(other.client) >= other.timestamp
 

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import StoryStop, stage
+from engine.declarations.stories import StoryStop, fitting_brief, stage
+from engine.runtime.stories.change import Change
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
@@ -15,34 +16,35 @@ from scenarios.pbft.queries.run import PbftRun
 NEW_VIEW_STOP = 4
 
 
-def describe_loss(sim: PbftRun, side: tuple[int, ...], lost: list[int]) -> StoryStop:
-    """Say that the `lost` replicas no longer take part, and that the `side` is still a quorum."""
+def describe_loss(sim: PbftRun, lost: list[int]) -> StoryStop:
+    """Say that the `lost` replicas no longer take part, and that the others are still a quorum."""
     params, names = sim.params, group.list_replicas(sim, lost)
     cause = f"{names} {group.describe_absence(sim, lost[0])}" if len(lost) == 1 else f"{names} take no part"
-    count = f"{len(side)} of {params.replicas} replicas are still a quorum"
+    count = f"{len(waiting.working_replicas(sim))} of {params.replicas} replicas are still a quorum"
     return StoryStop(
         f"{cause}. {count}, because each phase needs only {params.quorums.describe_rounds()} votes.",
-        f"{cause}. {count}." if len(lost) == 1 else f"{count}.",
+        fitting_brief(f"{cause}. {count}.", f"{count}."),
     )
 
 
 class LostBackup(RequestStory):
-    """The next request commits without the backups that are `lost`."""
+    """The next request commits without the backups that are lost."""
 
     title = "A backup is missing"
 
-    def __init__(self, sim: PbftRun, side: tuple[int, ...], lost: list[int]) -> None:
-        super().__init__(sim, side)
-        self.lost = lost
+    @classmethod
+    def at_change(cls, sim: PbftRun, change: Change) -> LostBackup | None:
+        is_due = group.lost_replicas(sim, change) and group.can_commit(sim) and group.served_clients(sim)
+        return cls(sim) if is_due else None
 
     def open(self, sim: PbftRun) -> StoryStop:
-        return describe_loss(sim, self.side, self.lost)
+        return describe_loss(sim, group.lost_replicas(sim, self.change))
 
     @stage("Follow the next request", "No new request was answered")
     def commit(self, sim: PbftRun) -> StoryStop | None:
         if self.request is None:
-            clients = [one for one in group.clients_of(sim, self.side) if one.sent_at >= self.start]
-            self.choose_request(group.oldest_request(clients))
+            clients = [one for one in group.served_clients(sim) if one.sent_at >= self.start]
+            self.choose_request(sim, group.oldest_request(clients))
         return self.find_answer(sim, without=group.list_replicas(sim, self.absent))
 
 
@@ -50,23 +52,34 @@ class LostPrimary(RequestStory):
     """A request is lost, the client resends it, the backups time out, and the next view commits it."""
 
     title = "The primary is missing"
+    blames_primary = True
+
+    @classmethod
+    def at_change(cls, sim: PbftRun, change: Change) -> LostPrimary | None:
+        story = cls(sim)
+        is_due = story.primary in story.absent and group.lost_replicas(sim, change) and group.can_commit(sim)
+        return story if is_due else None
 
     def figure(self, stop: int) -> Figure:
         return Figure.VIEW_CHANGE if stop <= NEW_VIEW_STOP else Figure.PHASES
 
+    def follows_views(self) -> bool:
+        return self.new_view is None or self.execution is None
+
     def open(self, sim: PbftRun) -> StoryStop:
         cause = f"The primary {sim.names[self.primary]} {group.describe_absence(sim, self.primary)}"
-        if not group.clients_of(sim, self.side):
+        if not group.served_clients(sim):
             return StoryStop(
                 f"{cause}. The other replicas are a quorum, but no client can reach them. A backup suspects the "
                 "primary only while it holds a request.",
-                f"{cause}, and no client can reach the quorum.",
+                fitting_brief(f"{cause}, and no client can reach the quorum.", "No client can reach the quorum."),
                 tone="warn",
                 is_ending=True,
+                names_harm=True,
             )
         return StoryStop(
             f"{cause}. No message tells the clients or the backups, so they can find out only by a timeout.",
-            f"{cause}. Only a timeout can tell the others.",
+            fitting_brief(f"{cause}. Only a timeout can tell the others.", f"{cause}."),
         )
 
     def restate(self, sim: PbftRun) -> StoryStop | None:
@@ -75,7 +88,7 @@ class LostPrimary(RequestStory):
     @stage("Wait for a request", "No request was held up")
     def lose_request(self, sim: PbftRun) -> StoryStop | None:
         if self.open_request(sim) is None:
-            self.choose_request(group.oldest_request(group.clients_of(sim, self.side)))
+            self.choose_request(sim, group.oldest_request(group.served_clients(sim)))
         request = self.request
         if request is None or group.is_moving(sim, request):
             return None
@@ -99,8 +112,8 @@ class LostPrimary(RequestStory):
     @stage("Wait for the client", "The client did not resend its request")
     def start_timers(self, sim: PbftRun) -> StoryStop | None:
         assert self.request is not None
-        if self.answer and not self.new_view:
-            return self.find_answer(sim)
+        if not self.new_view:
+            self.keep_a_request(sim)
         backups = [cluster.replicas(sim)[one] for one in self.side]
         if self.new_view or any(backup.view_pending and backup.view > self.view for backup in backups):
             return StoryStop(
@@ -123,11 +136,14 @@ class LostPrimary(RequestStory):
 
     @stage("Wait for the vote", "No new view started")
     def change_view(self, sim: PbftRun) -> StoryStop | None:
-        return self.find_new_view(sim) if self.new_view else self.find_answer(sim)
+        if not self.new_view:
+            self.keep_a_request(sim)
+        return self.find_new_view(sim)
 
     @stage("Follow the request", "The request was not answered")
     def commit(self, sim: PbftRun) -> StoryStop | None:
-        return self.find_answer(sim, without=group.list_replicas(sim, self.absent))
+        had_primary = self.execution and self.execution.data.view == self.view
+        return self.find_answer(sim, without="" if had_primary else group.list_replicas(sim, self.absent))
 
 
 def _timeout(sim: PbftRun) -> str:

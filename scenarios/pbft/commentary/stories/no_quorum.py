@@ -1,10 +1,12 @@
-"""Too few replicas run, or a partition leaves no side with a quorum."""
+"""Too few replicas run, or closed links leave no quorum among them."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import StoryStop, stage
+from engine.declarations.stories import StoryStop, fitting_brief, fitting_text, stage
+from engine.runtime.stories.change import Change
+from scenarios.common.silence import can_exchange
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
@@ -14,10 +16,26 @@ from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
 VOTE_STOP = 3
+MAX_VOTE_TIMEOUTS = 3  # a replica that has received the request votes within two
 
 
 class NoQuorum(RequestStory):
     """A request cannot collect its votes, and neither can a view change. The ending stays until the repair."""
+
+    def __init__(self, sim: PbftRun, request: RequestId | None) -> None:
+        super().__init__(sim, request)
+        self.voting = waiting.sending_replicas(sim), waiting.count_reachable(sim)
+
+    @classmethod
+    def at_change(cls, sim: PbftRun, change: Change) -> NoQuorum | None:
+        if waiting.count_reachable(sim) >= sim.params.quorum:
+            return None
+        previous = change.previous if isinstance(change.previous, RequestStory) else None
+        kind = TooFewReplicas if len(waiting.sending_replicas(sim)) < sim.params.quorum else Split
+        story = kind(sim, previous.open_request(sim) if previous else None)
+        if isinstance(previous, NoQuorum) and (previous.voting, previous.request) == (story.voting, story.request):
+            return previous
+        return story
 
     def figure(self, stop: int) -> Figure:
         return Figure.PHASES if stop < VOTE_STOP else Figure.VIEW_CHANGE
@@ -32,14 +50,15 @@ class NoQuorum(RequestStory):
     @stage("Follow a request", "No request was held up")
     def count_votes(self, sim: PbftRun) -> StoryStop | None:
         if self.open_request(sim) is None:
-            is_up = sim.lifecycle.is_up(self.primary)
-            clients = (is_up and group.clients_of(sim, [self.primary])) or group.clients_of(sim, ())
-            self.choose_request(group.oldest_request(clients))
+            clients = group.running_clients(sim)
+            nearby = [one for one in clients if can_exchange(sim, one.id, self.primary)]
+            self.choose_request(sim, group.oldest_request(nearby or clients))
         if self.request is None or group.is_moving(sim, self.request):
             return None
         stuck = f"{self.request.describe(sim).capitalize()} {self._describe_progress(sim, self.request)}."
         rule = f"A replica executes a request only after {sim.params.quorums.describe_votes()}."
-        return StoryStop(f"{stuck} {self.describe_shortage(sim)}. {rule}", stuck)
+        text = fitting_text(f"{stuck} {self.describe_shortage(sim)}. {rule}", f"{stuck} {rule}")
+        return StoryStop(text, stuck, names_harm=True)
 
     def _describe_progress(self, sim: PbftRun, request: RequestId) -> str:
         running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
@@ -49,16 +68,18 @@ class NoQuorum(RequestStory):
         slots = [(one, slot) for one in running if (slot := group.slot_of(one, request))]
         if not slots:
             return "has no pre-prepare at any running replica"
-        is_prepared, votes = max([(slot.prepared, len(waiting.counted_voters(one, slot))) for one, slot in slots])
-        needed = sim.params.quorums.in_phase(is_prepared=is_prepared)
-        if votes >= needed:
-            return "waits for an earlier sequence number"
-        return f"has only {votes} of the {needed} {'commits' if is_prepared else 'prepare votes'} it needs"
+        best = max(slots, key=lambda pair: (pair[1].prepared, len(waiting.counted_voters(*pair))))
+        votes = group.describe_votes(*best)
+        return f"has only {votes} it needs" if votes else "waits for an earlier sequence number"
 
     @stage("Wait for the timers", "No replica asked for a new view")
     def fail_view_change(self, sim: PbftRun) -> StoryStop | None:
-        if self.answer:
-            return self.find_answer(sim)
+        if self.open_request(sim) is None:  # it had its votes before the fault
+            self.choose_request(sim, group.oldest_request(group.running_clients(sim)))
+        if self.request is None:
+            return None
+        if sim.now - one_of(Client, sim, self.request.client).sent_at > MAX_VOTE_TIMEOUTS * sim.params.timeout_us:
+            return self._describe_stall(sim) if sim.now - self.start > sim.params.timeout_us else None
         running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
         if not waiting.changing_replicas(sim) or any(map(waiting.view_change_timer, running)):
             return None
@@ -67,19 +88,20 @@ class NoQuorum(RequestStory):
         return self._describe_stall(sim)
 
     def restate(self, sim: PbftRun) -> StoryStop | None:
-        is_stalled = self.stops == VOTE_STOP and self.open_request(sim) and waiting.changing_replicas(sim)
+        is_stalled = self.stops == VOTE_STOP and self.open_request(sim)
         return self._describe_stall(sim) if is_stalled else None
 
     def _describe_stall(self, sim: PbftRun) -> StoryStop:
         assert self.request is not None
         client, quorum = one_of(Client, sim, self.request.client), sim.params.quorums.view_change
         shortage = self.describe_shortage(sim)
-        waited = f"{client.name} has waited {format_span(sim.now - client.sent_at)}"
+        waited = f"{client.name} has waited {format_span(sim.now - client.arrivals[0])}"
         text = f"{shortage}, and electing a primary needs {quorum} votes too. {waited}."
         stop = group.with_guarantee(sim, text, f"{shortage}.")
         if stop.tone == "bad":
             return stop
-        return stop._replace(brief=f"{shortage}, so a view change fails. The logs agree.", tone="warn")
+        brief = fitting_brief(f"{shortage}, so a view change fails. The logs agree.", f"{shortage}.")
+        return stop._replace(brief=brief, tone="warn", names_harm=True)
 
 
 class TooFewReplicas(NoQuorum):
@@ -91,27 +113,40 @@ class TooFewReplicas(NoQuorum):
         params = sim.params
         brief = f"{self.describe_shortage(sim)}. A quorum needs {params.quorum}."
         rule = "Without a quorum, PBFT commits no new request."
-        return StoryStop(f"{brief} {rule}", brief, tone="warn", is_ending=not self.side)
+        is_ending = not (waiting.sending_replicas(sim) and group.running_clients(sim))
+        return StoryStop(f"{brief} {rule}", brief, tone="warn", is_ending=is_ending, names_harm=True)
 
     def describe_shortage(self, sim: PbftRun) -> str:
-        silent = waiting.silent_replicas(sim)
-        count = sum(map(sim.lifecycle.is_up, range(sim.params.replicas))) - len(silent)
-        verb = "send" if silent else "run"
+        count, verb = len(waiting.sending_replicas(sim)), "send" if waiting.silent_replicas(sim) else "run"
         if not count:
             return f"No replica {verb}s"
         return f"Only {count} of {sim.params.replicas} replicas {verb}{'s' if count == 1 else ''}"
 
 
 class Split(NoQuorum):
-    """A partition leaves every side with fewer replicas than a quorum."""
+    """Enough replicas run, but too few of them can exchange votes."""
 
-    title = "A partition"
+    title = "No quorum is connected"
 
     def open(self, sim: PbftRun) -> StoryStop:
         params = sim.params
-        brief = f"The network is split. No side has a quorum: {params.quorum} of the {params.replicas} replicas."
-        rule = "Any two quorums share a replica, so two sides can never commit different requests."
-        return StoryStop(f"{brief} {rule}", brief, tone="warn")
+        brief = f"{self.describe_shortage(sim)}. A quorum needs {params.quorum}."
+        text = fitting_text(f"{self.change.cause}. {brief}", brief)
+        if _has_sides(sim):
+            brief = text = (
+                f"The network is split. No side has a quorum: {params.quorum} of the {params.replicas} replicas."
+            )
+        if _has_sides(sim) and not cluster.byzantine_warning(sim):
+            text += " Any two quorums share an honest replica, so two sides can never commit different requests."
+        return StoryStop(text, brief, tone="warn", is_ending=not group.running_clients(sim), names_harm=True)
 
     def describe_shortage(self, sim: PbftRun) -> str:
-        return f"No side has {sim.params.quorum} replicas"
+        if _has_sides(sim):
+            return f"No side has {sim.params.quorum} replicas"
+        return f"No {sim.params.quorum} replicas can all exchange votes"
+
+
+def _has_sides(sim: PbftRun) -> bool:
+    """Return whether a partition separates two running replicas in both directions."""
+    senders, blocks = waiting.sending_replicas(sim), sim.network.blocks
+    return any(blocks(one, other) and blocks(other, one) for one in senders for other in senders)

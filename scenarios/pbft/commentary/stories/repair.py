@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.declarations.stories import StoryStop, stage
+from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
+from engine.runtime.liveness.stalls import stall_of
+from engine.runtime.stories.change import Change
 from engine.runtime.trace.trace import Noted
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
+from scenarios.pbft.commentary.stories.lost_replica import LostBackup, describe_loss
 from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
@@ -18,21 +21,54 @@ RESUME_STOP = 2
 
 
 class Recovery(RequestStory):
-    """A request that an earlier fault held up commits, with or without a view change. `opening` is the first stop."""
+    """A request that an earlier fault held up commits, with or without a view change."""
 
     title = "A waiting request"
 
-    def __init__(self, sim: PbftRun, side: tuple[int, ...], request: RequestId | None, opening: StoryStop) -> None:
-        super().__init__(sim, side, request)
-        self.opening = opening
-        self.needs_view = self.primary not in side or waiting.is_changing_view(sim)
+    def __init__(self, sim: PbftRun, request: RequestId) -> None:
+        super().__init__(sim, request)
+        self.needs_view = self.primary not in self.side or waiting.is_changing_view(sim)
+
+    @classmethod
+    def at_change(cls, sim: PbftRun, change: Change) -> Story | None:
+        """Begin if a request is held up. A fault that leaves the story about it as it was does not interrupt that."""
+        previous = change.previous if isinstance(change.previous, RequestStory) else None
+        clients = group.served_clients(sim)
+        if not (group.can_commit(sim) and clients):
+            return None
+        request = previous.open_request(sim) if previous and not isinstance(previous, LostBackup) else None
+        if request and sim.agents[request.client] not in clients:
+            request = None
+        if change.is_repair:
+            if previous and not previous.side:  # there was no quorum
+                request = request or group.oldest_request(clients)
+            elif request is None and (stall_of(sim) or CatchUp.at_change(sim, change) is None):
+                request = group.oldest_request([one for one in waiting.late_clients(sim) if one in clients])
+        elif previous is None or previous.is_over or isinstance(previous, (LostBackup, CatchUp)):
+            return None
+        elif previous.side == waiting.working_replicas(sim) and request == previous.request:
+            return None if change.effect is Effect.LIES else previous
+        else:
+            request = request or group.oldest_request(clients)
+        return cls(sim, request) if request else None
 
     def figure(self, stop: int) -> Figure:
         is_changing_view = self.new_view or (self.needs_view and not self.execution)
         return Figure.VIEW_CHANGE if is_changing_view and stop <= RESUME_STOP else Figure.PHASES
 
     def open(self, sim: PbftRun) -> StoryStop:
-        return self.opening._replace(is_ending=self.request is None)
+        assert self.request is not None
+        if lost := group.lost_replicas(sim, self.change):
+            return describe_loss(sim, lost)
+        cause, waits = self.change.cause, f"{self.request.describe(sim).capitalize()} still waits"
+        brief = fitting_brief(f"{cause}. {waits}.", self.change.brief)
+        if queued := sum([len(client.backlog) for client in group.served_clients(sim)]):
+            waits += f", and {queued:,} more {'is' if queued == 1 else 'are'} queued"
+        if self.change.is_repair and _returned_replicas(sim, self.change):
+            count = f"{len(self.side)} of {sim.params.replicas} replicas"
+            brief = fitting_brief(f"{cause}, so {count} can vote.", brief)
+            cause += f", so {count} can exchange votes, and a quorum needs {sim.params.quorum}"
+        return StoryStop(fitting_text(f"{cause}. {waits}.", brief), brief)
 
     def follow(self, sim: PbftRun) -> None:
         super().follow(sim)
@@ -46,9 +82,14 @@ class Recovery(RequestStory):
         if self.new_view or not (self.execution or self.answer):
             return self.find_new_view(sim)
         assert self.request is not None
-        executed = f"{self.request.describe(sim).capitalize()} was executed without a further view change."
-        rule = "Clients and replicas resend their messages, so a lost one only delays a request."
-        return StoryStop(f"{executed} {rule}", executed)
+        request, client = self.request.describe(sim).capitalize(), sim.names[self.request.client]
+        if self.execution is None:
+            repeated = f"{request} had already been executed."
+            return StoryStop(f"{repeated} A replica answers a repeat with its stored reply.", repeated)
+        executed = f"{request} was executed without a further view change."
+        if self.resend:
+            return StoryStop(f"{executed} {client} had resent it, so a lost message only delayed it.", executed)
+        return StoryStop(f"{executed} It had reached a replica, so {client} needed no further resend.", executed)
 
     @stage("Follow the request", "The request was not answered")
     def commit(self, sim: PbftRun) -> StoryStop | None:
@@ -56,14 +97,14 @@ class Recovery(RequestStory):
 
 
 class CatchUp(RequestStory):
-    """A `replica` that is back gets the batches that the others executed without it. `cause` says how it came back."""
+    """A `replica` that is back gets the batches that the others executed without it."""
 
     hears = (notes.CatchesUp,)
     title = "A replica catches up"
 
-    def __init__(self, sim: PbftRun, side: tuple[int, ...], replica: int, cause: str) -> None:
-        super().__init__(sim, side)
-        self.replica, self.cause, self.name = replica, cause, sim.names[replica]
+    def __init__(self, sim: PbftRun, replica: int) -> None:
+        super().__init__(sim)
+        self.replica, self.name = replica, sim.names[replica]
         self.had = cluster.replicas(sim)[replica].last_executed
         self.goal = max([one.last_executed for one in cluster.correct_replicas(sim)])
         self.sources: list[int] = []
@@ -71,20 +112,23 @@ class CatchUp(RequestStory):
         self.duration = 0
         self._read_events = sim.events
 
-    def figure(self, stop: int) -> Figure:
-        return Figure.LOGS if self.goal > self.had else Figure.PHASES
+    @classmethod
+    def at_change(cls, sim: PbftRun, change: Change) -> CatchUp | None:
+        back = [cluster.replicas(sim)[one] for one in _returned_replicas(sim, change)]
+        if not back:
+            previous = change.previous
+            return previous if change.is_repair and isinstance(previous, CatchUp) and not previous.is_over else None
+        story = cls(sim, min(back, key=lambda one: (one.last_executed, one.id not in change.agents)).id)
+        return story if story.goal > story.had else None
 
     def open(self, sim: PbftRun) -> StoryStop:
-        if self.goal <= self.had:
-            text = f"{self.cause}, and there is no executed request to catch up on."
-            return group.with_guarantee(sim, text, f"{self.cause}.")
+        cause, has_restarted = self.change.cause, self.change.has_restarted(sim, self.replica)
         has_asked = cluster.replicas(sim)[self.replica].catching_up
         rule = "It asks them for the rest" if has_asked else "It learns that from their votes or their next checkpoint"
-        return StoryStop(
-            f"{self.cause}. The log of {self.name} ends at seq {self.had}, but the others have executed up to seq "
-            f"{self.goal}. {rule}.",
-            f"{self.cause}. {self.name} is at seq {self.had}, and the others at seq {self.goal}.",
-        )
+        log = f"The log of {self.name}{', from its disk,' if has_restarted else ''} ends at seq {self.had}"
+        gap = f"{cause}. {log}, but the others have executed up to seq {self.goal}."
+        behind = f"{self.name} is at seq {self.had}, and the others at seq {self.goal}."
+        return StoryStop(fitting_text(f"{gap} {rule}.", gap), fitting_brief(f"{cause}. {behind}", behind))
 
     def describe_missed(self) -> str:
         """Return the sequence numbers that it missed, as in `seq 5 to 9`."""
@@ -138,3 +182,9 @@ class CatchUp(RequestStory):
             state = f"but waits for view {replica.view}, so it does not vote"
         caught_up = f"{self.name} caught up in {format_span(self.duration)}"
         return group.with_guarantee(sim, f"{caught_up}, {state}.", f"{caught_up}.")
+
+
+def _returned_replicas(sim: PbftRun, change: Change) -> list[int]:
+    """Return the working replicas that `change` has reconnected to another of them."""
+    working = waiting.working_replicas(sim)
+    return [one for one in working if any(change.reconnects(one, other) for other in working if other != one)]

@@ -6,6 +6,7 @@ from enum import Enum, auto
 from typing import ClassVar
 
 from engine.base.duration import format_span
+from engine.declarations.decorators import one_of
 from engine.declarations.notes import Note
 from engine.declarations.stories import Story, StoryStop
 from engine.runtime.trace.trace import Noted
@@ -13,11 +14,13 @@ from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
+from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.rules import describe_primary
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
 MAX_WAIT_TIMEOUTS = 18  # for one stage; each failed view change doubles the wait
+NOTABLE_QUEUE_TIME = 0.25  # in timeouts
 
 
 class Figure(Enum):
@@ -25,24 +28,29 @@ class Figure(Enum):
 
     PHASES = auto()
     VIEW_CHANGE = auto()
-    LOGS = auto()
 
 
 class RequestStory(Story):
-    """A story whose subject is one request. `side` has the replicas of the largest group that can work together."""
+    """A story whose subject is one request. `side` has the working replicas at its start."""
 
     hears: ClassVar[tuple[type[Note], ...]] = (notes.AsksAll, notes.Answered, notes.Executed, notes.NewView)
     title: ClassVar[str]
     """The title of the main view."""
+    blames_primary: ClassVar[bool] = False
+    """Whether that title is about the primary, and so ends with its view."""
 
-    def __init__(self, sim: PbftRun, side: tuple[int, ...], request: RequestId | None = None) -> None:
+    def __init__(self, sim: PbftRun, request: RequestId | None = None) -> None:
         super().__init__(sim)
-        self.side = side
-        self.absent = [one for one in range(sim.params.replicas) if one not in side]
+        self.side = waiting.working_replicas(sim)
+        self.absent = [one for one in range(sim.params.replicas) if one not in self.side]
+        self.since = sim.now
+        """A time (µs) before the result of the request, from which the diagram looks for it."""
         self.view = cluster.current_view(sim)
         """The view at the start."""
         self.primary = cluster.primary_of(sim, self.view)
-        self.request = request
+        self.request: RequestId | None = None
+        self.arrival: int | None = None
+        """The time (µs) at which the request arrived at its client, which may have queued it."""
         self.resend: Noted[notes.AsksAll] | None = None
         self.execution: Noted[notes.Executed] | None = None
         """The first execution of the request by an honest replica since the start."""
@@ -51,6 +59,7 @@ class RequestStory(Story):
         """The start of the latest view, up to the execution of the request."""
         self.voters: list[int] = []
         """The replicas whose view-changes started that view."""
+        self.choose_request(sim, request)
 
     def figure(self, stop: int) -> Figure:
         """Return the picture on the way to the stop with this number, and at that stop."""
@@ -61,29 +70,40 @@ class RequestStory(Story):
 
     def follow(self, sim: PbftRun) -> None:
         """Keep the notes about the request, and discard the others, which a heavy load produces in great numbers."""
-        for note in self.heard.pop(notes.NewView, []):
+        for note in self.take(notes.NewView):
             message = cluster.replicas(sim)[note.agent].new_view
-            if message and note.data.view > self.view and self.execution is None:
+            if message and note.data.view > self.view and self.follows_views():
                 self.new_view, self.voters = note, [change.replica for change in message.changes]
-        for note in self.heard.pop(notes.AsksAll, []):
+        for note in self.take(notes.AsksAll):
             if (note.agent, note.data.timestamp) == self.request:
                 self.resend = self.resend or note
-        for note in self.heard.pop(notes.Executed, []):
+        for note in self.take(notes.Executed):
             served = [(client, timestamp) for client, timestamp, _ in note.data.requests]
             if self.request in served and sim.agents[note.agent].mode == "honest":
                 self.execution = self.execution or note
-        for note in self.heard.pop(notes.Answered, []):
+        for note in self.take(notes.Answered):
             if (note.agent, note.data.timestamp) == self.request:
                 self.answer = note
+
+    def follows_views(self) -> bool:
+        """Return whether a view that starts now is part of the story."""
+        return self.execution is None
 
     def open_request(self, sim: PbftRun) -> RequestId | None:
         """Return the request, if its client runs and still waits for it."""
         request = self.request
         return request if request and sim.lifecycle.is_up(request.client) and group.is_pending(sim, request) else None
 
-    def choose_request(self, request: RequestId | None) -> None:
-        """Follow another request. A story does so only until a stop has named one."""
+    def choose_request(self, sim: PbftRun, request: RequestId | None) -> None:
+        """Follow another request."""
         self.request, self.resend, self.execution, self.answer = request, None, None, None
+        is_pending = request is not None and group.is_pending(sim, request)
+        self.arrival = one_of(Client, sim, request.client).arrivals[0] if request and is_pending else None
+
+    def keep_a_request(self, sim: PbftRun) -> None:
+        """Go on to the oldest request that waits, if the followed one no longer does."""
+        if self.open_request(sim) is None and (oldest := group.oldest_request(group.served_clients(sim))):
+            self.choose_request(sim, oldest)
 
     def find_new_view(self, sim: PbftRun) -> StoryStop | None:
         """Return the stop at a new view, once its new-view messages have arrived."""
@@ -97,12 +117,12 @@ class RequestStory(Story):
         """Say how the latest view started."""
         assert self.new_view is not None
         view, heir, params = self.new_view.data.view, sim.names[self.new_view.agent], sim.params
-        votes, formula = params.quorums.view_change, describe_primary(view, params.replicas)
+        votes, formula = params.quorums.view_change, describe_primary(replicas=params.replicas)
         failed = f"View {view - 1} failed too" if view > self.view + 1 else f"View {self.view} timed out"
         return StoryStop(
             f"{failed}, and {group.list_replicas(sim, self.voters)} voted for view {view}. A quorum of "
-            f"{votes} votes made {heir} the primary, because {formula} = {self.new_view.agent}.",
-            f"{failed}. {votes} votes made {heir} the primary (view {formula}).",
+            f"{votes} votes made {heir} the primary, because the replicas take turns: view v has replica {formula}.",
+            f"{failed}. {votes} votes made {heir} the primary; replicas take turns.",
             self.new_view,
         )
 
@@ -111,8 +131,14 @@ class RequestStory(Story):
         answer, request = self.answer, self.request
         if answer is None or request is None or not group.has_settled(sim, answer.time, group.is_moving(sim, request)):
             return None
-        client, waited = sim.names[request.client], format_span(answer.data.waited)
-        text = f"{client} has the result of request {request.timestamp} after {waited}."
+        queued = 0 if self.arrival is None else answer.time - answer.data.waited - self.arrival
+        client, waited = sim.names[request.client], format_span(answer.data.waited + queued)
+        text = f"{client} has the result of request {request.timestamp} after {waited}"
+        text += (
+            f", including {format_span(queued)} in its queue."
+            if queued >= NOTABLE_QUEUE_TIME * sim.params.timeout_us
+            else "."
+        )
         if self.execution:
             text += f" It committed in view {self.execution.data.view}{without and ' without '}{without}."
         stop = group.with_guarantee(sim, text, f"{client} has its result after {waited}.")

@@ -48,6 +48,8 @@ def stopped_agent(evidence: PbftEvidence, agent: Agent) -> Points:
     elif waiting.count_reachable(sim) < sim.params.quorum:
         yield by_rule(ordering.quorum_rule(evidence), f"No replica can get more than {waiting.count_reachable(sim)}.")
         yield describe_absence(evidence, [other for other in range(sim.params.replicas) if other != agent.id])
+        if len(up) >= sim.params.quorum and not sim.network.cuts:
+            yield from _lost_votes(evidence, agent, up)
     elif cluster.is_primary(sim, agent):
         yield by_rule(
             "Only the primary can order requests, and only timeouts replace it.", attacks.replacement_rule(evidence)
@@ -64,9 +66,13 @@ def stopped_agent(evidence: PbftEvidence, agent: Agent) -> Points:
             attacks.describe_replacement(evidence, agent, running_until(sim, agent.id)),
         )
         if len(up) == sim.params.quorum:  # every vote counts
-            running = [replica.id for replica in up]
-            votes = evidence.fates((m.Prepare, m.Commit), since=running_until(sim, agent.id), to=running)
-            yield with_exact_label(from_disturbed_senders(votes))
+            yield from _lost_votes(evidence, agent, up)
+
+
+def _lost_votes(evidence: PbftEvidence, stopped: Agent, up: list[Replica]) -> Points:
+    """Say which votes have not reached the replicas that are `up` since `stopped` last ran."""
+    since, running = running_until(evidence.sim, stopped.id), [replica.id for replica in up]
+    yield with_exact_label(from_disturbed_senders(evidence.fates((m.Prepare, m.Commit), since=since, to=running)))
 
 
 def _latest_decision(evidence: PbftEvidence, replica: Replica) -> Points:

@@ -18,13 +18,15 @@ from scenarios.pbft.queries import cluster
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pbft.queries.run import PbftEvidence
+    from scenarios.pbft.queries.run import PbftEvidence, PbftRun
 
 EQUIVOCATING_MODES = ("equivocator", "colluder")
 BLOCKING_MODES = ("silent", "unfair", "liar", *EQUIVOCATING_MODES)
 """The modes in which a primary makes the backups time out."""
 OBSTRUCTING_MODES = (*BLOCKING_MODES, "slow")
 """The modes in which a primary keeps requests from being ordered in time."""
+PRIMARY_MODES = ("unfair", "slow", "colluder")
+"""The modes that need the role of the primary to affect a request."""
 ACTIONS = {
     "silent": "A silent replica withholds all its messages.",
     "unfair": "An unfair primary orders no request of the first client, and serves the others.",
@@ -73,7 +75,7 @@ def describe_mode(evidence: PbftEvidence, agent: Agent) -> str:
     """Say what `agent` does in its mode and its present role."""
     is_primary = cluster.is_primary(evidence.sim, agent)
     role = "a client" if agent.role == "client" else "the primary" if is_primary else "a backup"
-    action = _action(agent.mode, is_primary=is_primary)
+    action = describe_action(agent.mode, is_primary=is_primary)
     return action and f"{agent.name} {be(evidence)} {role}, and Byzantine. {action}"
 
 
@@ -83,11 +85,11 @@ def past_attack(
     """Say what one of the `primaries` did in one of the `modes` between `start` and `end` (µs), if it did."""
     for span in evidence.sim.fault_log.spans.between(start, end, FaultKind.BYZANTINE):
         if span.agent in primaries and span.value in modes:
-            return f"{describe_spans(evidence, [span])} {_action(span.value, is_primary=True)}"
+            return f"{describe_spans(evidence, [span])} {describe_action(span.value, is_primary=True)}"
     return ""
 
 
-def _action(mode: str, *, is_primary: bool) -> str:
+def describe_action(mode: str, *, is_primary: bool) -> str:
     """Return the sentence about `mode` in this role, or "" for a mode that is not specific to PBFT."""
     return (PRIMARY_ACTIONS.get(mode, "") if is_primary else "") or ACTIONS.get(mode, "")
 
@@ -148,14 +150,18 @@ def _defence(evidence: PbftEvidence, agent: Agent) -> Statement:
     if cluster.is_primary(sim, agent):
         replacement = replacement_rule(evidence) if agent.mode in ("silent", "unfair", "liar", "equivocator") else ""
         return by_rule(f"{PRIMARY_DEFENCES.get(agent.mode, '')} {replacement}".strip())
-    if agent.mode in ("unfair", "slow", "colluder"):
-        rule = "Only the primary orders requests."
-    else:
-        rule = f"A quorum needs only {params.quorum} of the {params.replicas} replicas, and counts only matching votes."
-    if agent.mode == "liar":
-        rule += f" A client needs {params.quorums.reply} matching replies."
     attacks = faults_of(evidence, agent.id, sim.now, FaultKind.BYZANTINE)
-    return by_rule(rule, describe_replacement(evidence, agent, attacks[-1].start.time) if attacks else "")
+    replacement = describe_replacement(evidence, agent, attacks[-1].start.time) if attacks else ""
+    return by_rule(backup_defence(sim, agent.mode), replacement)
+
+
+def backup_defence(sim: PbftRun, mode: str) -> str:
+    """Return the rule that limits a backup in this `mode`, if that is none of the `DEFENCES`."""
+    params = sim.params
+    if mode in PRIMARY_MODES:
+        return "Only the primary orders requests."
+    rule = f"A quorum needs only {params.quorum} of the {params.replicas} replicas, and counts only matching votes."
+    return f"{rule} A client needs {params.quorums.reply} matching replies." if mode == "liar" else rule
 
 
 def describe_replacement(evidence: PbftEvidence, agent: Agent, since: int) -> str:

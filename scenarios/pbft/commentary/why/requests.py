@@ -124,10 +124,11 @@ def no_quorum(evidence: PbftEvidence) -> Statement:
     """Say which votes cannot arrive anywhere in sufficient number."""
     sim = evidence.sim
     members, silent = range(sim.params.replicas), waiting.silent_replicas(sim)
-    senders = [member for member in members if sim.lifecycle.is_up(member) and member not in silent]
+    senders = waiting.sending_replicas(sim)
     silences = [span for span in sim.fault_log.spans.active(FaultKind.BYZANTINE) if span.agent in silent]
     reachable = waiting.count_reachable(sim)
-    limit = f"With the partition, no replica {'could' if evidence.is_past else 'can'} get more than {reachable}."
+    cause = "the partition" if sim.network.cuts else "the dead links"
+    limit = f"With {cause}, no replica {'could' if evidence.is_past else 'can'} get more than {reachable}."
     return by_rule(
         ordering.quorum_rule(evidence),
         limit if reachable < len(senders) else "",

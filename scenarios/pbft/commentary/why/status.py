@@ -74,6 +74,18 @@ def late_request(evidence: PbftEvidence, late: list[Client]) -> Points:
     yield from requests.obstacle(evidence, client)
 
 
+def stranded_clients(evidence: PbftEvidence, clients: list[Client]) -> Points:
+    """Say what the first of the `clients` lacks for a result, and how far any late request has come."""
+    sim, client = evidence.sim, clients[0]
+    if late := [one for one in waiting.late_clients(sim) if one in clients]:
+        yield from late_request(evidence, late)
+    else:
+        yield by_rule(
+            f"A client sends one request at a time, and needs {sim.params.quorums.reply} matching replies to it.",
+            f"{client.name} {waiting.client_isolation(sim, client.id)}.",
+        )
+
+
 def tolerated_attack(evidence: PbftEvidence, attackers: list[Agent]) -> Points:
     """Say what the `attackers` do, and which rules stop them."""
     for attacker in {attacker.mode: attacker for attacker in reversed(attackers)}.values():

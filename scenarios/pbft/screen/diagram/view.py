@@ -32,16 +32,19 @@ def titled_diagram(sim: PbftRun, versions: Versions) -> tuple[str, PhaseDiagram]
     story = log.current
     if not isinstance(story, RequestStory):
         return "One request", _without_subject(sim, versions)
-    figure = _figure(sim, story, sim.now - log.stops[-1].time)
-    if isinstance(story, CatchUp) and figure is Figure.LOGS:
-        return story.title, _logs(sim, story)
-    request = story.request and find_request(sim, story.request, story.start)
+    figure, view = _figure(sim, story, sim.now - log.stops[-1].time), cluster.current_view(sim)
+    is_replaced = story.blames_primary and cluster.primary_of(sim, view) != story.primary
+    title = "A new primary" if is_replaced else story.title
+    if isinstance(story, CatchUp):
+        return title, _logs(sim, story)
+    request = story.request and find_request(sim, story.request, story.since)
     if request is None:
-        return story.title, _without_subject(sim, versions)
+        return title, _without_subject(sim, versions)
     traffic = Traffic(sim, min(request.sent, story.start))
     if figure is Figure.VIEW_CHANGE:
-        return story.title, _view_change(sim, traffic, request, story.new_view.data.view if story.new_view else None)
-    return story.title, _normal_case(sim, traffic, request, NormalCase(sim, traffic, request, versions))
+        started = story.new_view.data.view if story.new_view and not story.follows_views() else view
+        return title, _view_change(sim, traffic, request, started if started > story.view else None)
+    return title, _normal_case(sim, traffic, request, NormalCase(sim, traffic, request, versions))
 
 
 def _figure(sim: PbftRun, story: RequestStory, elapsed: int) -> Figure:
@@ -127,7 +130,7 @@ def _facts(place: str, request: Followed | None) -> tuple[str, ...]:
     if request is None or request.answered == NEVER:
         return (place,)
     moment, latency = format_moment(request.answered), format_span(request.answered - request.sent)
-    return f"answered at {moment}, after {latency}; {place}", f"answered at {moment}; {place}", place
+    return f"answered at {moment}, {latency} after sending; {place}", f"answered at {moment}; {place}", place
 
 
 def _lanes(sim: PbftRun, client: int | None, view: int) -> tuple[DiagramLane, ...]:

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from engine.base.duration import SECOND, format_span
-from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, Kind
+from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.views.framing import Framer
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
@@ -14,10 +14,11 @@ from tests.support.told_stories import check_rewinds_and_replay, play_through, p
 
 pytestmark = pytest.mark.integration
 
+AGREEMENT = "The honest replicas (?:agree|executed requests in the same order)"
 STOPS_OF_FAULTS = {
     "Crash the primary": [5, 3],
     "Partition the replicas": [3, 3],
-    "Let the primary lie": [6, 1],
+    "Let the primary lie": [6, 2],
     "Crash a backup": [2, 3, 3],
 }
 FAULTS_AND_REPAIRS = (
@@ -77,10 +78,16 @@ def check_new_view(sim, voters, view, heir):
     assert [change.replica for change in message.changes] == [one.id for one in named(sim, voters)]
 
 
+def arrival_of(sim, client, timestamp):
+    """Return when the client's timer generated its request with this timestamp."""
+    timers = [event for event in sim.trace.ring if event and event[KIND] == Kind.TIMER and event[MESSAGE] == "ask"]
+    return sorted(event[TIME] for event in timers if event[TARGET] == client)[timestamp - 1]
+
+
 def check_result(sim, client, timestamp, waited, view):
     request = agent(sim, client).id, int(timestamp)
     (answer,) = [note for note in noted(sim, notes.Answered) if (note.agent, note.data.timestamp) == request]
-    assert format_span(answer.data.waited) == waited
+    assert format_span(answer.time - arrival_of(sim, *request)) == waited
     executions = [note for note in noted(sim, notes.Executed) if request in [one[:2] for one in note.data.requests]]
     assert int(view) in [note.data.view for note in executions if sim.agents[note.agent].mode == "honest"]
 
@@ -141,9 +148,9 @@ CLAIMS = {
     r"(\S+) sent request (\d+) only to (\w+), so it is lost": check_lost,
     r"(\S+) resent the request to all": check_resent,
     r", and (r\d.*) voted for view (\d+)\..* made (\w+) the primary": check_new_view,
-    r"(\S+) has the result of request (\d+) after ([\d.]+ s)\. It committed in view (\d+)": check_result,
-    r"executed requests in the same order": check_agreement,
-    r"The log of (\w+) ends at seq (\d+), .* up to seq (\d+)": check_gap,
+    r"(\S+) has the result of request (\d+) after ([\d.]+ s).*\. It committed in view (\d+)": check_result,
+    AGREEMENT: check_agreement,
+    r"The log of (\w+)[a-z, ]* ends at seq (\d+), .* up to seq (\d+)": check_gap,
     r"(\w+) copied seq (?:\d+ to )?(\d+) from ([^.]*)\.": check_copied,
     r"Only (\d+) of \d+ replicas run": check_running,
     r"Request (\d+) of (\S+) has only (\d+) of the \d+ prepare votes": check_prepare_votes,
@@ -168,7 +175,7 @@ def follow_fault(title, seed):
     for told, _, _ in press_through(driver, title):
         checks |= check_claims(driver.sim, told.stop.text)
         if told.is_last:
-            endings.append((told.number, "executed requests in the same order" in told.stop.text))
+            endings.append((told.number, bool(re.search(AGREEMENT, told.stop.text))))
     return endings == [(stops, True) for stops in STOPS_OF_FAULTS[title]], checks
 
 
@@ -224,11 +231,6 @@ def test_a_broken_guarantee_is_told():
     *_, (told, _, _) = play_through(driver, 12)
     assert "agreement" in driver.sim.invariant_checker.broken
     assert told.stop.tone == "bad" and "Agreement is broken" in told.stop.text
-
-
-@pytest.mark.parametrize("fault", ["loss 30%", "crash c-1", "byzantine r2 equivocator", "partition r0 > r1"])
-def test_other_faults_keep_the_ordinary_status_line(fault):
-    assert transcript(f"at 1s {fault}", 2) == []
 
 
 @pytest.mark.parametrize("seed", [1, 2, 3, *[pytest.param(seed, marks=pytest.mark.slow) for seed in range(4, 25)]])
