@@ -114,12 +114,15 @@ def fault_and_repair(name, seed, fault, second_fault="", **params):
     driver, choices = start_demo(name, seed, **params), random.Random(f"{seed} {fault}")
     sim = driver.sim
     driver.go_to_time(screen_time(sim, choices.uniform(8, 14)))
+    changes = sim.fault_log.spans.changes
     try:
         if second_fault:
             told = [tell(driver, fault, choices.uniform(0.1, 12), to_the_end=False), tell(driver, second_fault)]
         else:
             told = [tell(driver, fault)]
     except CommandError:
+        return []
+    if sim.fault_log.spans.changes < changes + len(told):  # a command has only given a warning
         return []
     repair = repair_since([sim], [0])
     return [*told, tell(driver, "\n".join(repair.commands), 1)] if repair else told
