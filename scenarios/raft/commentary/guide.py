@@ -31,7 +31,7 @@ GUIDE = Guide(
         "[ ]": "the server and the entry that the status line is about",
         "⇄": "a configuration entry",
         "◂": "the log ends further left, or a snapshot has replaced those entries",
-        "▽ ↥": "in the sequence diagram: a leader steps down, a server installs a snapshot",
+        "▽ ↶ ↥": "in the sequence diagram: a leader steps down, a server deletes entries or installs a snapshot",
     },
     charts=(SEQUENCE_DIAGRAM, VIOLATION),
 )

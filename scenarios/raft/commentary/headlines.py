@@ -6,9 +6,11 @@ from collections.abc import Iterator
 from functools import partial
 
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import Obstacle
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.stopped import running
 from scenarios.common.silence import can_exchange
+from scenarios.raft.commentary.obstacles import cut_off_clients, describe_cut_off, describe_shortage
 from scenarios.raft.commentary.why import clients, replication, status
 from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.rules import quorum_size
@@ -25,12 +27,15 @@ from scenarios.raft.queries.cluster import (
     supporters,
     vote_counts,
 )
+from scenarios.raft.queries.electorate import are_votes_late, best_connected_loser, disruptors, is_election_due
 from scenarios.raft.queries.run import RaftRun
 
 TOO_MANY_CANDIDATES = 6  # With this many at once, nearly every vote is split.
 NO_QUORUM_RANK = 52
 ELECTION_RANK = 50
+CUT_OFF_CLIENT_RANK = 42
 WAITING_CLIENT_RANK = 40
+DISRUPTOR_RANK = 38
 PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
 
 
@@ -45,12 +50,25 @@ def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
     if leader is not None and can_commit(sim, leader):
         brief = f"{leader.name} leads term {leader.term}"
         texts = f"{brief} and has committed up to index {leader.commit_index:,}", brief
-        yield ExplainedHeadline(
-            Headline(texts, "accent", PROGRESS_RANK), partial(replication.commit_wait, leader=leader)
-        )
+        progress = partial(replication.commit_wait, leader=leader)
+        yield ExplainedHeadline(Headline(texts, "accent", PROGRESS_RANK), progress)
         yield from _waiting_client_headline(sim, leader)
-        return
-    if leader is None or (not sim.lifecycle.is_up(leader.id) and _has_had_successor(sim, leader)):
+        if not running(sim, Client):
+            yield ExplainedHeadline(
+                Obstacle(("no client runs, so no request arrives",), "warn", CUT_OFF_CLIENT_RANK), progress
+            )
+        for server in [one for one in disruptors(sim, leader) if one.leader != leader.id][:1]:
+            texts = (
+                f"{server.name} cannot hear {leader.name}, so it forces elections",
+                f"{server.name} forces elections",
+            )
+            reasons = partial(status.next_election, followers=[server])
+            yield ExplainedHeadline(Obstacle(texts, "warn", DISRUPTOR_RANK), reasons)
+    elif (leader is None or not sim.lifecycle.is_up(leader.id)) and (best := best_connected_loser(sim)):
+        shortage, needed = describe_shortage(sim, best)
+        texts = f"no leader can be elected: {shortage}, and {needed}", "no leader can be elected"
+        yield ExplainedHeadline(Obstacle(texts, "warn", NO_QUORUM_RANK), status.no_leader)
+    elif leader is None or (not sim.lifecycle.is_up(leader.id) and _has_had_successor(sim, leader)):
         yield ExplainedHeadline(_no_leader_headline(sim), status.no_leader)
     elif not sim.lifecycle.is_up(leader.id):
         headline = Headline((f"leader {leader.name} is frozen",), "warn", NO_QUORUM_RANK)
@@ -65,6 +83,11 @@ def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
 
 def _waiting_client_headline(sim: RaftRun, leader: Server) -> Iterator[ExplainedHeadline]:
     """Yield a headline if a client waits for a stopped or cut-off server, although `leader` can commit."""
+    if cut_off := cut_off_clients(sim, leader):
+        texts = describe_cut_off(sim, cut_off, leader), f"{cut_off[0].name} gets no answer"
+        reasons = partial(clients.cut_off, client=cut_off[0], leader=leader)
+        yield ExplainedHeadline(Obstacle(texts, "warn", CUT_OFF_CLIENT_RANK), reasons)
+        return
     for client in running(sim, Client):
         if (
             client.command
@@ -101,12 +124,16 @@ def _no_quorum_headline(sim: RaftRun, leader: Server) -> Headline:
         later = len(answering - supporting)
         cause = f"{later}/{len(voters)} voters {'is' if later == 1 else 'are'} in a later term"
     brief = f"leader {leader.name} cannot commit"
-    return Headline((f"{brief}: {cause}", brief), "warn", NO_QUORUM_RANK)
+    kind = Headline if is_election_due(sim) else Obstacle
+    return kind((f"{brief}: {cause}", brief), "warn", NO_QUORUM_RANK)
 
 
 def _no_leader_headline(sim: RaftRun) -> Headline:
     if advice := slow_network_advice(sim):
         texts = f"no leader · {advice}", advice, "no leader"
+        if are_votes_late(sim):
+            causes = f"the votes arrive too late, because {advice}", advice, "the votes arrive too late"
+            return Obstacle((f"no leader · {causes[0]}", *texts), "warn", ELECTION_RANK, causes=causes)
         return Headline(texts, "warn", ELECTION_RANK)
     if candidates := running_candidates(sim):
         return _election_headline(sim, candidates)

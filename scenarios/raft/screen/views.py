@@ -124,6 +124,10 @@ def logs_view(sim: RaftRun) -> Logs:
     story = sim.fault_log.stories.current
     if isinstance(story, RaftStory):
         return replace(logs, server=story.server, entry=story.entry, label=story.entry_label)
+    if story is not None:
+        faulty = [agent for agent in story.change.agents if isinstance(sim.agents[agent], Server)]
+        if len(faulty) == 1 or (leader and story.is_over):
+            return replace(logs, server=leader.id if leader and len(faulty) != 1 else faulty[0])
     return logs
 
 

@@ -2,22 +2,20 @@
 
 from __future__ import annotations
 
-from engine.declarations.stories import Effect, Stories, StoryStop
-from engine.runtime.stories.change import Change
-from scenarios.raft.commentary.stories.elections import Election, LeaderCutOff, LeaderStops
+from engine.declarations.stories import Stories
+from scenarios.raft.commentary.stories.elections import Disruption, Election, LeaderCutOff, LeaderStops
 from scenarios.raft.commentary.stories.followers import FollowerLoss, Rejoin
 from scenarios.raft.commentary.stories.outages import NoMajority, SlowNetwork
+from scenarios.raft.commentary.stories.rules import RULES
 from scenarios.raft.commentary.stories.subject import GUARANTEE
-from scenarios.raft.queries.run import RaftRun
+from scenarios.raft.queries.cluster import current_leader
 
-
-def _duplicates(sim: RaftRun, change: Change) -> StoryStop:
-    brief = "A duplicate changes nothing: a follower skips the entries that it has."
-    return StoryStop(f"{brief} A vote or an ack counts once for each server.", brief)
-
+RESPONSE_TIMEOUTS = 2  # request timeouts; each is at least the longest election timeout
 
 STORIES = Stories(
-    responses=(NoMajority, SlowNetwork, LeaderCutOff, LeaderStops, Election, Rejoin, FollowerLoss),
-    rules={Effect.DUPLICATES: _duplicates},
+    responses=(NoMajority, SlowNetwork, LeaderCutOff, LeaderStops, Disruption, Rejoin, FollowerLoss, Election),
+    rules=RULES,
     guarantee=f"{GUARANTEE}.",
+    role=lambda sim, agent: "leader" if sim.agents[agent] is current_leader(sim) else "",
+    response_time=lambda sim: RESPONSE_TIMEOUTS * sim.params.request_timeout,
 )

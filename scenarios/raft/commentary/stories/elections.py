@@ -5,26 +5,34 @@ from __future__ import annotations
 from typing import ClassVar
 
 from engine.base.duration import format_span
-from engine.declarations.stories import StoryStop, fitting_brief, stage
+from engine.base.plural import plural
+from engine.declarations.stories import Effect, StoryStop, fitting_brief, fitting_text, stage
+from engine.runtime.events import MESSAGE
+from engine.runtime.observers.fault_kinds import HONEST
 from engine.runtime.stories.change import Change
 from engine.runtime.trace.trace import Noted
-from scenarios.common.silence import absence_of
+from scenarios.common.silence import absence_of, can_exchange
+from scenarios.raft.commentary.obstacles import describe_reach
 from scenarios.raft.commentary.stories.subject import (
+    DISRUPTION_RULE,
     RaftStory,
     awaits_acks,
-    could_win,
+    awaits_clients,
     count_copies,
     describe_ack_limit,
-    describe_reach,
+    describe_span,
     describe_timeouts,
+    last_commit_time,
     server_of,
 )
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Client
+from scenarios.raft.protocol.messages import TimeoutNow
 from scenarios.raft.protocol.rules import LOG_AT_LEAST, QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
-from scenarios.raft.queries.counters import leaders_by_term
+from scenarios.raft.queries.counters import commits_by_term, leaders_by_term, outage_start
+from scenarios.raft.queries.electorate import could_win, disruptors, is_election_due, running_voters
 from scenarios.raft.queries.run import RaftRun
 
 STALE_REQUEST_TIMEOUTS = 3  # election timeouts for which a story waits for a client to reach the old leader
@@ -34,11 +42,14 @@ class Election(RaftStory):
     """A timer runs out, a majority votes, and the new leader commits."""
 
     cues = (notes.Stands,)
-    hears = (notes.Stands, notes.Elected, notes.Committed)
+    hears = (notes.Stands, notes.NewTerm, notes.StepsDown, notes.Elected, notes.Committed)
     usual_plan: ClassVar[tuple[str, ...]] = ("timeout", "vote", "commit", "outcome")
 
-    def __init__(self, sim: RaftRun) -> None:
+    def __init__(self, sim: RaftRun, leader: Server | None = None) -> None:
         super().__init__(sim)
+        self.server = self.old = leader.id if leader else NOBODY
+        self.disruptors = [server.id for server in disruptors(sim, leader)] if leader else []
+        self.starts_outage = leader is not None and leader.term in commits_by_term(sim) and outage_start(sim) == sim.now
         self.timers: dict[int, tuple[int, int]] = {}  # by server: the duration and the end of its election timeout
         self.term = 0  # of the latest stop
         self.first_commit: Noted[notes.Committed] | None = None  # by a leader that was elected since the start
@@ -46,7 +57,23 @@ class Election(RaftStory):
 
     @classmethod
     def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
-        return cls(sim) if _needs_election(sim) else None
+        return cls(sim) if is_election_due(sim) else None
+
+    @classmethod
+    def at_cue(cls, sim: RaftRun, change: Change, cue: Noted[notes.Stands]) -> Election | None:
+        """Return the story if a server has timed out, and `change` can be the reason."""
+        event, candidate = sim.trace.raw_event(cue.index), server_of(sim, cue.agent)
+        is_asked_for = sim.trace.is_command(cue.index) or (event and isinstance(event[MESSAGE], TimeoutNow))
+        has_server = not change.agents or any(isinstance(sim.agents[agent], Server) for agent in change.agents)
+        if is_asked_for or cue.data.tentative or change.effect is Effect.DUPLICATES or not has_server:
+            return None
+        leader = cluster.current_leader(sim)
+        is_apart = leader and cluster.can_commit(sim, leader) and not can_exchange(sim, leader.id, candidate.id)
+        if is_apart or not could_win(sim, candidate):
+            return None
+        story = cls(sim)
+        del story.timers[candidate.id]  # it has drawn its next timeout
+        return story
 
     def follow(self, sim: RaftRun) -> None:
         terms = {elected.data.term for elected in self.notes(notes.Elected)}
@@ -60,26 +87,43 @@ class Election(RaftStory):
             self.timers[server.id] = server.election_timeout, sim.now + remaining
 
     def open(self, sim: RaftRun) -> StoryStop:
-        server = next(server for server in cluster.servers(sim) if could_win(sim, server))
+        server = next(server for server in running_voters(sim) if could_win(sim, server))
         cause, reach = self.change.cause, describe_reach(sim, server)
+        if len(server.members.voters) == 1:
+            brief = f"{server.name} is the only voter, so it can elect itself."
+            return StoryStop(fitting_text(f"{cause}. {brief}", brief), brief)
+        outlook = (
+            f"No leader can commit, but {reach} can reach each other, and an election needs "
+            f"{server.members.quorum_size:,} votes."
+        )
         return StoryStop(
-            f"{cause}. No leader can commit, but {reach} can reach each other, and an election needs "
-            f"{server.members.quorum_size:,} votes.",
+            fitting_text(f"{cause}. {outlook}", outlook),
             fitting_brief(f"{cause}. {reach} can elect a leader.", f"{reach} can elect a leader."),
         )
 
     @stage("Wait for a timeout", "No server started an election")
     def timeout(self, sim: RaftRun) -> StoryStop | None:
-        stands = self.first(notes.Stands, lambda note: could_win(sim, server_of(sim, note.agent)))
+        stands = self.first(
+            notes.Stands, lambda note: note.agent in self.disruptors or could_win(sim, server_of(sim, note.agent))
+        )
         if stands is None:
             self._read_timers(sim)
             return self.pass_on(sim) if self.notes(notes.Elected) else None
         candidate, self.term = server_of(sim, stands.agent), stands.data.term
         self.server = candidate.id
         action = f"{'starts a pre-vote' if stands.data.tentative else 'asks for votes'} for term {self.term:,}"
-        duration, end = self.timers.get(candidate.id, (0, 0))
-        if not duration or end > sim.now:  # the `campaign` command, or a fast clock
+        if sim.trace.is_command(stands.index):
             return StoryStop(f"{candidate.name} {action}.", note=stands)
+        duration, end = self.timers.get(candidate.id, (0, 0))
+        if not duration or end > sim.now:
+            reason = "It cannot tell lost or late heartbeats from a crashed leader."
+            if candidate.ctx.drift > 0:
+                reason = "Its clock runs fast, which shortens that timeout."
+            return StoryStop(
+                f"{candidate.name} heard from no leader within its election timeout, so it {action}. {reason}",
+                f"{candidate.name}'s timer ran out, so it {action}.",
+                stands,
+            )
         return StoryStop(
             f"{candidate.name} heard from no leader for {format_span(duration)}, so it {action}. Each timeout is "
             f"random, from {describe_timeouts(candidate)}, so that one server usually starts first.",
@@ -87,19 +131,28 @@ class Election(RaftStory):
             stands,
         )
 
+    @stage("Wait for the step-down", "No leader stepped down")
+    def step_down(self, sim: RaftRun) -> StoryStop | None:
+        step = self.first(notes.StepsDown)
+        if step is None:
+            return self.pass_on(sim) if self.notes(notes.Elected) or self.has_waited_long(sim) else None
+        self.server, brief = step.agent, self.describe_step_down(sim, step)
+        rule = DISRUPTION_RULE if self.disruptors else "With CheckQuorum, a leader that cannot commit makes way."
+        return StoryStop(f"{brief} {rule}", brief, step)
+
     @stage("Wait for the vote", f"No candidate won a {QUORUM}")
     def vote(self, sim: RaftRun) -> StoryStop | None:
         elected = self.first(notes.Elected)
         if elected is None:
-            return None
+            return self._give_up(sim, f"no candidate has got the votes of a {QUORUM} before its next timeout")
         won, earlier = elected.data, self.term
         rivalry = ""
         if 0 < earlier < won.term and leaders_by_term(sim).get(earlier) == (NOBODY,):
             rivalry = f"Term {earlier:,} had no winner. "
-        elif earlier and elected.agent != self.server:
+        elif earlier and elected.agent != self.server and not self.disruptors:
             rivalry = f"{sim.names[elected.agent]} became a candidate too. "
         self.server, self.term = elected.agent, won.term
-        brief = f"{sim.names[elected.agent]} wins term {won.term:,} with {won.votes:,} of {won.voters:,} votes"
+        brief = f"{sim.names[elected.agent]} wins term {won.term:,} with {won.votes:,} of {plural(won.voters, 'vote')}"
         return StoryStop(
             f"{rivalry}{brief}. A server votes once per term, and "
             f"only for a candidate whose log is {LOG_AT_LEAST} its own.",
@@ -111,12 +164,12 @@ class Election(RaftStory):
     def commit(self, sim: RaftRun) -> StoryStop | None:
         commit = self.first_commit
         if commit is None:
-            return None
+            return self._give_up(sim, f"no new leader has got the acks of a {QUORUM}")
         leader, term, index = server_of(sim, commit.agent), commit.data.term, commit.data.last
         who = leader.name if term == self.term else f"{leader.name}, which has since won term {term:,},"
         self.server, self.term = leader.id, term
         self.mark_entry(index, f"first commit of term {term:,}")
-        acks = f"{count_copies(sim, leader, index):,} of {len(leader.members.voters):,} servers acknowledged it"
+        acks = f"{count_copies(sim, leader, index):,} of {plural(len(leader.members.voters), 'server')} acknowledged it"
         return StoryStop(
             f"{who} commits entry {index:,}: {acks}. An entry of the leader's own term also commits all entries "
             "before it.",
@@ -127,13 +180,24 @@ class Election(RaftStory):
     @stage("Check the outcome", "The election did not end")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         assert self.first_commit is not None
-        delay = format_span(self.first_commit.time - self.start)
+        if awaits_clients(sim, self.first_commit.time):
+            return None
+        start = self.start if self.starts_outage else last_commit_time(sim, self.first_commit.index)
+        delay = describe_span(self.first_commit.time - start)
         return self.conclude(
             sim,
             f"the {QUORUM} that votes overlaps every {QUORUM} that stored an entry",
-            f"It took {delay} until a new leader committed.",
+            f"It took {delay} until a new leader committed."
+            if self.starts_outage
+            else f"Nothing was committed for {delay}.",
             f"Commits resumed after {delay}.",
         )
+
+    def _give_up(self, sim: RaftRun, reason: str) -> StoryStop | None:
+        """Return the conclusion if the elections keep failing."""
+        if not self.has_waited_long(sim):
+            return None
+        return self.conclude_outage(sim, f"Raft keeps trying, but {reason}", last_commit_time(sim, sim.events + 1))
 
 
 class LeaderStops(Election):
@@ -141,14 +205,11 @@ class LeaderStops(Election):
 
     cues = ()
 
-    def __init__(self, sim: RaftRun, leader: Server) -> None:
-        super().__init__(sim)
-        self.server = leader.id
-
     @classmethod
     def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
-        leader = _lost_leader(sim, change)
-        return cls(sim, leader) if leader and not sim.lifecycle.is_up(leader.id) else None
+        leader = _leader_to_replace(sim)
+        is_stopped = leader and not sim.lifecycle.is_up(leader.id) and change.separates(leader.id, leader.id)
+        return cls(sim, leader) if is_stopped else None
 
     def open(self, sim: RaftRun) -> StoryStop:
         leader, absence = server_of(sim, self.server), absence_of(sim, self.server, self.server)
@@ -166,26 +227,33 @@ class LeaderCutOff(Election):
     cues = ()
     usual_plan = ("timeout", "vote", "commit", "old_leader", "outcome")
 
-    def __init__(self, sim: RaftRun, leader: Server) -> None:
-        super().__init__(sim)
-        self.server = self.old = leader.id
-
     @classmethod
     def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
-        leader = _lost_leader(sim, change)
-        return cls(sim, leader) if leader and sim.lifecycle.is_up(leader.id) and not could_win(sim, leader) else None
+        leader = _leader_to_replace(sim)
+        if leader is None or not sim.lifecycle.is_up(leader.id) or could_win(sim, leader):
+            return None
+        return cls(sim, leader) if any(change.separates(leader.id, voter) for voter in leader.members.voters) else None
 
     def open(self, sim: RaftRun) -> StoryStop:
         leader = server_of(sim, self.old)
-        cause, reach, needed = (
-            f"The leader {leader.name} is cut off",
-            describe_reach(sim, leader),
-            leader.members.quorum_size,
-        )
+        reach, needed = describe_reach(sim, leader), f"commit needs {leader.members.quorum_size:,}."
+        cause, reached = f"The leader {leader.name} is cut off", cluster.reached_members(sim, leader)
+        unreached = [server for server in running_voters(sim) if server.id not in reached]
+        if not unreached or any(sim.network.is_open(server.id, leader.id) for server in unreached):
+            cause += " in one direction"
+        elif not all(sim.network.blocks(leader.id, server.id) for server in unreached):
+            cause = f"The leader {leader.name} has lost its {QUORUM}"
+        elif len(reached) == len(cluster.reachable_members(sim, leader)):
+            return StoryStop(
+                f"{cause}: its side has {reach}, and a {needed} On the other side, no heartbeat resets the election "
+                "timers.",
+                f"{cause} with {reach}. A {needed}",
+            )
+        effect = f"Its heartbeats no longer reach {plural(len(unreached), 'follower')}."
+        if sim.params.check_quorum and leader.members.is_quorum(reached):
+            effect, self.plan = "Its heartbeats still arrive.", ["step_down", *Election.usual_plan]
         return StoryStop(
-            f"{cause}: its side has {reach}, and a commit needs {needed:,}. On the other side, no heartbeat "
-            "resets the election timers.",
-            f"{cause} with {reach}. A commit needs {needed:,}.",
+            f"{cause}: it gets acks from {reach}, including itself, and a {needed} {effect}", f"{cause}. A {needed}"
         )
 
     @stage("Look at the old leader", "The old leader did not respond")
@@ -193,19 +261,22 @@ class LeaderCutOff(Election):
         old = server_of(sim, self.old)
         if old.raft_state != "leader":
             self.server = old.id
-            return StoryStop(f"The old leader {old.name} has already stepped down.")
+            step = self.first(notes.StepsDown, lambda note: note.agent == old.id)
+            brief = self.describe_step_down(sim, step, is_past=True) if step else f"{old.name} no longer leads."
+            return StoryStop(f"The old leader {brief}", brief)
         has_uncommitted = old.log.last > old.commit_index
-        has_clients = any(not sim.network.blocks(client.id, old.id) for client in sim.alive(Client))
+        has_clients = any(sim.network.is_open(client.id, old.id) for client in sim.alive(Client))
         is_early = sim.now < self.start + STALE_REQUEST_TIMEOUTS * old.max_election_timeout
         if not has_uncommitted and has_clients and is_early:
             return None
         if awaits_acks(sim, old) and sim.now < self.start + (STALE_REQUEST_TIMEOUTS + 1) * old.max_election_timeout:
             return None
         self.server = old.id
-        unaware = f"{old.name} has not heard of term {self.term:,}, and still acts as the leader of term {old.term:,}."
+        verb = "has not heard of" if old.mode == HONEST else "has not adopted"
+        unaware = f"{old.name} {verb} term {self.term:,}, and still acts as the leader of term {old.term:,}."
         if not has_uncommitted:
             return StoryStop(
-                f"{unaware} That is harmless: without a {QUORUM}, it cannot commit.",
+                f"{unaware} {'That is harmless: without' if old.mode == HONEST else 'Without'} a {QUORUM}, it cannot commit.",
                 f"{old.name} still acts as a leader, but cannot commit without a {QUORUM}.",
             )
         index = old.commit_index + 1
@@ -214,32 +285,29 @@ class LeaderCutOff(Election):
         return StoryStop(f"{unaware} It {failure}", f"{old.name} {failure}")
 
 
-def _needs_election(sim: RaftRun) -> bool:
-    """Return whether no leader can commit, and a majority that can elect one will time out."""
-    leader = cluster.current_leader(sim)
-    if not any(could_win(sim, server) for server in cluster.servers(sim)):
-        return False
-    if leader is None or not sim.lifecycle.is_up(leader.id):
-        return True
-    reached = cluster.reached_members(sim, leader)  # its heartbeats keep these from timing out
-    running = [server for server in cluster.servers(sim) if sim.lifecycle.is_up(server.id)]
-    unled = {one.id for one in running if one.id not in reached or one.term > leader.term}
-    return not cluster.can_commit(sim, leader) and leader.members.is_quorum(unled)
+class Disruption(Election):
+    """A follower that cannot hear the leader deposes it, although the leader has a majority."""
+
+    cues = ()
+    usual_plan = ("timeout", "step_down", "vote", "commit", "outcome")
+
+    @classmethod
+    def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
+        leader = cluster.current_leader(sim)
+        if leader is None or not cluster.can_commit(sim, leader):
+            return None
+        is_new = any(change.separates(leader.id, server.id) for server in disruptors(sim, leader))
+        return cls(sim, leader) if is_new else None
+
+    def open(self, sim: RaftRun) -> StoryStop:
+        self.server, leader = self.disruptors[0], server_of(sim, self.old)
+        brief = f"{sim.names[self.server]} cannot hear the leader {leader.name}, but can still reach other servers."
+        margin = f"{leader.name} still has {describe_reach(sim, leader)}"
+        return StoryStop(f"{brief} {margin}, but no heartbeat resets the timer of {sim.names[self.server]}.", brief)
 
 
-def _lost_leader(sim: RaftRun, change: Change) -> Server | None:
-    """Return the latest leader, if `change` has separated it from a server, so that it must be replaced."""
-    elected = [(term, winner) for term, (winner,) in leaders_by_term(sim).items() if winner >= 0]
-    if not elected or not _needs_election(sim):
-        return None
-    term, winner = max(elected)
+def _leader_to_replace(sim: RaftRun) -> Server | None:
+    """Return the winner of the latest election, if it has not stepped down and the next election is due."""
+    term, winner = max([(term, one) for term, (one,) in leaders_by_term(sim).items() if one != NOBODY], default=(0, 0))
     leader = server_of(sim, winner)
-    is_lost = any(change.separates(winner, other) for other in leader.members.voters)
-    return (
-        leader
-        if is_lost
-        and leader.term == term
-        and leader.raft_state == "leader"
-        and (winner in change.agents or sim.lifecycle.is_up(winner))
-        else None
-    )
+    return leader if (leader.raft_state, leader.term) == ("leader", term) and is_election_due(sim) else None

@@ -4,14 +4,24 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.base.duration import format_span
 from engine.base.plural import plural
-from engine.declarations.stories import StoryStop, fitting_brief, stage
-from engine.runtime.events import SOURCE
+from engine.declarations.stories import StoryStop, fitting_brief, stage, violation_stop
 from engine.runtime.stories.change import Change
+from engine.views.stopped import running
 from scenarios.common.silence import describe_absence
-from scenarios.raft.commentary.stories.subject import RaftStory, count_copies, describe_reach, server_of
+from scenarios.raft.commentary.obstacles import describe_reach
+from scenarios.raft.commentary.stories.subject import (
+    DISRUPTION_RULE,
+    GUARANTEE,
+    RaftStory,
+    awaits_clients,
+    count_copies,
+    describe_span,
+    server_of,
+)
+from scenarios.raft.commentary.why.attacks import RESTART_MODES
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import Client
 from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
@@ -19,7 +29,7 @@ from scenarios.raft.queries.run import RaftRun
 
 
 class FollowerLoss(RaftStory):
-    """The leader commits without followers that have crashed or are cut off."""
+    """The leader commits without followers that exchange no messages with it."""
 
     hears = (notes.Committed,)
     usual_plan = ("commit", "outcome")
@@ -35,7 +45,8 @@ class FollowerLoss(RaftStory):
         leader = cluster.current_leader(sim)
         if leader is None or not cluster.can_commit(sim, leader):
             return None
-        lost = [server_of(sim, voter) for voter in leader.members.voters if change.separates(leader.id, voter)]
+        followers = [voter for voter in leader.members.voters if voter != leader.id]
+        lost = [server_of(sim, voter) for voter in followers if change.separates(leader.id, voter)]
         return cls(sim, leader, lost) if lost else None
 
     def open(self, sim: RaftRun) -> StoryStop:
@@ -51,7 +62,9 @@ class FollowerLoss(RaftStory):
     def commit(self, sim: RaftRun) -> StoryStop | None:
         commit = next((note for note in self.take_leader_commits(sim) if note.data.last > self.last), None)
         if commit is None:
-            return None
+            has_clients = any(sim.network.is_open(client.id, self.leader) for client in running(sim, Client))
+            has_seen_timeout = sim.now >= self.start + sim.params.request_timeout
+            return self.pass_on(sim) if self.has_waited_long(sim) or (has_seen_timeout and not has_clients) else None
         leader, index = server_of(sim, commit.agent), commit.data.last
         self.leader = leader.id
         self.mark_entry(index, f"committed without {self.name}")
@@ -75,15 +88,15 @@ class Rejoin(RaftStory):
 
     def __init__(self, sim: RaftRun, leader: Server, returned: Sequence[Server]) -> None:
         super().__init__(sim)
-        server = max(returned, key=lambda one: (one.raft_state == "leader", one.term > leader.term, -one.log.last))
+        server = max(returned, key=lambda one: (one.raft_state == "leader", max(one.term, leader.term), -one.log.last))
         self.leader, self.server, self.name = leader.id, server.id, server.name
         self.matched = _last_common_index(server, leader)
         self.missing = max(0, self.committed - self.matched)
-        self.repaired_at = 0
+        self.repaired_at, self.is_ahead = 0, server.term > leader.term
         if self.missing:
             self.mark_entry(self.matched + 1, f"{self.name} missed it")
         self.follow(sim)
-        if server.raft_state != "leader" and server.term <= leader.term:
+        if server.raft_state != "leader" and not self.is_ahead:
             self.omit("step_down")
 
     @classmethod
@@ -93,7 +106,11 @@ class Rejoin(RaftStory):
             return None
         reachable = cluster.reachable_members(sim, leader)
         back = [one for one in reachable if one is not leader and change.reconnects(leader.id, one.id)]
-        return cls(sim, leader, back) if back else None
+        if not back:
+            return None
+        story = cls(sim, leader, back)
+        is_about_server = story.server in change.agents or story.missing or "step_down" in story.plan
+        return story if is_about_server else None
 
     def follow(self, sim: RaftRun) -> None:
         """Mark a conflicting entry, which an outdated leader can still accept after the heal."""
@@ -109,6 +126,10 @@ class Rejoin(RaftStory):
     def open(self, sim: RaftRun) -> StoryStop:
         server, leader = server_of(sim, self.server), server_of(sim, self.leader)
         lacks = f"lacks {plural(self.missing, 'committed entry')}" if self.missing else "has every committed entry"
+        if self.change.has_restarted(sim, self.server) and server.mode in RESTART_MODES:
+            kept = f"in term {server.term:,} and with {plural(len(server.log), 'entry')} in its log"
+            brief = f"{self.name} restarts from a faulty disk ({server.mode})"
+            return StoryStop(f"{brief}, {kept}. It {lacks}.", f"{brief}.")
         if self.change.has_restarted(sim, self.server):
             return StoryStop(
                 f"{self.name} restarts as a follower, with the term and the log from its disk. It {lacks}.",
@@ -118,25 +139,28 @@ class Rejoin(RaftStory):
             return StoryStop(
                 f"{self.change.cause}. {self.name} still acts as the leader of term {server.term:,}, but "
                 f"{leader.name} leads term {leader.term:,}. {self.name} {lacks}.",
-                f"Healed. {self.name} still leads term {server.term:,}, but {leader.name} leads term {leader.term:,}.",
+                f"{self.name} is back, and still leads term {server.term:,}, but {leader.name} leads term {leader.term:,}.",
             )
-        brief = f"{self.change.cause}. {self.name} {lacks}."
+        text = f"{self.change.cause}. {self.name} {lacks}."
+        brief = fitting_brief(text, f"{self.name} is back, and {lacks}.")
         if server.term > leader.term:
-            return StoryStop(f"{brief} Its failed elections have raised its term to {server.term:,}.", brief)
-        return StoryStop(brief)
+            text += f" Its failed elections have raised its term to {server.term:,}."
+        return StoryStop(text, brief)
 
     @stage("Wait for the step-down", "No leader stepped down")
     def step_down(self, sim: RaftRun) -> StoryStop | None:
         is_outdated_leader = self.server != self.leader and server_of(sim, self.server).raft_state == "leader"
         step = self.first(notes.StepsDown, lambda note: note.agent == self.server or not is_outdated_leader)
+        if is_outdated_leader and server_of(sim, self.server).mode == "clings-to-power":
+            brief = f"{self.name} does not step down: it ignores higher terms (clings-to-power)."
+            text = f"{brief} {GUARANTEE}, because the other servers reject the entries of its old term."
+            return violation_stop(sim) or StoryStop(text, brief, tone="warn", is_ending=True)
         if step is None:
-            return None
-        name, message = sim.names[step.agent], sim.trace.raw_event(step.index)
-        brief = f"{name} steps down: {step.data.why}."
-        if message and self.first(notes.NewTerm, lambda note: note.index == step.index):
-            sender = sim.names[message[SOURCE]]
-            brief = f"{name} steps down: a message from {sender} has the higher term {step.data.term:,}."
-        index = self._first_conflict(sim) if step.agent == self.server else 0
+            return self.pass_on(sim) if self.has_waited_long(sim) else None
+        name, brief = sim.names[step.agent], self.describe_step_down(sim, step)
+        if step.agent != self.server:
+            return StoryStop(brief if sim.params.prevote else f"{brief} {DISRUPTION_RULE}", brief, step)
+        index = self._first_conflict(sim)
         if not index:
             return StoryStop(brief, note=step)
         term = server_of(sim, self.server).log.term_at(index)
@@ -146,12 +170,10 @@ class Rejoin(RaftStory):
     @stage("Wait for the log's repair", "{name} did not catch up")
     def repair(self, sim: RaftRun) -> StoryStop | None:
         server, leader = server_of(sim, self.server), cluster.current_leader(sim)
-        if leader is None or (server.leader, server.term) != (leader.id, leader.term):
-            return None
-        if server.commit_index < self.committed or _last_common_index(server, leader) < server.log.last:
-            return None
-        self.leader, self.repaired_at = leader.id, sim.now
-        copied = f"copies {plural(self.missing, 'missed entry')} from {leader.name}"
+        if leader is None or not self._is_repaired(server, leader):
+            return self._give_up(sim)
+        is_new, self.leader, self.repaired_at = leader.id != self.leader, leader.id, self.repaired_at or sim.now
+        copied = f"copies {plural(self.missing, 'missed entry') if self.missing else 'the entries'}"
         if installed := self.first(notes.Installed, lambda note: note.agent == self.server):
             brief = f"{self.name} installs a snapshot up to entry {installed.data.index:,}"
             return StoryStop(
@@ -161,23 +183,41 @@ class Rejoin(RaftStory):
             self.mark_entry(deleted.data.first, f"replaced on {self.name}")
             conflicts = plural(deleted.data.count, "conflicting entry")
             return StoryStop(
-                f"{self.name} deletes {conflicts} from index {deleted.data.first:,}, and {copied}. Where two logs "
-                "conflict, the leader's wins.",
-                f"{self.name} deletes {conflicts}, and {copied}.",
+                f"{self.name} deletes {conflicts} from index {deleted.data.first:,}, and {copied} from "
+                f"{leader.name}. Where two logs conflict, the leader's wins.",
+                f"{self.name} deletes {conflicts}, and {copied} from {leader.name}.",
                 deleted,
             )
         if not self.missing:
             role = "leads" if server is leader else f"follows {leader.name} in"
-            brief = "No repair was needed."
+            has_deposed = self.is_ahead and self.notes(notes.StepsDown)
+            brief = "Its return cost an election." if has_deposed else "No repair was needed."
+            if awaits_clients(sim, self.repaired_at):
+                return None
             return self.conclude(sim, f"{self.name} {role} term {server.term:,}, and had them all", brief, brief)
         return StoryStop(
-            f"{self.name} {copied}. The leader finds the last entry on which their logs agree, and sends the rest.",
-            f"{self.name} {copied}, the leader of term {leader.term:,}.",
+            f"{self.name} {copied} from {'the new leader ' if is_new else ''}{leader.name}. The leader finds the last "
+            "entry on which their logs agree, and sends the rest.",
+            f"{self.name} {copied} from {leader.name}, the leader of term {leader.term:,}.",
         )
+
+    def _is_repaired(self, server: Server, leader: Server) -> bool:
+        if (server.leader, server.term) != (leader.id, leader.term) or server.commit_index < self.committed:
+            return False
+        return _last_common_index(server, leader) >= server.log.last
+
+    def _give_up(self, sim: RaftRun) -> StoryStop | None:
+        """Return the conclusion if another fault keeps the server from catching up."""
+        if not self.has_waited_long(sim):
+            return None
+        brief = f"{self.name} has not caught up yet."
+        return violation_stop(sim) or StoryStop(f"{GUARANTEE}. {brief}", tone="warn", is_ending=True)
 
     @stage("Check the outcome", "{name} did not catch up")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
-        delay = format_span(self.repaired_at - self.start)
+        if awaits_clients(sim, self.repaired_at):
+            return None
+        delay = describe_span(self.repaired_at - self.start)
         reason = f"{self.name} has the same entries as the leader, up to index {self.committed:,}"
         if self.first(notes.Overwrites, lambda note: note.agent == self.server):
             reason = f"what {self.name} deleted had never been committed, so no client had an answer for it"

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
-from engine.base.plural import plural
+from engine.base.duration import MILLISECOND, format_span
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, violation_stop
+from engine.runtime.events import SOURCE
+from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.trace.trace import Noted
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY
@@ -15,6 +16,10 @@ from scenarios.raft.queries.counters import COMMITTED, leaders_by_term
 from scenarios.raft.queries.run import RaftRun
 
 GUARANTEE = "No committed entry was lost"
+DISRUPTION_RULE = "Any higher term deposes a leader, even a healthy one. prevote=yes would prevent that."
+STAGE_TIMEOUTS = 10  # request timeouts that a stage may take
+RETRY_TIMEOUTS = 4  # request timeouts for which a conclusion waits for the clients to find the leader
+SHORTEST_SPAN_US = 10 * MILLISECOND  # that a sentence states
 
 
 class RaftStory(Story):
@@ -29,13 +34,27 @@ class RaftStory(Story):
         self.committed = COMMITTED.value(sim)
         """The highest index that was committed at the start."""
 
+    def stage_timeout(self, sim: RaftRun) -> int:
+        return max(super().stage_timeout(sim), STAGE_TIMEOUTS * sim.params.request_timeout)
+
+    def has_waited_long(self, sim: RaftRun) -> bool:
+        """Return whether the present stage has used half of its time, so that the story should end without it."""
+        return sim.now - sim.fault_log.stories.stops[-1].time >= self.stage_timeout(sim) // 2
+
     def mark_entry(self, index: int, label: str) -> None:
         self.entry, self.entry_label = index, label
 
     def take_leader_commits(self, sim: RaftRun) -> list[Noted[notes.Committed]]:
         """Return the commits by leaders since the last call."""
-        leaders = leaders_by_term(sim)
-        return [note for note in self.take(notes.Committed) if leaders.get(note.data.term) == (note.agent,)]
+        return [note for note in self.take(notes.Committed) if _is_by_leader(sim, note)]
+
+    def describe_step_down(self, sim: RaftRun, step: Noted[notes.StepsDown], *, is_past: bool = False) -> str:
+        """Return why a leader has stepped down. The story must hear `NewTerm`."""
+        reason, message = step.data.why, sim.trace.raw_event(step.index)
+        if message and self.first(notes.NewTerm, lambda note: note.index == step.index):
+            sender, has = sim.names[message[SOURCE]], "had" if is_past else "has"
+            reason = f"a message from {sender} {has} the higher term {step.data.term:,}"
+        return f"{sim.names[step.agent]} {'has stepped' if is_past else 'steps'} down: {reason}."
 
     def conclude(self, sim: RaftRun, reason: str, cost: str, brief_cost: str) -> StoryStop:
         """Return the last stop: the guarantee as checked in this run, the clause `reason` for it, and the `cost`."""
@@ -46,26 +65,36 @@ class RaftStory(Story):
             is_ending=True,
         )
 
+    def conclude_outage(self, sim: RaftRun, reason: str, last_commit: int) -> StoryStop:
+        """Return the last stop of an outage that has lasted since the time `last_commit` (µs)."""
+        duration = describe_span(sim.now - last_commit)
+        stop = self.conclude(
+            sim, reason, f"Nothing has been committed for {duration}.", f"Nothing new committed for {duration}."
+        )
+        return stop._replace(tone="warn", names_harm=True) if stop.tone == "good" else stop
+
 
 def server_of(sim: RaftRun, agent: int) -> Server:
     return one_of(Server, sim, agent)
 
 
-def could_win(sim: RaftRun, server: Server) -> bool:
-    """Return whether `server` runs, and can exchange messages with a majority."""
-    if not sim.lifecycle.is_up(server.id) or not server.can_campaign:
-        return False
-    return server.members.is_quorum({member.id for member in cluster.reachable_members(sim, server)})
+def _is_by_leader(sim: RaftRun, note: Noted[notes.Committed]) -> bool:
+    return leaders_by_term(sim).get(note.data.term) == (note.agent,)
 
 
-def count_reachable(sim: RaftRun, server: Server) -> int:
-    """Return the number of voters with which `server` can exchange messages, including itself."""
-    return sum([member.id in server.members.voters for member in cluster.reachable_members(sim, server)])
+def last_commit_time(sim: RaftRun, before_event: int) -> int:
+    """Return the time (µs) of a leader's latest commit before an event, or else that of the oldest note."""
+    time = sim.now
+    for note in reversed(sim.trace.notes):
+        time = note.time
+        if note.index < before_event and isinstance(note.data, notes.Committed) and _is_by_leader(sim, note):
+            break
+    return time
 
 
-def describe_reach(sim: RaftRun, server: Server) -> str:
-    """Return the voters on the side of `server`, as in `3 of 5 servers`."""
-    return f"{count_reachable(sim, server):,} of {plural(len(server.members.voters), 'server')}"
+def awaits_clients(sim: RaftRun, since: int) -> bool:
+    """Return whether the clients' retries have yet to find the leader that has served since this time (µs)."""
+    return stall_of(sim) is not None and sim.now < since + RETRY_TIMEOUTS * sim.params.request_timeout
 
 
 def count_copies(sim: RaftRun, leader: Server, index: int) -> int:
@@ -88,6 +117,11 @@ def awaits_acks(sim: RaftRun, leader: Server) -> bool:
 def describe_ack_limit(sim: RaftRun, leader: Server, index: int) -> str:
     """Return why `leader` cannot commit the entry `index`, as in `it needs 3 acks, and can get only 2`."""
     return f"it needs {leader.members.quorum_size:,} acks, and can get only {count_possible_acks(sim, leader, index):,}"
+
+
+def describe_span(duration: int) -> str:
+    """Format a `duration` (µs), which may be too short for `format_span`."""
+    return format_span(duration) if duration >= SHORTEST_SPAN_US else f"under {format_span(SHORTEST_SPAN_US)}"
 
 
 def describe_timeouts(server: Server) -> str:

@@ -92,6 +92,14 @@ def pending_request(evidence: RaftEvidence, client: Client) -> Points:
         yield f"{sim.names[last.receiver]} named {sim.name_of(delivered(redirects)[-1].message.leader)} as the leader."
 
 
+def cut_off(evidence: RaftEvidence, client: Client, leader: Server) -> Points:
+    """Say why `client` gets no answer from `leader`."""
+    if client.command:
+        yield from pending_request(evidence, client)
+    else:
+        yield by_rule("Only a leader serves requests.", f"The next request of {client.name} needs {leader.name}.")
+
+
 def _held_request(evidence: RaftEvidence, client: Client, server: Server) -> Points:
     """Say why `server` has not answered the request that it has accepted."""
     if server.raft_state != "leader":

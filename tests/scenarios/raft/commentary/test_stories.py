@@ -5,12 +5,16 @@ import re
 import pytest
 
 from engine.base.duration import SECOND
-from scenarios.raft.commentary.stories.elections import Election, LeaderCutOff, LeaderStops
+from engine.declarations.stories import MAX_STOPS
+from engine.views.framing import Framer
+from scenarios.raft.commentary.stories.elections import Disruption, Election, LeaderCutOff, LeaderStops
 from scenarios.raft.commentary.stories.followers import FollowerLoss, Rejoin
 from scenarios.raft.commentary.stories.outages import NoMajority, SlowNetwork
 from scenarios.raft.protocol import notes
+from scenarios.raft.protocol.client import Answered
 from scenarios.raft.queries import cluster
 from scenarios.raft.screen import views
+from tests.support.fault_coverage import fault_and_repair, faults_of, second_fault_for
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
@@ -33,6 +37,9 @@ FAULTS_AND_REPAIRS = (
     "freeze leader",
     "thaw *",
     "add-server",
+    "loss 60%",
+    "latency 200ms",
+    "partition * > s2",
 )
 
 
@@ -99,9 +106,9 @@ def finished_stories(driver, arrivals):
     """Check the stops of `arrivals`, and return the stories that have reached the guarantee."""
     finished, claims = [], 0
     for told, story, offer in arrivals:
-        assert told.number == story.stops and len(offer) <= 26
+        assert told.number <= MAX_STOPS and not told.is_missed and len(offer) <= 27
         claims += check_claims(driver.sim, told.stop.text)
-        if told.is_last and told.stop.tone == "good":
+        if told.is_last and told.stop.text.startswith("No committed entry was lost:"):
             finished.append(type(story))
     assert claims >= len(finished)
     return finished
@@ -150,9 +157,164 @@ def test_the_story_is_the_same_after_rewinds(seed):
     check_rewinds_and_replay("raft", seed, FAULTS_AND_REPAIRS)
 
 
-def test_a_leader_whose_heartbeats_still_arrive_starts_no_election_story():
-    driver = start_demo("raft", 3, "at 0.6s partition * > leader")
-    assert not list(play_through(driver, 1.5))
+def shown(seed, script, seconds, **params):
+    """Return the run, the class of its last story, and the status line at each stop, whose claims are checked."""
+    driver, lines, story = start_demo("raft", seed, script, **params), [], None
+    for arrival in play_through(driver, seconds):
+        check_claims(driver.sim, arrival.told.stop.text)
+        assert not arrival.told.is_missed
+        lines.append(Framer(driver.sim).headline())
+        story = type(arrival.story)
+    return driver.sim, story, lines
+
+
+def times_of(sim, kind):
+    return [note.time / SECOND for note in sim.trace.notes if isinstance(note.data, kind)]
+
+
+def test_a_leader_whose_heartbeats_still_arrive_prevents_an_election():
+    sim, _, (first, last) = shown(3, "at 0.6s partition * > leader", 1.5)
+    assert "cannot commit: it reaches 5/5 voters, but hears from none" in first.texts[0]
+    assert "its heartbeats prevent an election" in last.texts[0] and {first.tone, last.tone} == {"warn"}
+    assert max(times_of(sim, notes.Stands)) < 0.6
+
+
+def test_with_check_quorum_that_leader_steps_down_and_is_replaced():
+    _, story, lines = shown(3, "at 0.6s partition * > leader", 2.5, check_quorum=True, prevote=True)
+    assert story is LeaderCutOff and "in one direction" in lines[0].texts[0]
+    assert "steps down: no response from a majority" in lines[1].texts[0] and lines[-1].tone == "good"
+
+
+def test_the_heal_of_that_leader_blames_no_follower():
+    sim, story, lines = shown(3, "at 0.6s partition * > leader; at 1.5s heal", 2.5)
+    assert story is not Rejoin and f"{cluster.current_leader(sim).name} leads term" in lines[-1].texts[0]
+
+
+def test_a_majority_that_no_client_reaches_is_no_good_news():
+    sim, story, lines = shown(101, "at 0.8s partition s1,s2,s3 | *", 2)
+    assert story is FollowerLoss and max(times_of(sim, Answered)) < 0.85
+    for line in lines:
+        assert line.tone == "warn" and "c-1 and c-2 cannot reach the leader s3, and get no answer" in line.texts[0]
+
+
+@pytest.mark.parametrize(("cut", "verb"), [("c-1 | *", "reach"), ("c-1 > *", "reach"), ("* > c-1", "hear")])
+def test_a_cut_off_client_is_named_until_the_heal(cut, verb):
+    sim, _, lines = shown(101, f"at 0.8s partition {cut}; at 2s heal", 3)
+    assert all(line.tone == "warn" and f"c-1 cannot {verb} the leader s3" in line.texts[0] for line in lines[:2])
+    assert lines[-1].tone == "good" and "c-1 gets answers" in lines[-1].texts[0]
+    answers = [note for note in sim.trace.notes if isinstance(note.data, Answered) and note.agent == sim.ids["c-1"]]
+    assert [note for note in answers if note.time > 0.85 * SECOND][0].time > 2 * SECOND
+
+
+@pytest.mark.parametrize(("prevote", "expected"), [(False, Disruption), (True, FollowerLoss)])
+def test_a_follower_that_cannot_hear_the_leader_deposes_it_without_prevote(prevote, expected):
+    sim, story, lines = shown(101, "at 0.8s partition * > 1 of state:follower", 3, prevote=prevote)
+    assert story is expected and bool(times_of(sim, notes.StepsDown)) != prevote
+    assert lines[-1].tone == ("good" if prevote else "warn")
+    assert ("so it forces elections" in lines[-1].texts[0]) != prevote
+
+
+def test_an_election_does_not_interrupt_the_return_that_causes_it():
+    sim, story, lines = shown(101, "at 0.6s partition s2 | *; at 1.6s heal", 3)
+    assert story is Rejoin and [line.label for line in lines[3:]] == ["1/4", "2/4", "3/4", "4/4"]
+    assert f"from the new leader {cluster.current_leader(sim).name}" in lines[5].texts[0]
+
+
+def test_votes_that_arrive_after_the_timeout_are_the_story_of_a_slow_network():
+    sim, story, lines = shown(101, "at 0.6s latency 200ms", 3)
+    assert story is SlowNetwork and "A vote takes a round trip of 0.4 s" in lines[2].texts[0]
+    assert max(times_of(sim, notes.Elected)) < 0.6 and lines[-1].tone == "warn"
+
+
+@pytest.mark.parametrize("reads", ["log", "lease"])
+def test_safety_depends_on_timing_with_lease_reads(reads):
+    _, _, lines = shown(1, "at 1s latency 400ms", 3.5, reads=reads)
+    assert ("never for safety" in lines[-1].texts[0]) == (reads == "log")
+    assert ("lease reads" in lines[-1].texts[0]) == (reads == "lease")
+
+
+@pytest.mark.parametrize(("loss", "ending"), [("60%", "Nothing was committed for"), ("95%", "Raft keeps trying")])
+def test_lost_heartbeats_start_an_election_that_may_fail(loss, ending):
+    _, story, lines = shown(101, f"at 0.6s loss {loss}", 4)
+    assert story is Election and "heard from no leader within its election timeout" in lines[1].texts[0]
+    assert ending in lines[-1].texts[0]
+
+
+@pytest.mark.parametrize("command", ["campaign s2", "transfer s2"])
+def test_no_fault_is_blamed_for_an_election_on_command(command):
+    sim, story, _ = shown(101, f"at 0.6s loss 1%; at 0.8s {command}", 2)
+    assert story is not Election and max(times_of(sim, notes.Elected)) > 0.8
+
+
+def test_a_restart_says_what_a_faulty_disk_has_lost():
+    _, _, lines = shown(101, "at 0.7s byzantine s2 forgets-log; at 0.8s crash s2; at 1.2s restart s2", 1.21)
+    assert "s2 restarts from a faulty disk (forgets-log), in term 1 and with 0 entries" in lines[-1].texts[0]
+
+
+def test_a_leader_that_clings_to_power_does_not_step_down_after_a_heal():
+    script = "at 0.6s byzantine s3 clings-to-power; at 0.7s partition s3 | *; at 1.6s heal"
+    sim, _, lines = shown(101, script, 2.5)
+    assert "s3 does not step down" in lines[-1].texts[0] and sim.agents[sim.ids["s3"]].raft_state == "leader"
+
+
+def test_the_cost_of_two_elections_in_a_row_counts_from_the_last_commit():
+    first, _, _ = shown(101, "at 0.6s crash leader", 1.5)
+    elected = times_of(first, notes.Elected)[-1]
+    sim, _, lines = shown(101, f"at 0.6s crash leader; at {elected + 0.001:.6f}s crash leader", 2.5)
+    commits = times_of(sim, notes.Committed)
+    outage = min(time for time in commits if time > elected) - max(time for time in commits if time < elected)
+    stated = float(re.search(r"Nothing was committed for ([\d.]+) s", lines[-1].texts[0])[1])
+    assert outage - 0.005 <= stated <= outage + 0.1  # the followers learn of the last commit after the leader
+
+
+def test_a_single_server_elects_itself():
+    _, story, lines = shown(1, "at 0.6s crash s1; at 1.5s restart s1", 2.5, servers=1)
+    texts = " ".join(line.texts[0] for line in lines)
+    assert story is Election and "s1 is the only voter" in texts and not re.search(r"\b1 (votes|servers)", texts)
+
+
+def test_a_short_repair_takes_more_than_no_time():
+    _, story, lines = shown(
+        1, "at 0.6s crash 1 of state:follower; at 1.5s restart *", 2, latency=0.0001, heartbeat=0.002
+    )
+    assert story is Rejoin and "caught up in under 0.01 s" in lines[-1].texts[0]
+
+
+@pytest.mark.parametrize(
+    ("fault", "params", "rule", "tone"),
+    [
+        ("crash c-1", {}, "No server waits for a client", "good"),
+        ("crash client", {}, "No client runs", "warn"),
+        ("loss 100% s1 - s2", {}, "Only the links of the leader s3", "good"),
+        ("loss 5%", {}, "costs its client a timeout of 0.3 s", "good"),
+        ("latency 30ms", {}, "fastest majority, which takes 0.06 s", "good"),
+        ("latency 400ms", {"prevote": True}, "fastest majority, which takes 0.8 s", "warn"),
+        ("duplicate 30%", {}, "A duplicate changes nothing", "good"),
+        ("skew leader +1s", {"reads": "lease"}, "monotonic clock", "good"),
+        ("skew leader +10%", {"reads": "lease"}, "a read can be stale", "warn"),
+        ("byzantine s2 forgets-vote", {}, "No effect yet: s2 will forget its term and vote", "warn"),
+        ("byzantine leader answers-alone", {}, "s3 answers reads from its own state", "warn"),
+    ],
+)
+def test_a_fault_without_an_election_ends_with_its_rule(fault, params, rule, tone):
+    sim, _, (_, last) = shown(101, f"at 0.6s {fault}", 3.2, **params)
+    assert rule in last.texts[0] and last.tone == tone
+    assert max(times_of(sim, notes.Elected)) < 0.6
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_stacked", [False, True])
+def test_each_fault_and_its_repair_reach_a_conclusion(is_stacked):
+    for fault in [one for one in faults_of("raft") if not one.startswith("byzantine 1 of client")]:
+        second = second_fault_for("raft", 7, fault) if is_stacked else ""
+        for transcript in fault_and_repair("raft", 7, fault, second)[is_stacked:]:
+            assert transcript.is_concluded or not transcript.stops, str(transcript)
+            assert not any(one.tone == "good" and one.has_stopped_work for one in transcript.stops), str(transcript)
+
+
+def test_the_view_marks_the_server_of_a_rule():
+    sim, _, _ = shown(101, "at 0.6s skew s2 +1s", 1.3)
+    assert views.logs_view(sim).server == sim.ids["s2"]
 
 
 @pytest.mark.parametrize("size", [(76, 12), (116, 7)])
