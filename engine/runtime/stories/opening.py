@@ -60,7 +60,8 @@ class Opening(Story):
             return None
         rule = stories.rules[self.change.effect](sim, self.change)
         if is_stopped:
-            return rule if rule and rule.names_harm else StoryStop(stories.guarantee, tone="warn")
+            is_fitting = rule is not None and (rule.names_harm or rule.tone == "warn")  # others would reassure
+            return rule if is_fitting else StoryStop(stories.guarantee, tone="warn")
         cost, is_harmful = self._describe_cost(sim, work, before) if work and before else ("", False)
         cost = f"{cost} {stories.other_cause(sim, self.start)}".strip()
         rule = rule or StoryStop(stories.guarantee)
