@@ -275,8 +275,9 @@ class LeaderCutOff(Election):
         verb = "has not heard of" if old.mode == HONEST else "has not adopted"
         unaware = f"{old.name} {verb} term {self.term:,}, and still acts as the leader of term {old.term:,}."
         if not has_uncommitted:
+            without = "That is harmless: without" if old.mode == HONEST else "Without"
             return StoryStop(
-                f"{unaware} {'That is harmless: without' if old.mode == HONEST else 'Without'} a {QUORUM}, it cannot commit.",
+                f"{unaware} {without} a {QUORUM}, it cannot commit.",
                 f"{old.name} still acts as a leader, but cannot commit without a {QUORUM}.",
             )
         index = old.commit_index + 1

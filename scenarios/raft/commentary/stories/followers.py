@@ -139,7 +139,7 @@ class Rejoin(RaftStory):
             return StoryStop(
                 f"{self.change.cause}. {self.name} still acts as the leader of term {server.term:,}, but "
                 f"{leader.name} leads term {leader.term:,}. {self.name} {lacks}.",
-                f"{self.name} is back, and still leads term {server.term:,}, but {leader.name} leads term {leader.term:,}.",
+                f"{self.name} still leads term {server.term:,}, but {leader.name} leads term {leader.term:,}.",
             )
         text = f"{self.change.cause}. {self.name} {lacks}."
         brief = fitting_brief(text, f"{self.name} is back, and {lacks}.")

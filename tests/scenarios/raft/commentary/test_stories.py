@@ -203,7 +203,7 @@ def test_a_cut_off_client_is_named_until_the_heal(cut, verb):
     assert all(line.tone == "warn" and f"c-1 cannot {verb} the leader s3" in line.texts[0] for line in lines[:2])
     assert lines[-1].tone == "good" and "c-1 gets answers" in lines[-1].texts[0]
     answers = [note for note in sim.trace.notes if isinstance(note.data, Answered) and note.agent == sim.ids["c-1"]]
-    assert [note for note in answers if note.time > 0.85 * SECOND][0].time > 2 * SECOND
+    assert min(note.time for note in answers if note.time > 0.85 * SECOND) > 2 * SECOND
 
 
 @pytest.mark.parametrize(("prevote", "expected"), [(False, Disruption), (True, FollowerLoss)])
@@ -233,7 +233,9 @@ def test_safety_depends_on_timing_with_lease_reads(reads):
     assert ("lease reads" in lines[-1].texts[0]) == (reads == "lease")
 
 
-@pytest.mark.parametrize(("loss", "ending"), [("60%", "Nothing was committed for"), ("95%", "Raft keeps trying")])
+@pytest.mark.parametrize(
+    ("loss", "ending"), [("60% leader - *", "Nothing was committed for"), ("95%", "Raft keeps trying")]
+)
 def test_lost_heartbeats_start_an_election_that_may_fail(loss, ending):
     _, story, lines = shown(101, f"at 0.6s loss {loss}", 4)
     assert story is Election and "heard from no leader within its election timeout" in lines[1].texts[0]
