@@ -86,7 +86,8 @@ class Opening(Story):
         if work.done <= before.done:
             return f"No {work.noun} {work.verb} {since}.", work.waiting != 0
         waiting, earlier_waiting = work.waiting or 0, before.waiting or 0
-        if waiting >= max(MIN_NOTABLE_UNITS, NOTABLE_GROWTH * earlier_waiting) + earlier_waiting:
+        has_grown = waiting >= max(MIN_NOTABLE_UNITS, NOTABLE_GROWTH * earlier_waiting) + earlier_waiting
+        if has_grown and not work.is_broadcast:  # each new broadcast makes all receivers wait
             return f"{plural(waiting, work.noun)} now wait, against {earlier_waiting:,} before.", True
         (old_total, old_count), (total, count) = self._delays, _delays(sim, work)
         if not self.change.is_repair and min(old_count, count - old_count) >= MIN_NOTABLE_UNITS:
