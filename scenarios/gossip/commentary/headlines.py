@@ -9,6 +9,7 @@ from functools import partial
 from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import Obstacle
 from engine.runtime.behaviours import active_attackers
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.headline import ATTACK, NEWS, QUIET
@@ -20,6 +21,7 @@ from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked
 
 PARTITIONED_RANK = 45
+BLOCKED_RANK = PARTITIONED_RANK - 1
 WARNINGS_RANK = NEWS + 1
 HEALED_RANK = 25
 
@@ -36,8 +38,20 @@ def explained_headlines(sim: GossipRun) -> Iterator[ExplainedHeadline]:
         for headline in describe(sim, update):
             yield ExplainedHeadline(headline, partial(explain_spread, update=update))
         yield from _silence_headlines(sim, update)
+    yield from _obstacles(sim)
     if sim.params.share_reputation:
         yield from _warning_headlines(sim)
+
+
+def _obstacles(sim: GossipRun) -> Iterator[ExplainedHeadline]:
+    """Yield an update that some running agents cannot get until a repair."""
+    if blocked := propagation.blocked_update(sim):
+        update, agents = blocked
+        lacking = sim.names[min(agents)] if len(agents) == 1 else plural(len(agents), "agent")
+        brief = f"{lacking} cannot get update {update.version.name}"
+        has_source = any(map(sim.lifecycle.is_up, update.receipts))
+        texts = (brief,) if has_source else (f"{brief}, because no running agent has it", brief)
+        yield ExplainedHeadline(Obstacle(texts, "warn", BLOCKED_RANK), partial(explain_spread, update=update))
 
 
 def _warning_headlines(sim: GossipRun) -> Iterator[ExplainedHeadline]:

@@ -16,6 +16,8 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.trace.trace import Noted
 from engine.views.partitions import PartitionPeriod, partition_periods
 from scenarios.gossip.protocol.gossiper import Gossiper
+from scenarios.gossip.queries import cluster, counters
+from scenarios.gossip.queries.reach import beyond_reach
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.subject import latest_story, shown_story
 from scenarios.gossip.queries.tally import NO_SENDER, Receipt, Receipts, Tracked, Version, tally_of
@@ -88,6 +90,25 @@ def has_just_reached_all(sim: GossipRun, table: Receipts, live: int) -> bool:
     """Return whether `table` got the receipt of the last of `live` agents at the current time."""
     is_recent = len(table) >= live > 1 and next(reversed(table.values())).received_at == sim.now
     return is_recent and _count_live(sim, table) == live
+
+
+def blocked_update(sim: GossipRun) -> tuple[Tracked, set[int]] | None:
+    """Return an update that faults keep from some running agents, and those agents. The followed one comes first."""
+    if not sim.fault_log.spans.active() or counters.DELETIONS.value(sim):
+        return None
+    tally, shown = tally_of(sim), followed(sim)
+    updates = [one for one in (shown, *tally.tracked[::-1]) if one and one.version.key in tally.published]
+    keys, live = {one.version.key for one in updates}, cluster.live_count(sim)
+    untracked = [key for key in tally.published if key not in keys and tally.update(key).holders < live]
+    updates += [_record_of(sim, key) for key in untracked[-MAX_TRACKED:]]
+    return next(((update, agents) for update in updates if (agents := beyond_reach(sim, update))), None)
+
+
+def _record_of(sim: GossipRun, key: str) -> Tracked:
+    """Return which agents have any version of the update `key`, and since when, but not from which sender."""
+    times = [(one.learned[key], one.id) for one in sim.agents if isinstance(one, Gossiper) and key in one.learned]
+    receipts = {agent: Receipt(time, NO_SENDER, time) for time, agent in sorted(times)}
+    return Tracked(Version(key, 1, tally_of(sim).update(key).publisher), receipts)
 
 
 def partitions_since_publication(sim: GossipRun) -> list[PartitionPeriod]:

@@ -1,17 +1,17 @@
-"""The update that a story follows, and which agents it can still reach.
+"""The update that a story follows.
 
 The story has its own record of the receipts, so that the choice of a subject changes no note and no result of the run.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from typing import ClassVar
 
 from msgspec.structs import replace
 
 from engine.declarations.stories import Story
 from scenarios.gossip.queries import cluster
+from scenarios.gossip.queries.reach import within_reach
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import Tracked, Version
 
@@ -41,7 +41,7 @@ class SubjectStory(Story):
         elif version.key != update.version.key:
             self.keeps_view &= not self.is_over or bool(sim.params.update_interval and version.version > 1)
         elif version.newer_than(update.version):
-            if self.rival or version.origin not in within_reach(sim, update.receipts):
+            if self.rival or version.origin not in {*update.receipts, *within_reach(sim, update.receipts)}:
                 # To count this version too would hide the partition.
                 self.rival, self.keeps_view = version, False
             else:
@@ -68,10 +68,3 @@ def copy_of(update: Tracked) -> Tracked:
 def live_ids(sim: GossipRun) -> set[int]:
     """Return the ids of the live agents."""
     return {agent.id for agent in cluster.live_agents(sim)}
-
-
-def within_reach(sim: GossipRun, senders: Collection[int]) -> set[int]:
-    """Return the live agents that no partition separates from all the live `senders`."""
-    live = live_ids(sim)
-    sides = [live.intersection(group) for group in sim.reachability().groups] if sim.network.cuts else [live]
-    return {agent for side in sides if not side.isdisjoint(senders) for agent in side}

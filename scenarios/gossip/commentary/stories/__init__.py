@@ -1,5 +1,13 @@
-"""The stories of gossip's faults and repairs. Each follows one update."""
+"""Gossip's responses to faults and repairs. Each follows one update."""
 
-from scenarios.gossip.commentary.stories.choice import choose
+from engine.declarations.stories import Stories
+from scenarios.gossip.commentary.stories.faults import Absence, Delay, Detour, Loss, Partition
+from scenarios.gossip.commentary.stories.lies import Invention, Lie, LieEnded
+from scenarios.gossip.commentary.stories.repairs import Heal, Repair, Restart
+from scenarios.gossip.commentary.stories.rules import RULES
 
-__all__ = ["choose"]
+STORIES = Stories(
+    responses=(Lie, Invention, Absence, Partition, Detour, Loss, Delay, LieEnded, Restart, Heal, Repair),
+    rules=RULES,
+    guarantee="No agent accepted a false update, or went back to an older version.",
+)

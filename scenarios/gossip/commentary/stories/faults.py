@@ -1,73 +1,134 @@
-"""The stories of a partition, a crash and message loss. Gossip detects none of them, and keeps to its one rule."""
+"""The stories of the faults that stop or slow some exchanges. Gossip keeps to its one rule under all of them."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.declarations.stories import Stage, StoryStop, stage
-from scenarios.gossip.commentary.stories.spreading import Spreading
-from scenarios.gossip.commentary.stories.wording import brief_rule, loss_rate, who
-from scenarios.gossip.queries import cluster
+from engine.base.commands.values import MILLION
+from engine.base.plural import plural
+from engine.declarations.stories import Effect, Stage, Story, StoryStop, fitting_brief, stage
+from engine.runtime.stories.change import Change
+from scenarios.gossip.commentary.stories.spreading import Spreading, can_follow, can_spread, find_update
+from scenarios.gossip.commentary.stories.wording import brief_rule, is_mesh, who
+from scenarios.gossip.commentary.why.exchanges import PULL_RULE, SILENCE_RULE, current_mode
+from scenarios.gossip.commentary.why.trust import expects_replies
+from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries.reach import beyond_reach, confined_publishers, helpers, running_ids
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import Tracked
 
 
+class Absence(Spreading):
+    """An update spreads without the agents that are down, frozen or silent, unless only they have it."""
+
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        if change.effect not in (Effect.SILENCE, Effect.LIES) or not change.agents or not can_follow(sim):
+            return None
+        if helpers(sim, change.agents):
+            return None
+        stranded = find_update(sim, lambda sim, one: not helpers(sim, one.receipts) and beyond_reach(sim, one))
+        return cls.following(sim, stranded or find_update(sim, can_spread))
+
+    def open(self, sim: GossipRun) -> StoryStop:
+        agents = self.change.agents
+        if all(map(sim.lifecycle.is_up, agents)):
+            return self.opening(sim, self.change.cause, SILENCE_RULE)
+        if all(map(sim.lifecycle.is_frozen, agents)):
+            return self.opening(sim, self.change.cause, "An agent that picks a frozen peer does not wait for it.")
+        if not all(map(sim.lifecycle.is_down, agents)) or not sim.lifecycle.left.isdisjoint(agents):
+            return self.opening(sim, self.change.cause, "The others go on with their exchanges.")
+        self.cause = "the crash"
+        crashed = [agent for agent in sim.present() if not sim.lifecycle.is_alive(agent)]
+        down = f"{who(sim, crashed)} {'is' if len(crashed) == 1 else 'are'} down"
+        effect = "An agent that picks a crashed peer loses only that exchange."
+        return self.opening(sim, down, effect, f"{down}. The others try {brief_rule(sim)}.")
+
+    def lesson(self, sim: GossipRun) -> str:
+        if not is_mesh(sim):
+            return "The links between the other agents still connect them."
+        if confined_publishers(sim) or propagation.blocked_update(sim):
+            return f"The others passed it on without {who(sim, self.change.agents)}."
+        return "Any agent that has an update can pass it on, so no single agent is needed."
+
+
 class Partition(Spreading):
-    """An update stays on its side."""
+    """An update stays on its side, or crosses in the one direction that is open."""
 
-    cause = "the partition"
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        if change.effect is not Effect.SILENCE or not can_follow(sim):
+            return None
+        if not helpers(sim, confined_publishers(sim)):
+            return None
+        update = find_update(sim, beyond_reach)
+        return cls.following(sim, update if update or sim.params.update_interval else find_update(sim, can_spread))
 
     def open(self, sim: GossipRun) -> StoryStop:
+        network, agents = sim.network, running_ids(sim)
+        links = [(one, other) for one in agents for other in agents - {one} if self.change.separates(one, other)]
+        if any(network.is_open(*link) for link in links):
+            rule = PULL_RULE if current_mode(sim) == "pull" else "Updates can cross only in the other direction."
+            return self.opening(sim, self.change.cause, rule)
         sizes = [len(group) for group in sim.reachability().groups]
+        if len(sizes) < 2 or not all(network.blocks(*link) for link in links):
+            return self.opening(sim, self.change.cause, "No update can pass over those links.")
+        self.cause = "the partition"
         sides = f"sides of {sizes[0]} and {sizes[1]}" if len(sizes) == 2 else f"{len(sizes)} sides"
-        return StoryStop(
-            self.opening(sim, f"A partition splits the agents into {sides}.", "A peer on another side gets nothing."),
-            f"Despite the partition, agents try {brief_rule(sim)}.",
+        brief = f"Despite the partition, agents try {brief_rule(sim)}."
+        return self.opening(
+            sim, f"A partition splits the agents into {sides}", "A peer on another side gets nothing.", brief
         )
 
+    def lesson(self, sim: GossipRun) -> str:
+        return "A push needs only one direction." if current_mode(sim) != "pull" and sim.network.cuts else ""
 
-class Crash(Spreading):
-    """An update reaches the live agents without those that are down."""
 
-    cause = "the crash"
-    conclusion = "Any agent that has an update can pass it on, so no single agent is needed."
+class Detour(Spreading):
+    """An update goes around the links that are dead or lose messages."""
 
-    def __init__(self, sim: GossipRun, update: Tracked | None, *, awaits_update: bool) -> None:
-        super().__init__(sim, update, awaits_update=awaits_update)
-        self.crashed = [agent for agent in sim.present() if not sim.lifecycle.is_alive(agent)]
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        is_local_loss = change.effect is Effect.LOSS and len(change.agents) == 2 and is_mesh(sim)
+        if not can_follow(sim) or not (
+            change.effect is Effect.SILENCE or (is_local_loss and len(running_ids(sim)) > 2)
+        ):
+            return None
+        return cls.following(sim, None if sim.params.update_interval else find_update(sim, can_spread))
 
     def open(self, sim: GossipRun) -> StoryStop:
-        down = f"{who(sim, self.crashed)} {'is' if len(self.crashed) == 1 else 'are'} down"
-        return StoryStop(
-            self.opening(sim, f"{down}.", "An agent that picks a crashed peer loses only that exchange."),
-            f"{down}. The others try {brief_rule(sim)}.",
-        )
+        return self.opening(sim, self.change.cause, "Exchanges with other peers go on.")
+
+    def lesson(self, sim: GossipRun) -> str:
+        return "An update has no fixed route, so other agents can carry it around a faulty link."
 
 
 class Loss(Spreading):
     """An update spreads although messages are lost."""
 
-    cause = "the fault"
-    conclusion = "Later exchanges made up for the lost messages."
-
     def __init__(self, sim: GossipRun, update: Tracked | None, *, awaits_update: bool) -> None:
         super().__init__(sim, update, awaits_update=awaits_update)
         self.starts_below_half = update is None or 2 * len(self.holders(sim)) < cluster.live_count(sim)
+        self.dropped_before = sim.network.dropped
+
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        if change.effect is not Effect.LOSS or not _has_faulty_links(sim) or not can_follow(sim):
+            return None
+        return cls.following(sim, find_update(sim, can_spread))
 
     def open(self, sim: GossipRun) -> StoryStop:
-        return StoryStop(
-            self.opening(sim, f"The network loses {loss_rate(sim)} of the messages.", "No agent detects a loss."),
-            f"{loss_rate(sim)} of messages are lost. Agents try {brief_rule(sim)}.",
-        )
+        is_detected = sim.params.trust and expects_replies(sim)
+        effect = "An agent avoids a peer after several missed replies." if is_detected else "No agent detects a loss."
+        share = "Some" if self.change.agents else f"{100 * (sim.network.default_link.loss or 0) / MILLION:g}% of"
+        return self.opening(sim, self.change.cause, effect, f"{share} messages are lost. Agents try {brief_rule(sim)}.")
+
+    def lesson(self, sim: GossipRun) -> str:
+        has_lost = sim.network.dropped > self.dropped_before
+        return "Later exchanges made up for the lost messages." if has_lost else "No message was lost in that time."
 
     def middle_stages(self) -> Sequence[Stage]:
         return [Loss.half] * self.starts_below_half
-
-    def stage_timeout(self, sim: GossipRun) -> int:
-        """Count from the latest receipt, because under heavy loss an update can spread for minutes."""
-        receipts = self.update.receipts.values() if self.update else ()
-        latest_stop = sim.fault_log.stories.stops[-1].time
-        return super().stage_timeout(sim) + max([0, *[receipt.received_at - latest_stop for receipt in receipts]])
 
     @stage("Wait for half to have it", "The update did not reach half of the agents")
     def half(self, sim: GossipRun) -> StoryStop | None:
@@ -80,5 +141,27 @@ class Loss(Spreading):
         return StoryStop(
             f"{progress} {self.describe_duration(holders)}. A lost message only delays an update, because every "
             "later exchange offers it again.",
-            f"{progress}. Exchanges repeat it.",
+            fitting_brief(f"{progress}. Exchanges repeat it.", f"{progress}."),
         )
+
+
+class Delay(Spreading):
+    """An update takes the delay of a message for each hop."""
+
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        if change.effect is not Effect.DELAY or not _has_faulty_links(sim) or not can_follow(sim):
+            return None
+        return cls.following(sim, None if sim.params.update_interval else find_update(sim, can_spread))
+
+    def open(self, sim: GossipRun) -> StoryStop:
+        return self.opening(sim, self.change.cause, "No agent waits for a reply before its next exchange.")
+
+    def lesson(self, sim: GossipRun) -> str:
+        hops = max([len(propagation.path_to(sim, agent)) - 1 for agent in self.holders(sim)])
+        return f"It took up to {plural(hops, 'hop')}: a push costs one message delay, and a pull two."
+
+
+def _has_faulty_links(sim: GossipRun) -> bool:
+    """Return whether the settings of any link have changed. A command for a single message changes none."""
+    return bool(sim.network.links) or sim.network.default_link != sim.network.configured

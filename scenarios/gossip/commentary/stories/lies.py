@@ -1,4 +1,4 @@
-"""The stories of an agent that falsifies updates, which gossip does not tolerate, and of the end of that attack."""
+"""The stories of false and invented updates, which gossip does not tolerate, and of the end of such an attack."""
 
 from __future__ import annotations
 
@@ -6,16 +6,20 @@ from collections.abc import Sequence
 
 from engine.base.duration import format_span
 from engine.base.plural import plural
-from engine.declarations.stories import StoryStop, stage
+from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, stage
+from engine.runtime.stories.change import Change
 from engine.runtime.trace.trace import Noted
-from scenarios.gossip.checks.faults import LIE_SEPARATOR, holders_of_false_text
-from scenarios.gossip.commentary.stories.spreading import Spreading
+from scenarios.gossip.checks.faults import INVENTED_KEY, LIE_SEPARATOR, Fabricator, Falsifier, holders_of_false_text
+from scenarios.gossip.commentary.stories.spreading import Spreading, can_follow, can_spread, find_update
 from scenarios.gossip.commentary.stories.wording import who
+from scenarios.gossip.commentary.why.attacks import UNSIGNED_RULE
 from scenarios.gossip.protocol import notes, precedence
+from scenarios.gossip.queries import cluster
 from scenarios.gossip.queries.propagation import PERIODIC_KEY
+from scenarios.gossip.queries.reach import within_reach
 from scenarios.gossip.queries.run import GossipRun
-from scenarios.gossip.queries.subject import SubjectStory, copy_of, live_ids, within_reach
-from scenarios.gossip.queries.tally import Tracked, Version, tally_of
+from scenarios.gossip.queries.subject import SubjectStory, copy_of, live_ids
+from scenarios.gossip.queries.tally import NO_SENDER, Receipt, Tracked, Version, tally_of
 
 MAX_QUOTE_LENGTH = 30  # a stop has the text twice
 
@@ -28,6 +32,11 @@ class Lie(SubjectStory):
     def __init__(self, sim: GossipRun, attackers: Sequence[int]) -> None:
         super().__init__(sim)
         self.attackers = tuple(attackers)
+
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        attackers = _attackers(sim, change, Falsifier().name)
+        return cls(sim, attackers) if attackers else None
 
     def open(self, sim: GossipRun) -> StoryStop:
         attackers, verb = who(sim, self.attackers), "alters" if len(self.attackers) == 1 else "alter"
@@ -62,7 +71,7 @@ class Lie(SubjectStory):
         version = self.update.version
         lies = [one for one in self._lies(sim) if _version_of(one) == version]
         misled = {one.agent for one in lies} | (holders_of_false_text(sim, version.key) & self.update.receipts.keys())
-        honest = {agent for agent in live_ids(sim) if sim.agents[agent].mode == "honest"}
+        honest = _honest(sim)
         is_replaced = self.update.is_superseded or self.rival is not None
         if not is_replaced and not honest & within_reach(sim, self.attackers) <= misled:
             return None
@@ -85,27 +94,91 @@ class Lie(SubjectStory):
         ]
 
 
-class LieEnded(Spreading):
-    """The false text remains until a higher version replaces it."""
+class Invention(SubjectStory):
+    """Honest agents store and spread an update that nobody has published."""
 
-    cause = "the repair"
-    conclusion = "It replaced the false text, but the earlier violation stands."
-
-    def __init__(
-        self, sim: GossipRun, update: Tracked | None, attackers: Sequence[int], *, awaits_update: bool
-    ) -> None:
-        super().__init__(sim, update, awaits_update=awaits_update)
-        self.attackers = tuple(attackers)
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        for attacker in _attackers(sim, change, Fabricator().name):
+            version = Version(f"{INVENTED_KEY}{sim.names[attacker]}", 1, attacker)
+            if tally_of(sim).update(version.key).holders == 1:
+                return cls(sim, Tracked(version, {attacker: Receipt(sim.now, NO_SENDER, sim.now)}))
+        return None
 
     def open(self, sim: GossipRun) -> StoryStop:
-        misled = holders_of_false_text(sim, PERIODIC_KEY)
-        honest = f"{who(sim, self.attackers)} {'is' if len(self.attackers) == 1 else 'are'} honest again"
-        state = f"{honest}, but {who(sim, misled)} still {'holds' if len(misled) == 1 else 'hold'} a false text"
+        assert self.update is not None
+        brief = f"{sim.names[self.update.version.origin]} invents the update “{self.update.version.key}”."
+        return StoryStop(f"{brief} {UNSIGNED_RULE}", f"{brief} Updates are not signed.")
+
+    @stage("Let the invented update spread", "The invented update did not reach every honest agent")
+    def outcome(self, sim: GossipRun) -> StoryStop | None:
+        assert self.update is not None
+        receipts, honest = self.update.receipts, _honest(sim)
+        if not honest & within_reach(sim, receipts) <= receipts.keys():
+            return None
+        count = f"{len(honest & receipts.keys())} of {plural(len(honest), 'honest agent')}"
+        duration = format_span(max([one.received_at for one in receipts.values()]) - self.start)
         return StoryStop(
-            f"{state} for update {PERIODIC_KEY}. Only a higher version replaces it.",
-            f"{state}.",
-            tone="warn",
+            f"{count} accepted the invented update within {duration}. That violates nothing-from-nowhere: gossip "
+            "does not tolerate a Byzantine agent.",
+            f"Violated: {count} accepted the invented update.",
+            tone="bad",
         )
+
+
+class LieEnded(Spreading):
+    """A false text remains until a higher version replaces it, and an invented update remains for ever."""
+
+    cause = "the repair"
+
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        if (
+            not change.is_repair
+            or not can_follow(sim)
+            or any(change.reconnects(one, other) for one in change.agents for other in sim.present())
+        ):
+            return None
+        if any(agent.mode == Falsifier().name for agent in cluster.live_agents(sim)):
+            return None
+        if not (misled := holders_of_false_text(sim, PERIODIC_KEY)):
+            return cls(sim) if _count_misled_by_invention(sim, change) else None
+
+        def is_true(sim: GossipRun, one: Tracked) -> bool:
+            return one.version.key == PERIODIC_KEY and misled.isdisjoint(one.receipts) and can_spread(sim, one)
+
+        return cls.following(sim, find_update(sim, is_true))
+
+    def open(self, sim: GossipRun) -> StoryStop:
+        if misled := holders_of_false_text(sim, PERIODIC_KEY):
+            state = f"{who(sim, misled)} still {'holds' if len(misled) == 1 else 'hold'} a false text"
+            rest = f" for update {PERIODIC_KEY}. Only a higher version replaces it."
+        else:
+            state = f"the invented update stays on {plural(_count_misled_by_invention(sim, self.change), 'agent')}"
+            rest = ". No agent can tell it from a true update, so none discards it."
+        brief = f"{self.change.cause}, but {state}"
+        return StoryStop(brief + rest, fitting_brief(f"{brief}.", self.change.brief), tone="warn")
+
+    def lesson(self, sim: GossipRun) -> str:
+        return "It replaced the false text, but the earlier violation stands."
+
+
+def _attackers(sim: GossipRun, change: Change, mode: str) -> list[int]:
+    """Return the agents that `change` has put into `mode`, if their updates can reach an honest agent."""
+    if change.effect is not Effect.LIES or not can_follow(sim):
+        return []
+    agents = [agent for agent in change.agents if sim.agents[agent].mode == mode]
+    return [agent for agent in agents if _honest(sim) & within_reach(sim, [agent])]
+
+
+def _honest(sim: GossipRun) -> set[int]:
+    return {agent for agent in live_ids(sim) if sim.agents[agent].mode == "honest"}
+
+
+def _count_misled_by_invention(sim: GossipRun, change: Change) -> int:
+    """Return the most live agents that hold an update which one of the agents of `change` has invented."""
+    keys = [f"{INVENTED_KEY}{sim.names[agent]}" for agent in change.agents]
+    return max([tally_of(sim).update(key).holders for key in keys], default=0)
 
 
 def _version_of(note: Noted[notes.Heard]) -> Version:

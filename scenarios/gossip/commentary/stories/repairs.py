@@ -1,136 +1,181 @@
-"""The stories of a heal, a restart and the end of message loss: ordinary exchanges bring what was missed."""
+"""The stories of the repairs: ordinary exchanges bring what was missed."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
 from engine.base.duration import format_span
-from engine.declarations.stories import Stage, StoryStop, stage
-from engine.runtime.topology.connectivity import Cut
-from scenarios.gossip.commentary.stories.spreading import Spreading
-from scenarios.gossip.commentary.stories.wording import everyone, loss_rate, who
-from scenarios.gossip.queries import cluster
+from engine.declarations.stories import Stage, Story, StoryStop, fitting_brief, stage
+from engine.runtime.stories.change import Change
+from scenarios.gossip.commentary.stories.faults import Loss
+from scenarios.gossip.commentary.stories.spreading import (
+    SHORTEST_DURATION,
+    Spreading,
+    can_follow,
+    can_spread,
+    find_update,
+)
+from scenarios.gossip.commentary.stories.wording import everyone, who
+from scenarios.gossip.queries import cluster, reach
 from scenarios.gossip.queries.run import GossipRun
+from scenarios.gossip.queries.subject import latest_story
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked
 
 
 class Repair(Spreading):
-    """Follows an update that some agents have missed. It has none only if all live agents agree."""
+    """Follows an update that some agents have missed. It has none only if all running agents agree."""
 
-    def open_in_agreement(self, sim: GossipRun, repair: str) -> StoryStop:
-        """Return the only stop of a `repair` that leaves nothing to catch up on."""
-        return StoryStop(f"{repair}. {everyone(sim).capitalize()} hold the same updates.", tone="good")
+    cause = "the repair"
+    conclusion = "The agents needed only their ordinary exchanges."
+
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        if not change.is_repair or not can_follow(sim):
+            return None
+        update = _missed_update(sim)
+        if update is None and not _is_in_agreement(sim):
+            return None
+        story = cls(sim, update)
+        if isinstance(change.previous, Loss):
+            story.conclusion = change.previous.lesson(sim)
+        return story
+
+    def open(self, sim: GossipRun) -> StoryStop:
+        if self.update:
+            return self.open_with_progress(sim, self.change.cause)
+        agreement = f"{everyone(sim).capitalize()} hold the same updates."
+        text, is_whole = f"{self.change.cause}. {agreement}", not reach.confined_publishers(sim)
+        return StoryStop(text, fitting_brief(text, agreement), tone="good" if is_whole else "plain")
+
+    def lesson(self, sim: GossipRun) -> str:
+        return self.conclusion
+
+    def open_with_progress(self, sim: GossipRun, repair: str, rule: str = "") -> StoryStop:
+        """Return a first stop that says how far the update has come at the `repair`."""
+        count = f"{len(self.holders(sim))} of {cluster.live_count(sim)}"
+        text = f"{repair}, and {self.describe_progress(sim)}. {rule}".rstrip()
+        return StoryStop(text, fitting_brief(f"{repair}; update {self.name} has reached {count}.", self.change.brief))
 
     def mark_receipt(self, sim: GossipRun, accepts: Callable[[int, int], bool]) -> tuple[str, str, str, str] | None:
         """Mark the first receipt since the repair whose sender and receiver `accepts` takes.
 
-        Return the sender, the receiver, the version that arrived, and the time since the repair.
+        Return the sender, the receiver, the version that arrived, and words such as `0.4 s after`.
         """
         version = self.subject.version
         for agent, receipt in self.subject.receipts.items():
             if receipt.received_at >= self.start and receipt.sender != NO_SENDER and accepts(receipt.sender, agent):
                 self.marked_receiver = agent
                 arrived = version._replace(version=receipt.later_version or version.version)
-                delay = format_span(receipt.received_at - self.start)
+                delay = receipt.received_at - self.start
                 name = arrived.name if arrived == version else f"the newer update {arrived.name}"
-                return sim.names[receipt.sender], sim.names[agent], name, delay
+                after = f"{format_span(delay) if delay > SHORTEST_DURATION else 'right'} after"
+                return sim.names[receipt.sender], sim.names[agent], name, after
         return None
 
 
 class Heal(Repair):
     """An update crosses to the side that lacked it."""
 
-    cause = "the heal"
     marked_meaning = "first across"
-    conclusion = "No agent had to detect the partition or the heal."
+    conclusion = "No agent had to detect the fault or the repair."
 
-    def __init__(self, sim: GossipRun, update: Tracked | None, cuts: Sequence[Cut]) -> None:
-        super().__init__(sim, update)
-        self.cuts = tuple(cuts)
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        if not change.is_repair or not can_follow(sim):
+            return None
+
+        def must_cross(sim: GossipRun, update: Tracked) -> set[int]:
+            return reach.within_reach(sim, update.receipts) - reach.within_reach(
+                sim, update.receipts, change.reconnects
+            )
+
+        previous = latest_story(sim)
+        blocked = previous.update if previous and not previous.rival else None  # even if it is superseded
+        update = blocked if blocked and must_cross(sim, blocked) else find_update(sim, must_cross)
+        return cls(sim, update) if update else None
 
     def open(self, sim: GossipRun) -> StoryStop:
-        healed = "One partition is healed" if sim.network.cuts else "The partition is healed"
-        if self.update is None:
-            return self.open_in_agreement(sim, healed)
-        return StoryStop(
-            f"{healed}, and {self.describe_progress(sim)}. No agent is told of the heal.",
-            f"{healed}; {self.describe_progress_briefly(sim)}.",
-        )
+        if not any(outage.end == sim.now for outage in sim.network.outages[-1:]):
+            return self.open_with_progress(sim, self.change.cause, "No agent is told of the repair.")
+        self.cause, self.conclusion = "the heal", "No agent had to detect the partition or the heal."
+        return self.open_with_progress(sim, "The partition is healed", "No agent is told of the heal.")
 
     def middle_stages(self) -> Sequence[Stage]:
         return [Heal.crossing]
 
     @stage("Wait for it to cross", "No exchange carried the update across")
     def crossing(self, sim: GossipRun) -> StoryStop | None:
-        found = self.mark_receipt(sim, lambda sender, agent: any(cut.blocks(sender, agent) for cut in self.cuts))
+        found = self.mark_receipt(sim, self.change.reconnects)
         if found is None:
             return self.ending(sim)
-        sender, receiver, name, delay = found
+        sender, receiver, name, after = found
+        passing = f" {receiver} now passes it on as well." if reach.helpers(sim, [sim.ids[receiver]]) else ""
         return StoryStop(
-            f"An ordinary exchange carried {name} across, from {sender} to {receiver}, {delay} after the heal. "
-            f"{receiver} now passes it on as well.",
+            f"An ordinary exchange carried {name} across, from {sender} to {receiver}, {after} {self.cause}.{passing}",
             f"An exchange carried {name} across, from {sender} to {receiver}.",
         )
 
 
 class Restart(Repair):
-    """A restarted agent catches up."""
+    """An agent that has restarted or thawed catches up."""
 
-    cause = "the restart"
     marked_meaning = "catch-up"
     conclusion = "Gossip needs no separate recovery protocol."
 
-    def __init__(self, sim: GossipRun, update: Tracked | None, restarted: Sequence[int]) -> None:
+    def __init__(self, sim: GossipRun, update: Tracked, resumed: Sequence[int], *, has_restarted: bool) -> None:
         super().__init__(sim, update)
-        self.restarted = tuple(restarted)
+        self.has_restarted = has_restarted
+        self.resumed = tuple(resumed)
+        self.behind = [agent for agent in resumed if agent not in update.receipts]
+        self.cause = "the restart" if has_restarted else "the thaw"
+
+    @classmethod
+    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+        resumed = [agent for agent in change.agents if change.has_resumed(sim, agent)]
+        update = _missed_update(sim) if resumed and change.is_repair and can_follow(sim) else None
+        return update and cls(sim, update, resumed, has_restarted=change.has_restarted(sim, resumed[0]))
 
     def open(self, sim: GossipRun) -> StoryStop:
-        if self.update is None:
-            return self.open_in_agreement(sim, f"{who(sim, self.restarted)} restarted")
-        version = self.update.version
-        behind = [agent for agent in self.restarted if agent not in self.update.receipts]
-        if not behind:
-            restarted = f"{who(sim, self.restarted)} restarted with update {self.name}"
-            return StoryStop(
-                f"{restarted}, because stored updates survive a crash. {self.describe_progress(sim)}.",
-                f"{restarted} in storage.",
-            )
-        held, *others = cluster.entries_of(sim, behind, version.key)
+        version, verb = self.subject.version, "restarted" if self.has_restarted else "thawed"
+        if not self.behind:
+            start, progress = f"{who(sim, self.resumed)} {verb} with update {self.name}", self.describe_progress(sim)
+            if not self.has_restarted:
+                return StoryStop(f"{start}, because a freeze loses no state. {progress}.", f"{start}.")
+            return StoryStop(f"{start}, because stored updates survive a crash. {progress}.", f"{start} in storage.")
+        held, *others = cluster.entries_of(sim, self.behind, version.key)
         is_older = held and not others and held.version < version.version
-        kept = f"with v{held.version} in storage, and " if held and is_older else ""
+        kept = f"with v{held.version}{' in storage' * self.has_restarted}, and " if held and is_older else ""
+        start = f"{who(sim, self.behind)} {verb}"
+        then = "Random exchanges resume." if self.has_restarted else "Any messages that waited now arrive."
         return StoryStop(
-            f"{who(sim, behind)} restarted {kept}without update {version.name}. Random exchanges resume.",
-            f"{who(sim, behind)} restarted without update {version.name}. Exchanges resume.",
+            f"{start} {kept}without update {version.name}. {then}",
+            f"{start} without update {version.name}. Exchanges resume.",
         )
 
     def middle_stages(self) -> Sequence[Stage]:
-        receipts = self.subject.receipts
-        is_behind = any(agent not in receipts or receipts[agent].received_at >= self.start for agent in self.restarted)
-        return [Restart.catch_up] * is_behind
+        return [Restart.catch_up] * bool(self.behind)
 
-    @stage("Wait for it to catch up", "No restarted agent received the update")
+    @stage("Wait for it to catch up", "No agent that was stopped received the update")
     def catch_up(self, sim: GossipRun) -> StoryStop | None:
-        found = self.mark_receipt(sim, lambda _, agent: agent in self.restarted)
+        found = self.mark_receipt(sim, lambda _, agent: agent in self.behind)
         if found is None:
             return self.ending(sim)
-        sender, receiver, name, delay = found
+        sender, receiver, name, after = found
         received = f"{receiver} received {name} from {sender}"
+        if not self.has_restarted and self.subject.receipts[sim.ids[receiver]].received_at == self.start:
+            return StoryStop(f"{received}, in a message that had waited for the thaw.", f"{received}.")
+        when = f"{after} its {'restart' if self.has_restarted else 'thaw'}"
         return StoryStop(
-            f"{received} in an ordinary exchange, {delay} after its restart. Any peer that has it can supply it.",
+            f"{received} in an ordinary exchange, {when}. Any peer that has it can supply it.",
             f"{received} in an exchange.",
         )
 
 
-class LossEnded(Repair):
-    """The newest update reaches the agents that the loss has held back."""
+def _missed_update(sim: GossipRun) -> Tracked | None:
+    """Return an update that can reach more agents, or else one that another fault still holds back."""
+    return find_update(sim, can_spread) or find_update(sim, reach.beyond_reach)
 
-    cause = "the repair"
-    conclusion = "Later exchanges made up for the lost messages."
 
-    def open(self, sim: GossipRun) -> StoryStop:
-        repaired = f"The loss is back to {loss_rate(sim)}"
-        if self.update is None:
-            return self.open_in_agreement(sim, repaired)
-        return StoryStop(
-            f"{repaired}, and {self.describe_progress(sim)}.", f"{repaired}; {self.describe_progress_briefly(sim)}."
-        )
+def _is_in_agreement(sim: GossipRun) -> bool:
+    first, *others = [agent for agent in cluster.live_agents(sim) if sim.lifecycle.is_up(agent.id)]
+    return all(agent.facts == first.facts for agent in others)

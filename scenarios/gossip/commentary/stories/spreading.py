@@ -2,27 +2,50 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import ClassVar
+from collections.abc import Callable, Sequence
 
-from engine.base.duration import format_span
-from engine.declarations.stories import Stage, StoryStop, stage
+from engine.base.duration import SECOND, format_span
+from engine.declarations.stories import Stage, Story, StoryStop, fitting_brief, fitting_text, stage
 from scenarios.gossip.checks.faults import holders_of_false_text
-from scenarios.gossip.commentary.stories.wording import count_having, everyone, exchange_rule, who
+from scenarios.gossip.commentary.stories import wording
+from scenarios.gossip.commentary.stories.wording import who
+from scenarios.gossip.commentary.why.exchanges import SOURCE_RULE
 from scenarios.gossip.protocol import precedence
-from scenarios.gossip.queries import cluster, counters, propagation
+from scenarios.gossip.protocol.notes import quote
+from scenarios.gossip.queries import cluster, counters, propagation, reach
 from scenarios.gossip.queries.run import GossipRun
-from scenarios.gossip.queries.subject import SubjectStory, latest_story, live_ids, within_reach
-from scenarios.gossip.queries.tally import Tracked
+from scenarios.gossip.queries.subject import SubjectStory, latest_story, live_ids
+from scenarios.gossip.queries.tally import Tracked, Version, tally_of
+
+MAX_IDLE_CYCLES = 60  # after the latest receipt
+SHORTEST_DURATION = SECOND // 200  # a shorter one would be shown as 0 s
+
+
+def can_follow(sim: GossipRun) -> bool:
+    """Return whether a story can follow an update. It describes anti-entropy, and each stage reads every agent."""
+    if sim.params.protocol != "anti-entropy" or len(sim.agents) > reach.MAX_AGENTS:
+        return False
+    return len(reach.running_ids(sim)) > 1 and not counters.DELETIONS.value(sim) and not sim.holds.rules
+
+
+def find_update(sim: GossipRun, accepts: Callable[[GossipRun, Tracked], object]) -> Tracked | None:
+    """Return the previous story's update, or else the newest that `accepts` takes, but no replaced version."""
+    previous = latest_story(sim)
+    kept = [previous.update] if previous and previous.update and not previous.rival else []
+    candidates = [*kept, *reversed(tally_of(sim).tracked)]
+    return next((update for update in candidates if not update.is_superseded and accepts(sim, update)), None)
+
+
+def can_spread(sim: GossipRun, update: Tracked) -> bool:
+    """Return whether `update` can reach an agent that lacks it."""
+    return bool(reach.running_ids(sim) - update.receipts.keys() - reach.beyond_reach(sim, update))
 
 
 class Spreading(SubjectStory):
     """Follows an update to its last receiver. Without an update, and without one to wait for, it has only one stop."""
 
-    cause: ClassVar[str]
+    cause = "the fault"
     """The fault or the repair, as in `the heal`. An update that is older than the story is timed from that."""
-    conclusion: ClassVar[str] = ""
-    """The sentence that follows the result, if the update has reached all agents."""
 
     def __init__(self, sim: GossipRun, update: Tracked | None = None, *, awaits_update: bool = False) -> None:
         super().__init__(sim, update, awaits_update=awaits_update)
@@ -31,6 +54,17 @@ class Spreading(SubjectStory):
         self.is_first = previous is None
         self.is_newer = bool(update and earlier and update.version.newer_than(earlier.version))
         """Whether the update is a later version than the previous story's."""
+        times = sim.meters.distributions.get(counters.SPREAD_TIME.name)
+        self.usual_time = round(times.total / times.count * SECOND) if times and times.count else 0
+        """The mean time (µs) in which the earlier updates reached all agents."""
+        self.overwritten: dict[int, str] = {}
+        """The text of each agent that has held another publisher's version with the same number, which loses."""
+        self.follow(sim)
+
+    @classmethod
+    def following(cls, sim: GossipRun, update: Tracked | None) -> Story:
+        """Return the story about `update`, or else about the next periodic version."""
+        return cls(sim, update, awaits_update=update is None and bool(sim.params.update_interval))
 
     @property
     def subject(self) -> Tracked:
@@ -51,11 +85,35 @@ class Spreading(SubjectStory):
         """Return the stages between the publication and the outcome."""
         return []
 
-    def opening(self, sim: GossipRun, fault: str, effect: str) -> str:
-        """Return the sentences `fault` and `effect`, and either the rule of gossip or a change of the update."""
+    def lesson(self, sim: GossipRun) -> str:
+        """Return the sentence that follows the result, if the update has reached all agents."""
+        return ""
+
+    def follow(self, sim: GossipRun) -> None:
+        if self.update is None:
+            return
+        own, live = self.update.version, list(live_ids(sim))
+        for agent, entry in zip(live, cluster.entries_of(sim, live, own.key), strict=True):
+            if entry and entry.version == own.version and own.newer_than(Version(own.key, own.version, entry.origin)):
+                self.overwritten[agent] = entry.text
+
+    def stage_timeout(self, sim: GossipRun) -> int:
+        """Count from the latest receipt, because under heavy loss an update can spread for minutes."""
+        receipts = self.update.receipts.values() if self.update else ()
+        latest_stop = sim.fault_log.stories.stops[-1].time
+        idle = MAX_IDLE_CYCLES * sim.params.interval + sim.params.update_interval * (self.update is None)
+        timeout = max(super().stage_timeout(sim), round(idle * SECOND)) + 2 * sim.network.median_delay
+        return timeout + max([0, *[receipt.received_at - latest_stop for receipt in receipts]])
+
+    def opening(self, sim: GossipRun, fault: str, effect: str, brief: str = "") -> StoryStop:
+        """Return the `fault` and its `effect`, with either the rule of gossip or a change of the update."""
+        text = full = f"{fault}. {effect}"
         if self.is_first:
-            return f"{fault} {exchange_rule(sim)} {effect}"
-        return f"{fault} {effect} {self.describe_progress(sim)}." if self.is_newer else f"{fault} {effect}"
+            full = f"{fault}. {wording.exchange_rule(sim)} {effect}"
+        elif self.is_newer:
+            full = f"{text} {self.describe_progress(sim)}."
+        brief = brief or f"{fault}. Agents try {wording.brief_rule(sim)}."
+        return StoryStop(fitting_text(full, text, f"{fault}."), fitting_brief(brief, self.change.brief))
 
     def holders(self, sim: GossipRun) -> set[int]:
         """Return the live agents that have the update."""
@@ -67,11 +125,14 @@ class Spreading(SubjectStory):
             return None
         version = self.update.version
         published = f"{sim.names[version.origin]} publishes update {version.name}"
-        if version.version == 1:
-            return StoryStop(f"{published}. Each agent that receives it passes it on.")
-        return StoryStop(
-            f"{published}. {precedence.FORWARDING_RULE}", f"{published}. {precedence.BRIEF_FORWARDING_RULE}"
-        )
+        rule = "Each agent that receives it passes it on." if version.version == 1 else precedence.FORWARDING_RULE
+        if others := reach.beyond_reach(sim, self.update):
+            if not reach.helpers(sim, self.update.receipts):
+                return self.ending(sim)
+            harm = f"{who(sim, others)} cannot get it."
+            return StoryStop(f"{published}. {rule} {harm}", f"{published}. {harm}", names_harm=True)
+        brief = f"{published}. {precedence.BRIEF_FORWARDING_RULE if version.version > 1 else rule}"
+        return StoryStop(f"{published}. {rule}", brief)
 
     @stage("Let the update spread", "The update did not reach every agent")
     def outcome(self, sim: GossipRun) -> StoryStop | None:
@@ -85,11 +146,10 @@ class Spreading(SubjectStory):
             )
         if self.rival:
             return self._rivalry(sim)
-        holders = self.holders(sim)
-        if within_reach(sim, holders) != holders:
+        if can_spread(sim, self.subject):
             return None
-        is_complete = len(holders) == cluster.live_count(sim)
-        return self._completion(sim, holders) if is_complete else self._confinement(sim, holders)
+        others = reach.running_ids(sim) - self.subject.receipts.keys()
+        return self._confinement(sim, others) if others else self._completion(sim, reach.running_ids(sim))
 
     def restate(self, sim: GossipRun) -> StoryStop | None:
         return self._rivalry(sim) if self.rival else None
@@ -97,42 +157,78 @@ class Spreading(SubjectStory):
     def _completion(self, sim: GossipRun, holders: set[int]) -> StoryStop:
         update = self.subject
         outcome = f"{self.name} {self.describe_duration(holders)}"
-        result = f"{everyone(sim).capitalize()} had update {outcome}"
+        result = f"{wording.everyone(sim).capitalize()} had update {outcome}"
         if misled := holders_of_false_text(sim, update.version.key):
             text = f"{result}, but {who(sim, misled)} held a false text. That violates one-text-per-version."
             brief = f"{self.name} reached all, but {who(sim, misled)} held a false text."
             return StoryStop(text, brief, tone="bad", is_ending=True)
-        conclusion = self.conclusion
+        if self.overwritten and not update.is_superseded:
+            return self._overwrite(sim)
+        lesson, warning, skip = self.lesson(sim), self._warning(sim), ""
         if skipped := [agent for agent in holders if update.receipts[agent].later_version]:
-            conclusion = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
-        brief = f"All {len(holders)} had {outcome}."
-        return StoryStop(f"{result}. {conclusion}".rstrip(), brief, tone="good", is_ending=True)
+            skip = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
+        is_timed = self.usual_time and self.awaits_update and not self.change.is_repair
+        timed = f"{result} (earlier mean: {format_span(self.usual_time)})." if is_timed else f"{result}."
+        main = skip if skip and self.change.is_repair else lesson
+        forms = [(timed, skip, lesson), (timed, main), (f"{result}.", main), (f"{result}.",)]
+        return StoryStop(
+            fitting_text(*[" ".join(filter(None, (*form, warning))) for form in forms]),
+            fitting_brief(f"All {len(holders)} had {outcome}.", f"All {len(holders)} had {self.name}."),
+            tone="warn" if warning else "good",
+            is_ending=True,
+        )
 
-    def _confinement(self, sim: GossipRun, holders: set[int]) -> StoryStop:
-        version, others = self.subject.version, live_ids(sim) - holders
+    def _warning(self, sim: GossipRun) -> str:
+        """Return a sentence on the harm that remains although all running agents have the update, if any does."""
+        if frozen := live_ids(sim) - self.subject.receipts.keys():
+            return f"{who(sim, frozen)} will lack it until the thaw."
+        if confined := reach.confined_publishers(sim):
+            return f"An update from {'any of ' * (len(confined) > 1)}{who(sim, confined)} would not reach them all."
+        return ""
+
+    def _overwrite(self, sim: GossipRun) -> StoryStop:
+        version, texts = self.subject.version, set(self.overwritten.values())
+        lost = f"{quote(*texts) if len(texts) == 1 else 'other texts'} on {who(sim, self.overwritten)}"
+        own = f"{sim.names[version.origin]}'s update {version.name}"
+        brief = f"{own} overwrote a concurrent one on {who(sim, self.overwritten)}."
+        text = f"{own} reached {wording.everyone(sim)}, and overwrote {lost}. {precedence.BRIEF_ORIGIN_RULE}"
+        return StoryStop(
+            fitting_text(text, f"{brief} {precedence.BRIEF_ORIGIN_RULE}"), brief, tone="warn", is_ending=True
+        )
+
+    def _confinement(self, sim: GossipRun, others: set[int]) -> StoryStop:
+        version, receipts = self.subject.version, self.subject.receipts
         held = {entry and entry.version for entry in cluster.entries_of(sim, others, version.key)}
         older = held.pop() if len(held) == 1 else None
         state = f"kept v{older}" if older and older < version.version else "did not get it"
-        reached = f"{len(holders)} of {cluster.live_count(sim)} agents"
-        return StoryStop(
-            f"Update {self.name} reached {reached} and stopped, because the partition drops every message between "
-            f"the sides. {who(sim, others)} {state}.",
-            f"The partition stopped {version.name} at {reached}; {len(others)} {state}.",
-            tone="warn",
-            is_ending=True,
-        )
+        if older == version.version:
+            state = f"kept another v{older}"
+        rest = f"{who(sim, others)} {state}."
+        if reach.helpers(sim, receipts):
+            reached = f"{len(self.holders(sim))} of {cluster.live_count(sim)} agents"
+            barrier = wording.describe_barrier(sim, receipts, others)
+            text = f"Update {self.name} reached {reached} and stopped, because {barrier}. {rest}"
+            brief = f"{_barrier_name(sim)} stopped {version.name} at {reached}; {len(others)} {state}."
+        else:
+            have, be = ("has", "it is") if len(receipts) == 1 else ("have", "they are")
+            stopped = f"{be} {wording.describe_state(sim, receipts)}"
+            brief = f"Only {who(sim, receipts)} {have} update {version.name}, and {stopped}."
+            rule = "A silent agent passes nothing on." if any(map(sim.lifecycle.is_up, receipts)) else SOURCE_RULE
+            text = f"{brief} {rule} {rest}"
+        brief = fitting_brief(brief, f"{who(sim, others)} cannot get update {version.name}.")
+        return StoryStop(text, brief, tone="warn", is_ending=True, names_harm=True)
 
     def _rivalry(self, sim: GossipRun) -> StoryStop:
         assert self.rival is not None
         own, rival = self.subject.version, self.rival
-        publisher = sim.names[rival.origin]
-        start = f"The partition held back update {own.name}, and {publisher} has since published"
+        publisher, held_back = sim.names[rival.origin], f"{_barrier_name(sim)} held back"
+        start = f"{held_back} update {own.name}, and {publisher} has since published"
         if rival.version == own.version:
             text = f"{start} its own v{rival.version}. {precedence.BRIEF_ORIGIN_RULE}"
             brief = f"Two sides have their own {own.name}. That of {publisher} wins when they meet."
         else:
             text = f"{start} v{rival.version}. {precedence.VERSION_RULE}"
-            brief = f"The partition held back {own.name}. The higher v{rival.version} wins when they meet."
+            brief = f"{held_back} {own.name}. The higher v{rival.version} wins when they meet."
         return StoryStop(text, brief, tone="warn", is_ending=True)
 
     def describe_duration(self, holders: set[int]) -> str:
@@ -140,12 +236,16 @@ class Spreading(SubjectStory):
         receipts = self.subject.receipts
         published, last = propagation.publication_time(receipts), max([receipts[one].received_at for one in holders])
         since = "its publication" if published >= self.start else self.cause
-        return f"within {format_span(max(0, last - max(published, self.start)))} of {since}"
+        duration = last - max(published, self.start)
+        return f"within {format_span(duration)} of {since}" if duration > SHORTEST_DURATION else f"right after {since}"
 
     def describe_progress(self, sim: GossipRun) -> str:
         """Return how many agents have the update, without a full stop."""
-        return f"{count_having(sim, len(self.holders(sim)))} {'the newer ' * self.is_newer}update {self.name}"
+        name = f"{'the newer ' * self.is_newer}update {self.name}"
+        if self.overwritten:
+            name = f"{sim.names[self.subject.version.origin]}'s update {self.name}"
+        return f"{wording.count_having(sim, len(self.holders(sim)))} {name}"
 
-    def describe_progress_briefly(self, sim: GossipRun) -> str:
-        """Return the short form of `describe_progress`."""
-        return f"update {self.name} has reached {len(self.holders(sim))} of {cluster.live_count(sim)}"
+
+def _barrier_name(sim: GossipRun) -> str:
+    return "The partition" if sim.network.cuts else "The fault"

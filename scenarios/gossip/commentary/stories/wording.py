@@ -4,13 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
+from scenarios.gossip.commentary.why.exchanges import current_mode
 from scenarios.gossip.queries import cluster
+from scenarios.gossip.queries.reach import helpers, running_ids
 from scenarios.gossip.queries.run import GossipRun
 
 _EXCHANGES = {"push": "sends its updates to", "pull": "requests updates from", "push-pull": "exchanges updates with"}
+
+
+def is_mesh(sim: GossipRun) -> bool:
+    """Return whether every agent is a neighbour of every other."""
+    return bool(sim.params.topology == "mesh")
 
 
 def exchange_rule(sim: GossipRun) -> str:
@@ -31,7 +37,8 @@ def _period(sim: GossipRun) -> str:
 
 
 def _peers(sim: GossipRun) -> str:
-    return "one random peer" if sim.params.fanout == 1 else f"{sim.params.fanout} random peers"
+    peer = "random peer" if is_mesh(sim) else "random neighbour"
+    return f"one {peer}" if sim.params.fanout == 1 else plural(sim.params.fanout, peer)
 
 
 def who(sim: GossipRun, agents: Collection[int]) -> str:
@@ -40,9 +47,9 @@ def who(sim: GossipRun, agents: Collection[int]) -> str:
 
 
 def everyone(sim: GossipRun) -> str:
-    """Return `all 16 agents`, or `all 15 live agents` while some are down."""
-    live = cluster.live_count(sim)
-    return f"all {live} live agents" if live < len(sim.present()) else f"all {live} agents"
+    """Return `all 16 agents`, `all 15 live agents` while some are down, or `all 15 running agents`."""
+    live, count = cluster.live_count(sim), len(running_ids(sim))
+    return f"all {count} {'running ' if count < live else 'live ' if live < len(sim.present()) else ''}agents"
 
 
 def count_having(sim: GossipRun, count: int) -> str:
@@ -50,6 +57,25 @@ def count_having(sim: GossipRun, count: int) -> str:
     return f"{count} of {cluster.live_count(sim)} agents {'has' if count == 1 else 'have'}"
 
 
-def loss_rate(sim: GossipRun) -> str:
-    """Return the share of messages that the network loses, as a percentage."""
-    return f"{100 * (sim.network.default_link.loss or 0) / MILLION:g}%"
+def describe_barrier(sim: GossipRun, holders: Collection[int], others: Collection[int]) -> str:
+    """Return a clause that says why none of the `holders` of an update can pass it to the `others`."""
+    network = sim.network
+    links = [(one, other) for one in helpers(sim, holders) for other in others if sim.topology.connected(one, other)]
+    if not links:
+        return "each path to the others leads through a stopped or silent agent"
+    if all(network.blocks(one, other) and network.blocks(other, one) for one, other in links):
+        return "the partition drops every message between the sides"
+    if not any(network.is_open(*link) for link in links):
+        return "no message gets through to the others"
+    if current_mode(sim) == "pull" and not any(
+        network.is_open(*link) and network.is_open(*link[::-1]) for link in links
+    ):
+        return "the pull requests of the others do not arrive"
+    return "the others cannot answer a checksum of version 2"
+
+
+def describe_state(sim: GossipRun, agents: Collection[int]) -> str:
+    """Return why the `agents` pass on no updates, as in `down` or `frozen or silent`."""
+    life = sim.lifecycle
+    states = {"silent" if life.is_up(agent) else "frozen" if life.is_alive(agent) else "down" for agent in agents}
+    return "no longer in the run" if life.left.issuperset(agents) else " or ".join(sorted(states))

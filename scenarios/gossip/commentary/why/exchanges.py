@@ -26,6 +26,9 @@ FREEZE_RULE = "A frozen agent reads its messages only when it thaws."
 SLOWDOWN_RULE = "A slow agent starts fewer exchanges."
 SOURCE_RULE = "Only a running agent can pass on an update."
 HEAL_RULE = "A heal sends nothing, so updates cross only in later exchanges."
+PULL_RULE = "A pull needs a request and a reply."
+COPY_RULE = "An agent keeps the newest version that it has seen, so a repeated or late copy changes nothing."
+RECOUNT_RULE = "An agent counts a repeated message as another contact, so a rumour can die out sooner."
 ACTIONS = {"push": "pushes its {} to", "pull": "pulls {} from", "push-pull": "exchanges {} with"}
 
 

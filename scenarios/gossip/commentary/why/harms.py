@@ -154,9 +154,9 @@ def explain_tolerance(evidence: GossipEvidence) -> Points:
             yield "Every live agent already has the newest version of every update."
     counts_duplicates = sim.params.protocol == "rumour" and stop_rule(sim.current_params).counts_duplicates
     if counts_duplicates and evidence.active_faults(FaultKind.DUPLICATE):
-        yield by_rule("An agent counts a repeated message as another contact, so a rumour can die out sooner.")
+        yield by_rule(exchanges.RECOUNT_RULE)
     elif evidence.active_faults(FaultKind.DUPLICATE, FaultKind.REORDER):
-        yield by_rule("An agent keeps the newest version that it has seen, so a repeated or late copy changes nothing.")
+        yield by_rule(exchanges.COPY_RULE)
     if evidence.active_faults(FaultKind.SKEW, FaultKind.DRIFT):
         if sim.params.death_certificates and sim.params.certificate_ttl:
             yield by_rule(exchanges.expiry_rule(sim), "So a clock that is ahead can bring a deleted update back.")

@@ -86,8 +86,7 @@ def _describe_separation(
         )
     names = evidence.names(cut_off)
     if exchanges.current_mode(sim) == "pull" and any(reach.reaches(source, cut_off[0]) for source in sources):
-        rule = "A pull needs a request and a reply."
-        return by_rule(rule, f"{published}, but the partition blocks the requests of {names}.")
+        return by_rule(exchanges.PULL_RULE, f"{published}, but the partition blocks the requests of {names}.")
     return by_rule(
         "An update spreads only from agents that have it.",
         f"{published}, and the partition separates all running agents that have it from {names}.",

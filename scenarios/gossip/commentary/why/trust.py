@@ -62,12 +62,12 @@ def describe_stopped_peer(sim: GossipRun, peer: Gossiper) -> Statement:
     if not sim.params.trust:
         return by_rule("With trust=no, agents keep choosing a peer that does not reply.")
     count = cluster.avoidance_counts(sim)[peer.id]
-    if count or _expects_replies(sim):
+    if count or expects_replies(sim):
         return describe_avoidance(peer, count)
     return by_rule("In this run, agents do not count missed replies, so they keep choosing a stopped peer.")
 
 
-def _expects_replies(sim: GossipRun) -> bool:
+def expects_replies(sim: GossipRun) -> bool:
     """Return whether agents send requests that always get a reply: the pulls and checksums of anti-entropy."""
     if sim.params.protocol == "rumour":
         return False

@@ -6,12 +6,15 @@ import re
 import pytest
 
 from engine.base.duration import SECOND, format_span
-from scenarios.gossip.commentary.stories.faults import Crash, Loss, Partition
-from scenarios.gossip.commentary.stories.lies import Lie, LieEnded
-from scenarios.gossip.commentary.stories.repairs import Heal, LossEnded, Restart
+from engine.runtime.stories.harm import has_stopped_work
+from engine.views.framing import Framer
+from scenarios.gossip.commentary.stories.faults import Absence, Delay, Detour, Loss, Partition
+from scenarios.gossip.commentary.stories.lies import Invention, Lie, LieEnded
+from scenarios.gossip.commentary.stories.repairs import Heal, Repair, Restart
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.queries import propagation
 from scenarios.gossip.screen import views
+from tests.support.fault_coverage import fault_and_repair, faults_of, second_fault_for
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 
 pytestmark = pytest.mark.integration
@@ -21,11 +24,16 @@ HALVES = "partition a-0[1-8] | *"
 COMMANDS = [
     *(HALVES, "partition a-03 | *", "heal", "crash a-01", "crash 25%", "restart *", "loss 80%", "loss 0%"),
     *("byzantine a-05 liar", "byzantine a-05 honest", "rumour a-09 hello", "freeze a-02", "thaw *"),
+    *("partition a-04 > *", "partition * > a-06", "loss 100% a-07 - *", "latency 2s", "byzantine a-08 silent"),
 ]
 
 
 def live(sim):
     return [agent for agent in sim.agents if sim.lifecycle.is_alive(agent.id)]
+
+
+def running(sim):
+    return [agent for agent in sim.agents if sim.lifecycle.is_up(agent.id)]
 
 
 def holders(sim, key, version):
@@ -42,18 +50,20 @@ def check_stop(sim, told, story):
     text, claims = re.sub(r"(the newer )?[Uu]pdate (?=f\d)", "", told.stop.text), []
     if found := re.search(r"(\d+) of (\d+) agents ha(?:s|ve|d) (f\d+) v(\d+)", text):
         claims.append((len(holders(sim, found[3], found[4])), len(live(sim))) == (int(found[1]), int(found[2])))
-    if found := re.search(r"All (\d+) (?:live )?agents had (f\d+) v(\d+).* within (.+ s) of (its|the)", text):
-        claims.append(len(holders(sim, found[2], found[3])) == len(live(sim)) == int(found[1]))
+    if found := re.search(r"All (\d+) (?:live |running )?agents had (f\d+) v(\d+).* within (.+? s) of (its|the)", text):
+        claims.append(set(holders(sim, found[2], found[3])) >= set(running(sim)) and len(running(sim)) == int(found[1]))
         times = {}
         for note in receipts(sim, found[2], found[3]):
             times.setdefault(note.agent, note.time)
         start = min(times.values()) if found[5] == "its" else story.start
-        claims.append(found[4] == format_span(max(times.get(agent.id, 0) for agent in live(sim)) - start))
+        claims.append(found[4] == format_span(max(times.get(agent.id, 0) for agent in running(sim)) - start))
     if found := re.search(r"(f\d+) v(\d+)(?: or later)? reached (\d+) of \d+ agents and stopped", text):
         reached = {agent.id for agent in holders(sim, found[1], found[2])}
-        others = [agent for agent in live(sim) if agent.id not in reached]
+        others = [agent for agent in running(sim) if agent.id not in reached]
         claims.append(len(reached) == int(found[3]))
-        claims.append(not any(sim.reachability().reaches(one, other.id) for one in reached for other in others))
+        if "between the sides" in text:
+            senders = [agent.id for agent in running(sim) if agent.id in reached and agent.mode != "silent"]
+            claims.append(all(sim.network.blocks(one, other.id) for one in senders for other in others))
         if kept := re.search(r"kept v(\d+)", text):
             claims.append({agent.facts[found[1]].version for agent in others} == {int(kept[1])})
     if found := re.search(r"(\S+) publishes (f\d+) v(\d+)", text):
@@ -61,9 +71,11 @@ def check_stop(sim, told, story):
     if found := re.search(r"carried (f\d+) v(\d+) across, from (\S+) to (\S+), (.+ s) after", text):
         sender, receiver = sim.ids[found[3]], sim.ids[found[4]]
         note = next(note for note in receipts(sim, found[1], found[2]) if note.agent == receiver)
-        claims.append(any(cut.blocks(sender, receiver) for cut in story.cuts))
+        claims.append(
+            any(span.silences(sender, receiver) or span.silences(receiver, sender) for span in story.change.ended)
+        )
         claims.append(found[5] == format_span(note.time - story.start))
-    if found := re.search(r"(a-\d+) restarted .*without (f\d+) v(\d+)", text):
+    if found := re.search(r"(a-\d+) (?:restarted|thawed) .*without (f\d+) v(\d+)", text):
         claims.append(found[1] not in [agent.name for agent in holders(sim, found[2], found[3])])
     if found := re.search(r"(\S+) received (f\d+) v(\d+) from (\S+)", text):
         claims.append({found[1], found[4]} <= {agent.name for agent in holders(sim, found[2], found[3])})
@@ -75,11 +87,20 @@ def check_stop(sim, told, story):
         heard = [note for note in receipts(sim, found[3], found[4]) if note.data.version == int(found[4])]
         claims.append(found[2] in [note.data.text for note in heard if sim.names[note.agent] == found[1]])
         claims.append(found[5] == heard[0].data.text)
-    if "violat" in text:
+    if found := re.search(r"(\S+) will lack it until the thaw", text):
+        claims.append(len(holders(sim, *story.update.version[:2])) < len(live(sim)))
+    if found := re.search(r"(\d+) of \d+ honest agents accepted the invented", text):
+        fooled = [agent for agent in live(sim) if agent.mode == "honest" and story.update.version.key in agent.facts]
+        claims.append(len(fooled) == int(found[1]))
+    if found := re.search(r"Only (a-\d+) has (f\d+) v(\d+)", text):
+        claims.append({sim.names[note.agent] for note in receipts(sim, found[2], found[3])} == {found[1]})
+    if "nothing-from-nowhere" in text:
+        claims.append("nothing-from-nowhere" in sim.invariant_checker.broken)
+    elif "violat" in text:
         claims.append(not next(one for one in sim.invariants() if one["name"] == "one-text-per-version")["holds"])
     if "hold the same updates" in text:
-        claims.append(all(agent.facts == live(sim)[0].facts for agent in live(sim)))
-    if story.update and story.keeps_view:
+        claims.append(all(agent.facts == running(sim)[0].facts for agent in running(sim)))
+    if getattr(story, "update", None) and story.keeps_view:
         claims.append(propagation.followed_update(sim) == story.update.version)
     assert all(claims), (text, claims, sim.commands)
     return len(claims)
@@ -103,7 +124,7 @@ def check_stops(sim, arrivals):
 def test_the_suggested_faults_and_their_repairs_reach_their_last_stops(seeds):
     drivers = (start_demo("gossip", seed) for seed in seeds)
     finished = [kind for driver in drivers for kind in check_stops(driver.sim, press_through(driver))]
-    for kind in (Partition, Heal, Loss, LossEnded, Lie, LieEnded):
+    for kind in (Partition, Heal, Loss, Repair, Lie, LieEnded):
         assert finished.count(kind) >= 0.9 * len(seeds), kind
 
 
@@ -111,16 +132,20 @@ def test_the_suggested_faults_and_their_repairs_reach_their_last_stops(seeds):
 def test_a_crash_and_its_restart_reach_their_last_stops(seeds):
     drivers = (start_demo("gossip", seed, f"at {3 + seed % 5}s crash a-01; at 20s restart a-01") for seed in seeds)
     finished = [kind for driver in drivers for kind in check_stops(driver.sim, play_through(driver, 28))]
-    for kind in (Crash, Restart):
+    for kind in (Absence, Restart):
         assert finished.count(kind) >= 0.9 * len(seeds), kind
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
 def test_stacked_faults_get_true_stops_with_other_parameters_too(seeds):
     variants = [{}, {"mode": "push", "interval": 0.5}, {"fanout": 2, "timing": "poisson"}, {"update_interval": 2.0}]
+    variants += [{"mode": "pull"}, {"topology": "ring"}, {"topology": "tree"}]
     for seed in seeds:
         choices = random.Random(seed)
-        script = ";".join(f"at {3.33 + 4 * turn:.2f}s {choices.choice(COMMANDS[:10])}" for turn in range(7))
+        script = ";".join(
+            f"at {3.33 + 4 * turn:.2f}s {choices.choice([one for one in COMMANDS if 'rumour' not in one])}"
+            for turn in range(7)
+        )
         driver = start_demo("gossip", seed, script, **variants[seed % len(variants)])
         for told, story, _ in play_through(driver, 34):
             if told.number > 1:  # a script's first stop is seen up to one interval late
@@ -170,6 +195,91 @@ def test_the_picture_has_each_agents_version_and_marks_the_exchange_that_crossed
     assert set(part.versions) == {"v2", "v3"}
 
 
-@pytest.mark.parametrize("params", [{"protocol": "rumour"}, {"topology": "ring"}, {"agents": 200}], ids=str)
-def test_a_run_that_the_stories_do_not_describe_has_none(params):
-    assert not list(play_through(start_demo("gossip", 1, "at 0.5s crash a-*1; at 1s restart *", **params), 1.5))
+def stops_of(script, until, seed=101, **params):
+    """Return the run, and its stops after checking each that follows the first of its story."""
+    driver = start_demo("gossip", seed, script, **params)
+    for told, story, _ in play_through(driver, until):
+        assert told.number == 1 or (check_stop(driver.sim, told, story) >= 0 and not told.is_missed)
+    return driver.sim, [told.stop for told in driver.sim.fault_log.stories.stops]
+
+
+@pytest.mark.parametrize(
+    ("fault", "params", "kind", "ending", "tone"),
+    [
+        ("freeze a-02", {}, Absence, "All 15 running agents .* a-02 will lack it until the thaw", "warn"),
+        ("byzantine a-02 silent", {}, Absence, "All 16 .* An update from a-02 would not reach them all", "warn"),
+        ("crash a-02", {"topology": "star"}, Absence, "All 15 live .* still connect them", "good"),
+        ("crash a-01", {"topology": "star"}, Absence, "1 of 15 .* leads through a stopped or silent agent", "warn"),
+        ("partition a-02 > *", {}, Partition, "All 16 .* A push needs only one direction", "warn"),
+        ("partition a-02 > *", {"mode": "pull"}, Partition, "15 of 16 .* pull requests", "warn"),
+        ("partition * > a-02", {}, Partition, "15 of 16 .* no message gets through", "warn"),
+        ("loss 100% a-02 - *", {}, Partition, "15 of 16 .* no message gets through", "warn"),
+        ("loss 100% a-01 - a-02", {}, Detour, "All 16 .* around a faulty link", "good"),
+        ("latency 1s", {}, Delay, r"All 16 .* up to \d hops", "good"),
+        ("byzantine a-02 fabricator", {}, Invention, "15 of 15 honest agents accepted", "bad"),
+    ],
+    ids=str,
+)
+def test_each_fault_ends_with_what_the_update_has_reached(fault, params, kind, ending, tone):
+    sim, stops = stops_of(f"at 29.9s {fault}", 58, seed=1, update_interval=30.0, **params)
+    assert type(sim.fault_log.stories.latest) is kind
+    assert re.search(ending, stops[-1].text) and stops[-1].tone == tone, stops[-1]
+    is_everywhere = len(holders(sim, "f1", 2)) >= len(running(sim))
+    assert (
+        is_everywhere == ("stopped, because" not in stops[-1].text) == (not has_stopped_work(sim)) or "thaw" in ending
+    )
+
+
+def test_a_crash_follows_the_update_that_only_the_crashed_agent_has():
+    sim, stops = stops_of("at 10s rumour a-03 closed; at 10s crash a-03", 40)
+    assert stops[-1].text.startswith("Only a-03 has update f2 v1, and it is down.") and stops[-1].tone == "warn"
+    assert "15 agents cannot get update f2 v1, because no running agent has it" in Framer(sim).headline().texts[0]
+
+
+def test_a_later_crash_does_not_hide_an_update_that_only_a_crashed_agent_has():
+    _, stops = stops_of("at 10s rumour a-03 closed; at 10s crash a-03; at 22s crash a-04", 35)
+    assert stops[-1].tone == "warn" and "no single agent" not in stops[-1].text
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_a_heal_says_which_concurrent_text_was_overwritten(order):
+    updates = ["at 11s update a-01 f1 left", "at 11s update a-16 f1 right"][::order]
+    sim, stops = stops_of(";".join([f"at 10s {HALVES}", *updates, "at 17s heal"]), 25, update_interval=600.0)
+    assert "8 of 16 agents have a-16's update f1 v2" in stops[-3].text
+    assert "overwrote “left” on 8 agents" in stops[-1].text and stops[-1].tone == "warn"
+    assert {agent.facts["f1"].text for agent in sim.agents} == {"right"}
+
+
+@pytest.mark.parametrize(("trust", "mode"), [(True, "push-pull"), (True, "push"), (False, "push-pull")])
+def test_a_loss_is_said_to_go_undetected_only_if_no_agent_avoids_a_peer(trust, mode):
+    sim, stops = stops_of("at 6.1s loss 80%", 20, trust=trust, mode=mode)
+    avoids = trust and any(isinstance(note.data, notes.Distrusts) for note in sim.trace.notes)
+    assert ("No agent detects a loss" in stops[0].text) != avoids
+
+
+def test_duplicates_are_not_blamed_for_an_update_that_is_still_spreading():
+    sim, stops = stops_of("at 10.2s duplicate 30%", 18.5)
+    assert len(holders(sim, "f1", 4)) < 8
+    assert "repeated or late copy changes nothing" in stops[-1].text and stops[-1].tone == "good"
+
+
+@pytest.mark.parametrize("fault", ["crash a-02", "loss 30%", "duplicate 30%"])
+def test_rumour_mongering_is_never_promised_to_reach_every_agent(fault):
+    _, stops = stops_of(f"at 5s {fault}", 15, protocol="rumour")
+    assert "can die out" in stops[-1].text and stops[-1].tone == "warn"
+
+
+def test_a_partition_of_a_large_run_is_an_obstacle():
+    sim, stops = stops_of(
+        "at 0s partition a-00[1-9] | *; at 0.1s skew a-001 +1s", 8.3, agents=101, update_interval=60.0
+    )
+    assert stops[-1].tone == "warn" and "92 agents cannot get update f1 v1" in Framer(sim).headline().texts[0]
+
+
+@pytest.mark.parametrize("seeds", [[1], pytest.param(range(2, 8), marks=pytest.mark.slow)], ids=str)
+def test_every_stacked_fault_reaches_a_conclusion_that_hides_no_harm(seeds):
+    for seed in seeds:
+        for fault in faults_of("gossip"):
+            told = fault_and_repair("gossip", seed, fault, second_fault_for("gossip", seed, fault))
+            assert all(one.is_concluded for one in told[1:]), "\n".join(map(str, told))
+            assert not [stop for one in told for stop in one.stops if stop.tone == "good" and stop.has_stopped_work]

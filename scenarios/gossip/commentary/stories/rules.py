@@ -1,0 +1,58 @@
+"""The rules for the faults that change no exchange, and for the runs in which no story follows an update."""
+
+from __future__ import annotations
+
+from engine.declarations.stories import Effect, Rule, StoryStop, fitting_text
+from engine.runtime.stories.change import Change
+from scenarios.gossip.commentary.why import exchanges
+from scenarios.gossip.commentary.why.attacks import UNSIGNED_RULE
+from scenarios.gossip.protocol import precedence
+from scenarios.gossip.protocol.stopping import stop_rule
+from scenarios.gossip.queries.reach import helpers, running_ids
+from scenarios.gossip.queries.run import GossipRun
+
+
+def _spreading(sim: GossipRun, change: Change) -> StoryStop:
+    if len(running_ids(sim)) < 2:
+        return StoryStop("No update can spread, because an exchange needs two running agents.", tone="warn")
+    if sim.params.protocol == "rumour":
+        brief = "A rumour can die out before it reaches every agent."
+        return StoryStop(fitting_text(f"{brief} {exchanges.interest_rule(sim)}", brief), brief, tone="warn")
+    return StoryStop(
+        "Every exchange compares all updates, so an agent that has missed one can get it from any peer that has it.",
+        "Every exchange compares all updates, so a missed one can come later.",
+    )
+
+
+def _lies(sim: GossipRun, change: Change) -> StoryStop:
+    if helpers(sim, change.agents) or not running_ids(sim).issuperset(change.agents):
+        return StoryStop(UNSIGNED_RULE, "Updates are not signed, so no agent can recognize a false one.", tone="warn")
+    return StoryStop(exchanges.SILENCE_RULE, tone="warn")
+
+
+def _duplicates(sim: GossipRun, change: Change) -> StoryStop:
+    if sim.params.protocol == "rumour" and stop_rule(sim.current_params).counts_duplicates:
+        return StoryStop(exchanges.RECOUNT_RULE, "Duplicates can make a rumour die out sooner.", tone="warn")
+    return StoryStop(exchanges.COPY_RULE, "A duplicate changes nothing: an agent keeps the newest version.")
+
+
+def _clock(sim: GossipRun, change: Change) -> StoryStop:
+    if sim.params.death_certificates and sim.params.certificate_ttl:
+        brief = "A wrong clock changes when a death certificate expires."
+        return StoryStop(f"{exchanges.expiry_rule(sim)} {brief}", brief, tone="warn")
+    brief = "A wrong clock cannot make an older version win."
+    return StoryStop(f"{precedence.CLOCK_RULE} {brief}", brief)
+
+
+def _pace(sim: GossipRun, change: Change) -> StoryStop:
+    brief = "No agent waits for a peer before it starts its next exchange."
+    return StoryStop(f"An agent's speed changes how often it starts an exchange. {brief}", brief)
+
+
+RULES: dict[Effect, Rule] = {
+    **dict.fromkeys((Effect.SILENCE, Effect.LOSS, Effect.DELAY, Effect.REPAIR), _spreading),
+    Effect.LIES: _lies,
+    Effect.DUPLICATES: _duplicates,
+    Effect.CLOCK: _clock,
+    Effect.PACE: _pace,
+}
