@@ -47,13 +47,16 @@ class Absence(Spreading):
     def lesson(self, sim: GossipRun) -> str:
         if not is_mesh(sim):
             return "The links between the other agents still connect them."
-        if confined_publishers(sim) or propagation.blocked_update(sim):
+        is_missing = len(self.holders(sim)) < cluster.live_count(sim)
+        if is_missing or confined_publishers(sim) or propagation.blocked_update(sim):
             return f"The others passed it on without {who(sim, self.change.agents)}."
         return "Any agent that has an update can pass it on, so no single agent is needed."
 
 
 class Partition(Spreading):
     """An update stays on its side, or crosses in the one direction that is open."""
+
+    is_one_way = False
 
     @classmethod
     def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
@@ -67,7 +70,8 @@ class Partition(Spreading):
     def open(self, sim: GossipRun) -> StoryStop:
         network, agents = sim.network, running_ids(sim)
         links = [(one, other) for one in agents for other in agents - {one} if self.change.separates(one, other)]
-        if any(network.is_open(*link) for link in links):
+        self.is_one_way = any(network.is_open(*link) for link in links)
+        if self.is_one_way:
             rule = PULL_RULE if current_mode(sim) == "pull" else "Updates can cross only in the other direction."
             return self.opening(sim, self.change.cause, rule)
         sizes = [len(group) for group in sim.reachability().groups]
@@ -81,7 +85,7 @@ class Partition(Spreading):
         )
 
     def lesson(self, sim: GossipRun) -> str:
-        return "A push needs only one direction." if current_mode(sim) != "pull" and sim.network.cuts else ""
+        return "A push needs only one direction." if self.is_one_way and current_mode(sim) != "pull" else ""
 
 
 class Detour(Spreading):
@@ -115,7 +119,9 @@ class Loss(Spreading):
     def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
         if change.effect is not Effect.LOSS or not _has_faulty_links(sim) or not can_follow(sim):
             return None
-        return cls.following(sim, find_update(sim, can_spread))
+        update = find_update(sim, can_spread)
+        is_nearly_done = update and sim.params.update_interval and 2 * len(update.receipts) >= cluster.live_count(sim)
+        return cls.following(sim, None if is_nearly_done else update)
 
     def open(self, sim: GossipRun) -> StoryStop:
         is_detected = sim.params.trust and expects_replies(sim)

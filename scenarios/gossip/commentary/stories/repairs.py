@@ -14,11 +14,11 @@ from scenarios.gossip.commentary.stories.spreading import (
     can_follow,
     can_spread,
     find_update,
+    previous_update,
 )
 from scenarios.gossip.commentary.stories.wording import everyone, who
 from scenarios.gossip.queries import cluster, reach
 from scenarios.gossip.queries.run import GossipRun
-from scenarios.gossip.queries.subject import latest_story
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked
 
 
@@ -89,8 +89,7 @@ class Heal(Repair):
                 sim, update.receipts, change.reconnects
             )
 
-        previous = latest_story(sim)
-        blocked = previous.update if previous and not previous.rival else None  # even if it is superseded
+        blocked = previous_update(sim)  # even if it is superseded
         update = blocked if blocked and must_cross(sim, blocked) else find_update(sim, must_cross)
         return cls(sim, update) if update else None
 
@@ -165,10 +164,8 @@ class Restart(Repair):
         if not self.has_restarted and self.subject.receipts[sim.ids[receiver]].received_at == self.start:
             return StoryStop(f"{received}, in a message that had waited for the thaw.", f"{received}.")
         when = f"{after} its {'restart' if self.has_restarted else 'thaw'}"
-        return StoryStop(
-            f"{received} in an ordinary exchange, {when}. Any peer that has it can supply it.",
-            f"{received} in an exchange.",
-        )
+        rule = "" if reach.confined_publishers(sim) else " Any peer that has it can supply it."
+        return StoryStop(f"{received} in an ordinary exchange, {when}.{rule}", f"{received} in an exchange.")
 
 
 def _missed_update(sim: GossipRun) -> Tracked | None:

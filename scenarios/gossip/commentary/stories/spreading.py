@@ -28,11 +28,16 @@ def can_follow(sim: GossipRun) -> bool:
     return len(reach.running_ids(sim)) > 1 and not counters.DELETIONS.value(sim) and not sim.holds.rules
 
 
+def previous_update(sim: GossipRun) -> Tracked | None:
+    """Return the update of the previous story, unless it was invented, or has a rival."""
+    story = latest_story(sim)
+    update = story.update if story and not story.rival else None
+    return update if update and update.version.key in tally_of(sim).published else None
+
+
 def find_update(sim: GossipRun, accepts: Callable[[GossipRun, Tracked], object]) -> Tracked | None:
     """Return the previous story's update, or else the newest that `accepts` takes, but no replaced version."""
-    previous = latest_story(sim)
-    kept = [previous.update] if previous and previous.update and not previous.rival else []
-    candidates = [*kept, *reversed(tally_of(sim).tracked)]
+    candidates = filter(None, [previous_update(sim), *reversed(tally_of(sim).tracked)])
     return next((update for update in candidates if not update.is_superseded and accepts(sim, update)), None)
 
 
@@ -84,6 +89,10 @@ class Spreading(SubjectStory):
     def middle_stages(self) -> Sequence[Stage]:
         """Return the stages between the publication and the outcome."""
         return []
+
+    def contested_name(self, sim: GossipRun) -> str:
+        """Return a name such as `a-16's update f1 v2` if another version has the same number, or else ""."""
+        return f"{sim.names[self.subject.version.origin]}'s update {self.name}" if self.overwritten else ""
 
     def lesson(self, sim: GossipRun) -> str:
         """Return the sentence that follows the result, if the update has reached all agents."""
@@ -183,13 +192,13 @@ class Spreading(SubjectStory):
         if frozen := live_ids(sim) - self.subject.receipts.keys():
             return f"{who(sim, frozen)} will lack it until the thaw."
         if confined := reach.confined_publishers(sim):
-            return f"An update from {'any of ' * (len(confined) > 1)}{who(sim, confined)} would not reach them all."
+            publishers = who(sim, confined) if len(confined) == 1 else f"{len(confined)} of them"
+            return f"An update from {publishers} would not reach all."
         return ""
 
     def _overwrite(self, sim: GossipRun) -> StoryStop:
-        version, texts = self.subject.version, set(self.overwritten.values())
+        own, texts = self.contested_name(sim), set(self.overwritten.values())
         lost = f"{quote(*texts) if len(texts) == 1 else 'other texts'} on {who(sim, self.overwritten)}"
-        own = f"{sim.names[version.origin]}'s update {version.name}"
         brief = f"{own} overwrote a concurrent one on {who(sim, self.overwritten)}."
         text = f"{own} reached {wording.everyone(sim)}, and overwrote {lost}. {precedence.BRIEF_ORIGIN_RULE}"
         return StoryStop(
@@ -201,13 +210,11 @@ class Spreading(SubjectStory):
         held = {entry and entry.version for entry in cluster.entries_of(sim, others, version.key)}
         older = held.pop() if len(held) == 1 else None
         state = f"kept v{older}" if older and older < version.version else "did not get it"
-        if older == version.version:
-            state = f"kept another v{older}"
         rest = f"{who(sim, others)} {state}."
         if reach.helpers(sim, receipts):
             reached = f"{len(self.holders(sim))} of {cluster.live_count(sim)} agents"
             barrier = wording.describe_barrier(sim, receipts, others)
-            text = f"Update {self.name} reached {reached} and stopped, because {barrier}. {rest}"
+            text = f"{self.contested_name(sim) or f'Update {self.name}'} reached {reached} and stopped, because {barrier}. {rest}"
             brief = f"{_barrier_name(sim)} stopped {version.name} at {reached}; {len(others)} {state}."
         else:
             have, be = ("has", "it is") if len(receipts) == 1 else ("have", "they are")
@@ -241,9 +248,7 @@ class Spreading(SubjectStory):
 
     def describe_progress(self, sim: GossipRun) -> str:
         """Return how many agents have the update, without a full stop."""
-        name = f"{'the newer ' * self.is_newer}update {self.name}"
-        if self.overwritten:
-            name = f"{sim.names[self.subject.version.origin]}'s update {self.name}"
+        name = self.contested_name(sim) or f"{'the newer ' * self.is_newer}update {self.name}"
         return f"{wording.count_having(sim, len(self.holders(sim)))} {name}"
 
 

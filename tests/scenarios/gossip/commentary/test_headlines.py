@@ -17,7 +17,8 @@ def partitioned_run():
 
 
 def test_a_partition_with_three_sides_shows_only_the_total() -> None:
-    [line] = headlines(partitioned_run())
+    line, obstacle = headlines(partitioned_run())
+    assert obstacle.texts == ("4 agents cannot get update f1 v1",)
     assert line.texts[0].startswith("Partitioned: 2/6 have update f1") and "side" not in line.texts[0]
 
 

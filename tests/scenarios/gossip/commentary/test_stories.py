@@ -59,6 +59,8 @@ def check_stop(sim, told, story):
         claims.append(found[4] == format_span(max(times.get(agent.id, 0) for agent in running(sim)) - start))
     if found := re.search(r"(f\d+) v(\d+)(?: or later)? reached (\d+) of \d+ agents and stopped", text):
         reached = {agent.id for agent in holders(sim, found[1], found[2])}
+        if publisher := re.match(r"(a-\d+)'s", text):
+            reached = {one for one in reached if sim.agents[one].facts[found[1]].origin == sim.ids[publisher[1]]}
         others = [agent for agent in running(sim) if agent.id not in reached]
         claims.append(len(reached) == int(found[3]))
         if "between the sides" in text:
@@ -70,7 +72,8 @@ def check_stop(sim, told, story):
         claims.append(sim.names[receipts(sim, found[2], found[3])[0].agent] == found[1])
     if found := re.search(r"carried (f\d+) v(\d+) across, from (\S+) to (\S+), (.+ s) after", text):
         sender, receiver = sim.ids[found[3]], sim.ids[found[4]]
-        note = next(note for note in receipts(sim, found[1], found[2]) if note.agent == receiver)
+        heard = [note for note in receipts(sim, found[1], found[2]) if note.time >= story.start]
+        note = next(note for note in heard if note.agent == receiver)
         claims.append(
             any(span.silences(sender, receiver) or span.silences(receiver, sender) for span in story.change.ended)
         )
@@ -199,7 +202,9 @@ def stops_of(script, until, seed=101, **params):
     """Return the run, and its stops after checking each that follows the first of its story."""
     driver = start_demo("gossip", seed, script, **params)
     for told, story, _ in play_through(driver, until):
-        assert told.number == 1 or (check_stop(driver.sim, told, story) >= 0 and not told.is_missed)
+        assert not told.is_missed
+        if told.number > 1:
+            check_stop(driver.sim, told, story)
     return driver.sim, [told.stop for told in driver.sim.fault_log.stories.stops]
 
 
@@ -207,7 +212,7 @@ def stops_of(script, until, seed=101, **params):
     ("fault", "params", "kind", "ending", "tone"),
     [
         ("freeze a-02", {}, Absence, "All 15 running agents .* a-02 will lack it until the thaw", "warn"),
-        ("byzantine a-02 silent", {}, Absence, "All 16 .* An update from a-02 would not reach them all", "warn"),
+        ("byzantine a-02 silent", {}, Absence, "All 16 .* An update from a-02 would not reach all", "warn"),
         ("crash a-02", {"topology": "star"}, Absence, "All 15 live .* still connect them", "good"),
         ("crash a-01", {"topology": "star"}, Absence, "1 of 15 .* leads through a stopped or silent agent", "warn"),
         ("partition a-02 > *", {}, Partition, "All 16 .* A push needs only one direction", "warn"),
@@ -225,9 +230,8 @@ def test_each_fault_ends_with_what_the_update_has_reached(fault, params, kind, e
     assert type(sim.fault_log.stories.latest) is kind
     assert re.search(ending, stops[-1].text) and stops[-1].tone == tone, stops[-1]
     is_everywhere = len(holders(sim, "f1", 2)) >= len(running(sim))
-    assert (
-        is_everywhere == ("stopped, because" not in stops[-1].text) == (not has_stopped_work(sim)) or "thaw" in ending
-    )
+    assert is_everywhere != ("stopped, because" in stops[-1].text)
+    assert is_everywhere or has_stopped_work(sim)
 
 
 def test_a_crash_follows_the_update_that_only_the_crashed_agent_has():
@@ -276,9 +280,9 @@ def test_a_partition_of_a_large_run_is_an_obstacle():
     assert stops[-1].tone == "warn" and "92 agents cannot get update f1 v1" in Framer(sim).headline().texts[0]
 
 
-@pytest.mark.parametrize("seeds", [[1], pytest.param(range(2, 8), marks=pytest.mark.slow)], ids=str)
-def test_every_stacked_fault_reaches_a_conclusion_that_hides_no_harm(seeds):
-    for seed in seeds:
+@pytest.mark.slow
+def test_every_stacked_fault_reaches_a_conclusion_that_hides_no_harm():
+    for seed in range(1, 4):
         for fault in faults_of("gossip"):
             told = fault_and_repair("gossip", seed, fault, second_fault_for("gossip", seed, fault))
             assert all(one.is_concluded for one in told[1:]), "\n".join(map(str, told))

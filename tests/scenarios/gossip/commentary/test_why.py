@@ -34,7 +34,7 @@ def count_holders(moment, key, version):
 
 
 def test_a_frozen_agent_lacks_the_newest_version_until_it_reads_its_messages():
-    run = run_of(16373, ["at 2s freeze a-05", "at 30s thaw a-05"])
+    run = run_of(16373, ["at 5s freeze a-05", "at 30s thaw a-05"])
     run_until(run, published(2))
     moment = moment_when(run, lambda sim: propagation.count_informed(sim) == 15)
     assert moment.agent("a-05").points[1:] == [
