@@ -214,7 +214,8 @@ class Spreading(SubjectStory):
         if reach.helpers(sim, receipts):
             reached = f"{len(self.holders(sim))} of {cluster.live_count(sim)} agents"
             barrier = wording.describe_barrier(sim, receipts, others)
-            text = f"{self.contested_name(sim) or f'Update {self.name}'} reached {reached} and stopped, because {barrier}. {rest}"
+            name = self.contested_name(sim) or f"Update {self.name}"
+            text = f"{name} reached {reached} and stopped, because {barrier}. {rest}"
             brief = f"{_barrier_name(sim)} stopped {version.name} at {reached}; {len(others)} {state}."
         else:
             have, be = ("has", "it is") if len(receipts) == 1 else ("have", "they are")
