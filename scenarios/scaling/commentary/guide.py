@@ -9,7 +9,7 @@ from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
 from scenarios.scaling.commentary.stories.load import Burst, Overload
-from scenarios.scaling.commentary.stories.workers import SlowWorker, WorkerCrash
+from scenarios.scaling.commentary.stories.workers import LateWorker, SilentWorker
 from scenarios.scaling.protocol.manager.silence import SilenceRule
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.queries import arrivals, cluster
@@ -55,6 +55,8 @@ GUIDE = Guide(
         "▒": "it is draining before it is terminated",
         "?": "it is suspected",
         "✕ ◐": "it is down, or frozen; dots continue its row",
+        "÷": "in the autoscaler's calculation: divided by",
+        "▸": "a timer that the pool waits for",
         "╸ ─": "a lease, an overdue task or the stabilization window is running out. `━` is the time left",
         "!": "in a row: the worker's result is overdue. Below the rows: a warning",
     },
@@ -83,7 +85,7 @@ def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
         effect="{target} is declared dead. Its tasks return to the queue.",
         causes="suspected and dead",
         timeout=timeout,
-        story=WorkerCrash,
+        story=SilentWorker,
         lead_in=calm,
     )
     if params.eject:
@@ -95,7 +97,7 @@ def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
             "Its heartbeats continue, so only the task durations reveal the failure.",
             causes="ejected or (byzantine and not any worker byzantine)",
             timeout=2 * timeout,  # a slow worker gets few tasks
-            story=SlowWorker,
+            story=LateWorker,
             lead_in=calm,
         )
     if has_rate:

@@ -1,4 +1,4 @@
-"""The status line of a scaling run: a long queue, and why the autoscaler does not shorten it."""
+"""The status line of a scaling run: what stops the work, or why the autoscaler does not shorten a long queue."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from functools import partial
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import CauseHeadline
+from engine.base.viewdata.story_lines import CauseHeadline, Obstacle
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Reason
 from engine.views.headline import ATTACK
@@ -21,11 +21,12 @@ from scenarios.scaling.queries import cluster, counters, waiting
 from scenarios.scaling.queries.run import ScalingRun
 
 BACKLOG_RANK = 45
+OBSTACLE_RANK = BACKLOG_RANK + 1
 BACKLOG_PER_WORKER = 3  # a longer queue gets the status line
 
 
 def headlines(sim: ScalingRun) -> Iterator[Headline]:
-    """Yield a status line if the coordinator is down or cut off, or the queue is long, and one for each attack."""
+    """Yield a status line for an obstacle, for a long queue, and for each attack."""
     for explained in explained_headlines(sim):
         yield explained.headline
 
@@ -33,17 +34,51 @@ def headlines(sim: ScalingRun) -> Iterator[Headline]:
 def explained_headlines(sim: ScalingRun) -> Iterator[ExplainedHeadline]:
     """Yield the status lines with their reasons."""
     yield from _attack_headlines(sim)
-    if not sim.lifecycle.is_alive(COORDINATOR):
-        brief = "the coordinator is down"
-        headline = Headline((f"{brief}: no tasks are assigned and no results accepted", brief), "warn", BACKLOG_RANK)
-        yield ExplainedHeadline(headline, partial(status.stopped_manager, manager=cluster.coordinator(sim)))
-    elif sim.network.cuts and (isolation := _isolation_of_coordinator(sim)):
-        texts = (f"the coordinator {isolation}", "coordinator cut off")
-        yield ExplainedHeadline(Headline(texts, "warn", BACKLOG_RANK, "heal"), status.cut_off_coordinator)
+    if obstacle := coordinator_obstacle(sim):
+        yield obstacle
+        return
+    if obstacle := client_obstacle(sim):
+        yield obstacle
+    queued, ready = cluster.count_queued(sim), cluster.records_in_state(sim, "ready")
+    if queued > BACKLOG_PER_WORKER * max(1, len(ready)):
+        yield _backlog_headline(sim, f"{queued:,} tasks queued")
+
+
+def has_obstacle(sim: ScalingRun) -> bool:
+    """Return whether some tasks cannot be served until a repair."""
+    return bool(coordinator_obstacle(sim) or client_obstacle(sim))
+
+
+def coordinator_obstacle(sim: ScalingRun) -> ExplainedHeadline | None:
+    """Return the status line if the coordinator has stopped, or is cut off from its workers and from any new ones."""
+    coordinator = cluster.coordinator(sim)
+    if not sim.lifecycle.is_up(COORDINATOR):
+        brief = f"the coordinator is {'frozen' if sim.lifecycle.is_alive(COORDINATOR) else 'down'}"
+        headline = Obstacle((f"{brief}: no tasks are assigned and no results accepted", brief), "warn", OBSTACLE_RANK)
+        return ExplainedHeadline(headline, partial(status.stopped_manager, manager=coordinator))
+    if not coordinator.has_leads and sim.network.is_open_to_newcomer(COORDINATOR):
+        return None
+    peers = coordinator.records or [worker.id for worker in cluster.workers(sim)]
+    if not (isolation := describe_isolation(sim, COORDINATOR, peers, "team" if coordinator.has_leads else "worker")):
+        return None
+    texts = (f"the coordinator {isolation}", "the coordinator is cut off")
+    headline = Obstacle(texts, "warn", OBSTACLE_RANK, "heal" if sim.network.cuts else "")
+    return ExplainedHeadline(headline, status.cut_off_coordinator)
+
+
+def client_obstacle(sim: ScalingRun) -> ExplainedHeadline | None:
+    """Return the status line if new tasks cannot reach the coordinator."""
+    clients = cluster.clients(sim).id
+    if not sim.lifecycle.is_up(clients):
+        brief = f"the clients are {'frozen' if sim.lifecycle.is_alive(clients) else 'down'}"
+    elif not sim.network.is_open(clients, COORDINATOR):
+        brief = "the clients cannot reach the coordinator"
+    elif sim.params.loop == "closed" and not sim.network.is_open(COORDINATOR, clients):
+        brief = "the clients get no results"
     else:
-        queued, ready = cluster.count_queued(sim), cluster.records_in_state(sim, "ready")
-        if queued > BACKLOG_PER_WORKER * max(1, len(ready)):
-            yield _backlog_headline(sim, f"{queued:,} tasks queued")
+        return None
+    headline = Obstacle((f"{brief}, so no new task is accepted", brief), "warn", OBSTACLE_RANK)
+    return None if cluster.all_arrived(sim) else ExplainedHeadline(headline, status.absent_clients)
 
 
 def _with_load(sim: ScalingRun, texts: tuple[str, ...]) -> tuple[str, ...]:
@@ -69,10 +104,6 @@ def _attack_headlines(sim: ScalingRun) -> Iterator[ExplainedHeadline]:
         else:
             continue
         yield ExplainedHeadline(Headline(texts, "warn", ATTACK), partial(attacks.attack, agent=agent))
-
-
-def _isolation_of_coordinator(sim: ScalingRun) -> str:
-    return describe_isolation(sim, COORDINATOR, cluster.coordinator(sim).records, "worker")
 
 
 def _backlog_headline(sim: ScalingRun, queued: str) -> ExplainedHeadline:

@@ -3,9 +3,15 @@
 from __future__ import annotations
 
 from copy import copy
+from math import fsum
+from typing import cast
 
 from engine.base.duration import SECOND
+from engine.runtime.observers.fault_kinds import NORMAL_SLOWNESS
 from engine.runtime.observers.meters import TAIL_INTERVAL_US
+from engine.runtime.tampering import misbehaviour_of
+from scenarios.common.silence import can_exchange
+from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
 
@@ -28,8 +34,17 @@ def measured_rate(sim: ScalingRun) -> tuple[float, int]:
 
 def capacity(sim: ScalingRun) -> float:
     """Return the mean number of tasks per second that the ready workers can finish."""
-    speed = sum([vars(sim.agents[record.id])["speed"] for record in cluster.ready_workers(sim)])
-    return float(speed / 1000 * sim.params.service_rate)
+    speed = fsum([_present_speed(sim, cast("Worker", sim.agents[record.id])) for record in cluster.ready_workers(sim)])
+    return speed / 1000 * sim.params.service_rate
+
+
+def _present_speed(sim: ScalingRun, worker: Worker) -> float:
+    """Return the speed (thousandths) at which `worker` delivers results, with its faults."""
+    behaviour = misbehaviour_of(worker.mode, sim.scenario.misbehaviours)
+    duration = behaviour.working(worker, "done", SECOND) if behaviour else SECOND
+    if not duration or not can_exchange(sim, worker.id, worker.manager):
+        return 0.0
+    return worker.speed * SECOND / duration * NORMAL_SLOWNESS / worker.ctx.slowness
 
 
 def format_rate(rate: float) -> str:

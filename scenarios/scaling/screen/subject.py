@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, StateSpan
+from scenarios.scaling.commentary.stories.network import IdleWorkers
 from scenarios.scaling.commentary.stories.workers import WorkerStory
 from scenarios.scaling.queries.run import ScalingRun
 
@@ -17,7 +18,7 @@ def followed_workers(sim: ScalingRun) -> list[int]:
     """Return the workers that the present story is about."""
     story = sim.fault_log.stories.current
     if not isinstance(story, WorkerStory):
-        return []
+        return [story.worker] if isinstance(story, IdleWorkers) and story.task else []
     replacements = [] if story.replacement is None else [story.replacement]
     return [story.worker, *[attempt.worker for attempt in story.attempts], *replacements]
 
@@ -25,6 +26,10 @@ def followed_workers(sim: ScalingRun) -> list[int]:
 def with_subject(sim: ScalingRun, part: Lifelines) -> Lifelines:
     """Return `part` with the attempts at the story's task, and with each followed worker's role as its note."""
     story = sim.fault_log.stories.current
+    if isinstance(story, IdleWorkers):
+        note = f"waited on task {story.task}"
+        marked = [replace(one, note=note, tone=SUBJECT_TONE) if one.id == story.worker else one for one in part.lines]
+        return replace(part, lines=tuple(marked))
     if not isinstance(story, WorkerStory):
         return part
     lines = tuple([_marked_line(sim, story, line, len(part.legend)) for line in part.lines])

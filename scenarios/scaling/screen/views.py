@@ -229,7 +229,9 @@ def _autoscaler_caption(sim: ScalingRun) -> str:
         return ""
     if not sim.lifecycle.is_up(COORDINATOR):
         return "Autoscaler: stopped with the coordinator"
-    return f"Autoscaler: {'; '.join(sizer.calculation) or f'decides every {format_span(sizer.interval)}'}"
+    if not sizer.calculation:
+        return f"Autoscaler: decides every {format_span(sizer.interval)}"
+    return f"Autoscaler's last decision: {'; '.join(sizer.calculation)}"
 
 
 def _row_weights(sim: ScalingRun, current: bytes) -> dict[int, int]:

@@ -1,19 +1,22 @@
-"""The stories of a load spike: a burst that the autoscaler can meet, and an overload that it cannot."""
+"""The stories of a backlog: a burst, an overload, and the tasks that an outage has held up."""
 
 from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
-from engine.base.plural import join_with_and, plural
-from engine.declarations.stories import StoryStop, fitting_brief, fitting_text, stage
+from engine.base.plural import plural
+from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
+from engine.runtime.stories.change import Change
 from engine.runtime.trace.trace import Noted
+from scenarios.scaling.commentary.headlines import has_obstacle
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool
 from scenarios.scaling.protocol import notes
+from scenarios.scaling.protocol.client import resend_timeout
+from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.queries import arrivals, cluster
 from scenarios.scaling.queries.arrivals import format_rate
 from scenarios.scaling.queries.run import ScalingRun
 
 MIN_BACKLOG = 3  # tasks; a shorter queue is common at any load
-MAX_NAMES = 3
 
 
 def largest_capacity(sim: ScalingRun) -> float:
@@ -36,9 +39,19 @@ def _count_received(sim: ScalingRun) -> int:
     return cluster.clients(sim).arrived - cluster.count_unaccepted(sim)
 
 
-class SpikeStory(PoolStory):
-    """Follows the tasks that arrive during a `spike` command, and the autoscaler's response."""
+def _is_spike(sim: ScalingRun, change: Change) -> bool:
+    """Return whether `change` multiplies a known rate of arrivals, in one pool that can serve them."""
+    params, load = sim.params, cluster.clients(sim).load
+    has_rate = params.loop == "open" and params.arrivals != "trace" and params.arrival_rate
+    if change.effect is not Effect.COMMAND or not has_rate or params.lead_count or has_obstacle(sim):
+        return False
+    return load.boost > 1000 and load.boost_until > sim.now
 
+
+class SpikeStory(PoolStory):
+    """Follows the tasks that arrive from `earliest` to `end`, and the autoscaler's response."""
+
+    cause = "spike"
     hears = (notes.Done, notes.Shed, notes.Grows, notes.Shrinks, notes.Degraded, notes.Relieved)
 
     def __init__(self, sim: ScalingRun) -> None:
@@ -52,7 +65,7 @@ class SpikeStory(PoolStory):
         self.arrived_by_end = 0  # tasks, from the start of the run to the end of the spike
 
     def follow(self, sim: ScalingRun) -> None:
-        waits = [done.data.wait for done in self.take(notes.Done) if self.start <= done.data.since < self.end]
+        waits = [done.data.wait for done in self.take(notes.Done) if self.earliest <= done.data.since < self.end]
         self.longest_wait = max([self.longest_wait, *waits])
         self.longest_queue = max(self.longest_queue, cluster.count_queued(sim))
         self.shed += len(self.take(notes.Shed))
@@ -76,24 +89,26 @@ class SpikeStory(PoolStory):
             return False
         coordinator, pending = cluster.coordinator(sim), cluster.clients(sim).pending.values()
         times = [*[task.since for task in coordinator.open.values()], *[task.arrived for task in pending]]
-        return not any(self.start <= time < self.end for time in times)
+        return not any(self.earliest <= time < self.end for time in times)
 
     def conclude_spike(self, sim: ScalingRun, event: str = "") -> StoryStop:
+        wait, shed = format_span(self.longest_wait), plural(self.shed, "task")
         if self.shed:
-            shed = plural(self.shed, "task")
-            return self.conclude(sim, f"The coordinator refused {shed} on arrival.", f"{shed} refused.", event)
+            cost = f"The coordinator refused {shed} on arrival, and others waited up to {wait}."
+            return self.conclude(sim, cost, f"{shed} refused.", event)
         if not self.longest_wait:
-            return self.conclude(sim, "No task of the spike had to wait.", "No task had to wait.", event)
-        wait = format_span(self.longest_wait)
-        return self.conclude(sim, f"The spike's tasks waited up to {wait}.", f"Tasks waited up to {wait}.", event)
+            return self.conclude(sim, f"No task of the {self.cause} had to wait.", "No task had to wait.", event)
+        return self.conclude(
+            sim, f"The {self.cause}'s tasks waited up to {wait}.", f"Tasks waited up to {wait}.", event
+        )
 
     def conclude_backlog(self, sim: ScalingRun) -> StoryStop | None:
         """Return the last stop if the stage times out with tasks still queued, as in a pool that stays busy."""
-        queued, waited = cluster.count_queued(sim), sim.now + 1 - sim.fault_log.stories.stops[-1].time
-        if not queued or waited < self.stage_timeout(sim):
+        queued = cluster.count_queued(sim)
+        if not queued or not self.is_out_of_time(sim):
             return None
         since, arrived = format_span(sim.now - self.end), cluster.clients(sim).arrived - self.arrived_by_end
-        backlog = f"The queue still has {plural(queued, 'task')}, {since} after the spike."
+        backlog = f"The queue still has {plural(queued, 'task')}, {since} after the {self.cause}."
         stop = self.conclude(sim, f"{backlog} In that time, {arrived:,} arrived.", "")
         return stop._replace(brief=backlog, tone="warn") if stop.tone == "good" else stop
 
@@ -110,13 +125,14 @@ class SpikeStory(PoolStory):
     def tell_scale_up(self, sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
         change = f"The autoscaler scales up from {grows.data.before:,} to {grows.data.wanted:,}"
         formula = cluster.coordinator(sim).sizer.calculation[0].partition("; ")[0]
+        wait = f" A new worker cannot help for {sim.params.startup:g} s." if cluster.starting_workers(sim) else ""
         return StoryStop(
-            fitting_text(f"{change}: {grows.data.why}.", f"{change}: {formula}.", f"{change}."),
+            fitting_text(*[f"{change}{reason}.{wait}" for reason in (f": {grows.data.why}", f": {formula}", "")]),
             fitting_brief(f"{formula[0].upper()}{formula[1:]}.", f"{change}."),
             grows,
         )
 
-    @stage("Check the outcome", "The spike's tasks did not end")
+    @stage("Check the outcome", "The waiting tasks did not end")
     def outcome(self, sim: ScalingRun) -> StoryStop | None:
         return self.conclude_spike(sim) if self.has_finished_tasks(sim) else self.conclude_backlog(sim)
 
@@ -124,15 +140,18 @@ class SpikeStory(PoolStory):
 class Burst(SpikeStory):
     """The queue grows until new workers are ready, and the pool shrinks after the stabilization window."""
 
-    usual_plan = ("backlog", "scale_up", "start_up", "drain", "hold", "scale_down", "outcome")
+    usual_plan = ("backlog", "scale_up", "drain", "hold", "scale_down")
 
     def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
         self.since = sim.now  # µs: the decisions of the autoscaler count from here for the next stage
-        self.has_told_shedding = False
         self.received_before, self.queued_before = _count_received(sim), cluster.count_queued(sim)
         if cluster.coordinator(sim).sizer.policy == "fixed":
-            self.omit("scale_up", "start_up", "hold", "scale_down")
+            self.plan = ["backlog", "drain", "outcome"]
+
+    @classmethod
+    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+        return cls(sim) if _is_spike(sim, change) else None
 
     def open(self, sim: ScalingRun) -> StoryStop:
         ready, capacity = plural(len(cluster.ready_workers(sim)), "ready worker"), format_rate(arrivals.capacity(sim))
@@ -181,7 +200,7 @@ class Burst(SpikeStory):
             return StoryStop(f"{limit}, so it cannot add any.", f"{limit}.")
         is_capped = sizer.policy == "budget" and sizer.is_capped
         if is_capped and sizer.desired >= sizer.max_affordable_size(cluster.coordinator(sim).sizing.observe_pool()):
-            self.omit("hold", "scale_down")
+            self.omit("hold")
             limit = f"The budget limits the pool to {plural(sizer.desired, 'worker')}"
             return StoryStop(f"{limit}, although the autoscaler's formula gives more.", f"{limit}.")
         if sim.now >= self.end and not cluster.count_queued(sim):
@@ -191,33 +210,10 @@ class Burst(SpikeStory):
             )
         return None
 
-    @stage("Watch the workers start", "No worker started")
-    def start_up(self, sim: ScalingRun) -> StoryStop | None:
-        if not cluster.starting_workers(sim):
-            return self.pass_on(sim)
-        return self._tell_start_up(sim) if sim.now >= self.since + round(sim.params.startup * SECOND / 2) else None
-
-    def _tell_start_up(self, sim: ScalingRun) -> StoryStop:
-        starting, startup = [record.name for record in cluster.starting_workers(sim)], f"{sim.params.startup:g} s"
-        state = f"The pool has {describe_pool(sim)}, and {plural(cluster.count_queued(sim), 'task')} queued."
-        brief = f"A new worker cannot help for {startup}: {describe_pool(sim)}."
-        if not starting:
-            return StoryStop(f"A new worker cannot help until it has started, which takes {startup}. {state}", brief)
-        names = join_with_and(starting) if len(starting) <= MAX_NAMES else plural(len(starting), "worker")
-        verb = "is" if len(starting) == 1 else "are"
-        return StoryStop(f"{names} {verb} still starting, and cannot help yet: a start takes {startup}. {state}", brief)
-
-    def restate(self, sim: ScalingRun) -> StoryStop | None:
-        """Keep the numbers of the stop about starting workers current, since the queue may need long to drain."""
-        is_latest = not self.is_over and self.stops > 1 and self.plan[self.stops - 2] == "start_up"
-        return self._tell_start_up(sim) if is_latest else None
-
     @stage("Follow the queue", "The queue did not drain")
     def drain(self, sim: ScalingRun) -> StoryStop | None:
         saturated = self.first(notes.Degraded)
-        if saturated and not self.has_told_shedding:
-            self.has_told_shedding = True
-            self.plan.insert(self.stops, "drain")
+        if saturated:
             return self.tell_shedding(sim, saturated)
         if cluster.count_queued(sim) or sim.now < self.end:
             return self.conclude_backlog(sim)
@@ -232,7 +228,7 @@ class Burst(SpikeStory):
 
     @stage("Wait for a lower load", "The autoscaler did not recommend fewer workers")
     def hold(self, sim: ScalingRun) -> StoryStop | None:
-        if self.first(notes.Shrinks, lambda note: note.time > self.since):
+        if self._shrinkage() or self.is_out_of_time(sim):
             return self.pass_on(sim)
         sizer = cluster.coordinator(sim).sizer
         end = sizer.window.expiry_of(sim.now)
@@ -246,22 +242,20 @@ class Burst(SpikeStory):
             f"The autoscaler recommended {recommended:,}, but keeps {sizer.desired:,} in case the load returns.",
         )
 
-    @stage("Wait for the scale-down", "The pool did not shrink")
+    @stage("Wait for the scale-down", "The burst's tasks did not end")
     def scale_down(self, sim: ScalingRun) -> StoryStop | None:
-        shrinks = self.first(notes.Shrinks, lambda note: note.time > self.since)
+        if not self.has_finished_tasks(sim):
+            return self.conclude_backlog(sim)
+        shrinks, sizer = self._shrinkage(), cluster.coordinator(sim).sizer
         if shrinks is None:
-            return None
-        change, sizer = f"from {shrinks.data.before:,} to {shrinks.data.wanted:,}", cluster.coordinator(sim).sizer
-        window = sizer.window.down_window / SECOND
-        if sizer.policy == "budget" or not window:
-            brief = f"The autoscaler scales down {change}"
-            return StoryStop(fitting_text(f"{brief}: {shrinks.data.why}.", f"{brief}."), f"{brief}.", shrinks)
-        return StoryStop(
-            f"The stabilization window has ended: {sizer.window.describe_release(shrinks.data.wanted)}. "
-            f"The pool shrinks {change}, and the surplus workers finish their tasks first.",
-            f"The {window:g} s stabilization window ends, and the pool shrinks {change}.",
-            shrinks,
-        )
+            return None if sizer.held_size >= 0 and not self.is_out_of_time(sim) else self.conclude_spike(sim)
+        event = f"pool shrinks from {shrinks.data.before:,} to {shrinks.data.wanted:,}."
+        window = 0 if sizer.policy == "budget" else sizer.window.down_window / SECOND
+        event = f"The {window:g} s stabilization window ends, and the {event}" if window else f"The {event}"
+        return self.conclude_spike(sim, event)._replace(note=shrinks)
+
+    def _shrinkage(self) -> Noted[notes.Shrinks] | None:
+        return self.first(notes.Shrinks, lambda note: note.time > self.since)
 
 
 class Overload(SpikeStory):
@@ -276,6 +270,11 @@ class Overload(SpikeStory):
             self.omit("growth")
         if coordinator.sizing.degraded:
             self.omit("growth", "shedding")
+
+    @classmethod
+    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+        is_excessive = _is_spike(sim, change) and cluster.clients(sim).load.rate(sim.now) > largest_capacity(sim)
+        return cls(sim) if is_excessive and can_shed(sim) else None
 
     def open(self, sim: ScalingRun) -> StoryStop:
         rate, capacity = format_rate(cluster.clients(sim).load.rate(sim.now)), format_rate(largest_capacity(sim))
@@ -312,3 +311,41 @@ class Overload(SpikeStory):
             f"The spike is over, and shedding stopped at a queue of {waiting}.",
             relieved,
         )
+
+
+class CatchUp(SpikeStory):
+    """After an outage of the coordinator or the clients, the pool works off the tasks that had to wait."""
+
+    cause = "outage"
+    usual_plan = ("backlog", "outcome")
+
+    def __init__(self, sim: ScalingRun) -> None:
+        super().__init__(sim)
+        clients = cluster.clients(sim)
+        self.end, self.arrived_by_end = sim.now, clients.arrived
+        self.earliest = min([sim.now, clients.load.next_at or sim.now, *cluster.open_arrivals(sim)])
+
+    @classmethod
+    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+        clients, has_backlog = cluster.clients(sim), cluster.count_unfinished(sim) > cluster.pool_size(sim)
+        is_behind = has_backlog or (clients.load.next_at or sim.now) < sim.now or change.has_restarted(sim, COORDINATOR)
+        was_held_up = is_behind and change.reconnects(COORDINATOR, clients.id)
+        return cls(sim) if change.is_repair and was_held_up and not has_obstacle(sim) else None
+
+    def open(self, sim: ScalingRun) -> StoryStop:
+        if self.change.has_restarted(sim, COORDINATOR):
+            brief = f"The coordinator restarts with {plural(len(cluster.coordinator(sim).open), 'unfinished task')}"
+            rule = "Its queue and its list of workers are on disk. The leases are not, so it grants new ones."
+            return StoryStop(f"{brief}. {rule}", f"{brief} from its disk.")
+        rule = "The clients have kept every task that the coordinator has not acked, and now send those."
+        return StoryStop(fitting_text(f"{self.change.cause}. {rule}", rule), self.change.brief)
+
+    @stage("Wait for the clients", "The clients' tasks did not arrive")
+    def backlog(self, sim: ScalingRun) -> StoryStop | None:
+        if cluster.count_stranded(sim) or sim.now < self.end + resend_timeout(sim.params):
+            return None
+        if self.has_finished_tasks(sim):
+            return self.pass_on(sim)
+        brief = f"The clients have caught up, and the queue has {plural(cluster.count_queued(sim), 'task')}."
+        rule = "The coordinator admits a resent task only once."
+        return StoryStop(f"{brief} {rule} The pool has {describe_pool(sim)}.", brief)

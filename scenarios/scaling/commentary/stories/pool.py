@@ -7,6 +7,8 @@ from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting
 from scenarios.scaling.queries import arrivals, cluster, counters
 from scenarios.scaling.queries.run import ScalingRun
 
+GUARANTEE = "No task was counted twice."
+
 
 class PoolStory(Story):
     """A story that ends with the coordinator's guarantee."""
@@ -14,28 +16,51 @@ class PoolStory(Story):
     def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
         self._dead_letters = counters.LOST.value(sim)
+        self.earliest = sim.now
+        """The time (µs) from which the arriving tasks belong to the story."""
 
     def has_met_periodic_spike(self, sim: ScalingRun) -> bool:
-        """Return whether the scenario's own load has had a spike since the start."""
-        return arrivals.has_periodic_spike(sim, self.start, sim.now)
+        """Return whether the scenario's own load has had a spike during the story."""
+        return arrivals.has_periodic_spike(sim, self.earliest, sim.now)
+
+    def is_out_of_time(self, sim: ScalingRun) -> bool:
+        """Return whether this is the last test of the present stage."""
+        return sim.now + 1 - sim.fault_log.stories.stops[-1].time >= self.stage_timeout(sim)
 
     def conclude(self, sim: ScalingRun, cost: str, brief_cost: str, event: str = "") -> StoryStop:
         """Return the last stop: the sentence `event`, the guarantee as checked in this run, and the `cost`."""
         if violation := violation_stop(sim, cost):
             return violation
-        dead_letters = counters.LOST.value(sim) - self._dead_letters
+        dead_letters = counters.LOST.value(sim)
         guarantee = brief = "No accepted task was lost or counted twice."
         if dead_letters:
-            brief = f"{plural(dead_letters, 'task')} ran out of retries."
-            guarantee = f"{brief} No task was counted twice."
+            recent = dead_letters - self._dead_letters
+            brief = f"{plural(recent or dead_letters, 'task')} ran out of retries{'' if recent else ' earlier'}."
+            guarantee = f"{brief} {GUARANTEE}"
         text = f"{event} {guarantee} {cost}".strip()
-        load = " A periodic spike added to the load." if self.has_met_periodic_spike(sim) else ""
+        load = describe_periodic_spike(sim, self.earliest)
         return StoryStop(
-            fitting_text(text + load, text, f"{guarantee} {cost}"),
+            fitting_text(f"{text} {load}".strip(), text, f"{guarantee} {cost}"),
             fitting_brief(f"{brief} {brief_cost}", brief),
             tone="warn" if dead_letters else "good",
             is_ending=True,
         )
+
+
+def describe_periodic_spike(sim: ScalingRun, start: int) -> str:
+    """Return a sentence if the scenario's own load has had a spike since `start` (µs)."""
+    return "A periodic spike added to the load." if arrivals.has_periodic_spike(sim, start, sim.now) else ""
+
+
+def tell_decision(sim: ScalingRun) -> StoryStop:
+    """Return the stop that compares the queue with what the autoscaler used for its last decision."""
+    sizer, queued = cluster.coordinator(sim).sizer, cluster.count_queued(sim)
+    queue = f"the {plural(queued, 'queued task')}" if queued else "the queue"
+    brief = f"The autoscaler sees heartbeats, not {queue}, and wants {plural(sizer.desired, 'worker')}"
+    return StoryStop(
+        fitting_text(f"{brief}: {sizer.calculation[0]}.", f"{brief}."),
+        fitting_brief(f"{brief}.", f"The autoscaler sees heartbeats, not {queue}."),
+    )
 
 
 def describe_pool(sim: ScalingRun) -> str:

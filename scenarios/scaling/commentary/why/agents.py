@@ -27,7 +27,6 @@ if TYPE_CHECKING:
     from scenarios.scaling.queries.run import ScalingEvidence
 
 
-RESUME_RULE = "When the clients resume, they submit all the tasks that fell due meanwhile."
 LONG_QUEUE_FACTOR = 2  # open tasks per worker, above which a manager explains its queue
 
 
@@ -48,7 +47,7 @@ def stopped_agent(evidence: ScalingEvidence, agent: Agent) -> Points:
     elif isinstance(agent, Worker):
         yield from _stopped_worker(evidence, agent)
     elif isinstance(agent, Client):
-        yield by_rule(RESUME_RULE)
+        yield by_rule(tasks.RESUME_RULE)
 
 
 # Workers
@@ -177,7 +176,9 @@ def _clients(evidence: ScalingEvidence, clients: Client) -> Points:
         task, since = unaccepted[0].task, unaccepted[0].arrived
         sent = evidence.fates(messages.Submit, since=since, where=lambda one: one.task == task, about=f"(task {task})")
         if is_disturbed(sent):
-            yield by_rule(tasks.client_resend_rule(evidence), f"They wait for {plural(len(clients.pending), 'task')}.")
+            yield by_rule(
+                tasks.client_resend_rule(evidence.sim.params), f"They wait for {plural(len(clients.pending), 'task')}."
+            )
             yield sent
     if clients.closed:
         yield f"The arrivals have ended, after {plural(clients.arrived, 'task')}."

@@ -16,7 +16,9 @@ from scenarios.scaling.protocol.worker import Worker
 if TYPE_CHECKING:
     from engine.declarations.agent import Agent
     from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.queries.run import ScalingEvidence
+    from scenarios.scaling.queries.run import ScalingEvidence, ScalingRun
+
+RESULT_RULE = "The first result closes a task, and later ones are ignored."
 
 
 def attack(evidence: ScalingEvidence, agent: Agent) -> Points:
@@ -31,8 +33,7 @@ def attack(evidence: ScalingEvidence, agent: Agent) -> Points:
     elif agent.mode == "liar":
         yield from _liar(evidence, manager, agent)
     elif agent.mode == "duplicator":
-        rule = "The first result closes a task, and later ones are ignored."
-        yield by_rule(rule, f"{name} sends each result {RESULT_COPIES} times.")
+        yield by_rule(RESULT_RULE, f"{name} sends each result {RESULT_COPIES} times.")
 
 
 def _liar(evidence: ScalingEvidence, manager: Manager, liar: Worker) -> Points:
@@ -40,11 +41,16 @@ def _liar(evidence: ScalingEvidence, manager: Manager, liar: Worker) -> Points:
     if policy not in UTILIZATION_POLICIES:
         yield by_rule(f"The {policy} policy does not use the reported utilization.", lie)
         return
-    pool = manager.health.active_workers()
-    busy = utilization_reports(pool)
-    honest = utilization_reports([one for one in pool if evidence.sim.agents[one.id].mode != "liar"])
     yield by_rule(autoscaler.REPORT_RULE, lie)
-    if honest and utilization_reports([one for one in pool if one.id == liar.id]):
-        mean, true_mean = float(mean_utilization(busy)), float(mean_utilization(honest))
-        facts = f"The mean is {mean:.0%} with the false reports, and {true_mean:.0%} without them."
+    if facts := compare_reports(evidence.sim, manager, liar):
         yield by_rule(manager.sizer.describe(), facts)
+
+
+def compare_reports(sim: ScalingRun, manager: Manager, liar: Worker) -> str:
+    """Compare the mean utilization with that of the honest workers. Return "" unless both they and `liar` report."""
+    pool = manager.health.active_workers()
+    honest = utilization_reports([one for one in pool if sim.agents[one.id].mode != "liar"])
+    if not honest or not utilization_reports([one for one in pool if one.id == liar.id]):
+        return ""
+    mean, true_mean = float(mean_utilization(utilization_reports(pool))), float(mean_utilization(honest))
+    return f"The mean is {mean:.0%} with the false reports, and {true_mean:.0%} without them."

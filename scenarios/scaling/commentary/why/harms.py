@@ -85,7 +85,7 @@ def _stopped_managers(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
         rule = f"Only {manager_name(manager)} assigns the tasks{scope} and accepts their results."
         yield by_rule(rule, f"Its {_describe_stop(stops[manager.id])}.")
     if span := stops.get(cluster.clients(sim).id):
-        yield by_rule(agents.RESUME_RULE, f"Their {_describe_stop(span)}.")
+        yield by_rule(tasks.RESUME_RULE, f"Their {_describe_stop(span)}.")
 
 
 def _describe_stop(span: FaultSpan) -> str:
@@ -150,7 +150,7 @@ def _lost_submissions(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
     ]
     if lost:
         facts = f"The network lost {plural(len(lost), 'new task message')} from {format_moment(lost[0].sent)} on."
-        yield by_rule(tasks.client_resend_rule(evidence), facts)
+        yield by_rule(tasks.client_resend_rule(evidence.sim.params), facts)
 
 
 def _slow_tasks(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
@@ -206,7 +206,7 @@ def _effect(evidence: ScalingEvidence, span: FaultSpan) -> Points:
         yield by_rule("The coordinator accepts each task and its result once, and a worker ignores a second copy.")
     elif kind is FaultKind.LOSS:
         yield by_rule(tasks.resend_rule(manager))
-        yield by_rule(tasks.client_resend_rule(evidence))
+        yield by_rule(tasks.client_resend_rule(evidence.sim.params))
     elif kind in (FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER):
         yield by_rule(status.delay_rule(manager))
     elif kind is FaultKind.SCENARIO:

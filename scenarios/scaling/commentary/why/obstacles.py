@@ -89,7 +89,7 @@ def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
     mean, threshold = float(utilization), float(formula.highest_tolerated)
     unknown = [worker for worker in pool if not utilization_reports([worker])]
     if utilization <= formula.highest_tolerated or not unknown:
-        brief = f"utilization {mean:.0%} is not above {threshold:.0%}"
+        brief = f"utilization is now {mean:.0%}, not above {threshold:.0%}"
         return ScaleUpObstacle(
             (f"reported {brief} (target {manager.params.target:.0%} plus tolerance)", brief),
             lambda: by_rule(rule, f"The heartbeats of the ready workers report a mean of {mean:.0%}."),

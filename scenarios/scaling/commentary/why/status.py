@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from scenarios.scaling.protocol.records import WorkerPlan, WorkerRecord
     from scenarios.scaling.queries.run import ScalingEvidence
 
+COORDINATOR_RULE = "Only the coordinator assigns tasks and accepts results, and it has no standby."
 WorkerReason: TypeAlias = Callable[["ScalingEvidence", "Manager", "WorkerRecord"], "Points"]
 
 
@@ -33,10 +34,11 @@ def stopped_manager(evidence: ScalingEvidence, manager: Manager) -> Points:
     """Yield what waits for a `manager` that is down or frozen."""
     sim, coordinator = evidence.sim, cluster.coordinator(evidence.sim)
     if manager.id == COORDINATOR:
-        rule = "Only the coordinator assigns tasks and accepts results, and it has no standby."
-        yield by_rule(rule, f"It holds {plural(len(manager.open), 'open task')}.")
+        yield by_rule(COORDINATOR_RULE, f"It holds {plural(len(manager.open), 'open task')}.")
         if unaccepted := cluster.count_unaccepted(sim):
-            yield by_rule(tasks.client_resend_rule(evidence), f"It has yet to accept {plural(unaccepted, 'task')}.")
+            yield by_rule(
+                tasks.client_resend_rule(evidence.sim.params), f"It has yet to accept {plural(unaccepted, 'task')}."
+            )
         return
     yield by_rule("A team lead has no standby.", f"The workers of {manager.name} can get no task.")
     if sim.lifecycle.is_up(COORDINATOR):
@@ -54,6 +56,13 @@ def cut_off_coordinator(evidence: ScalingEvidence) -> Points:
     if not any(record.state != "starting" for record in records):
         yield by_rule("The autoscaler replaces lost workers, but a new one gets tasks only once it has registered.")
         yield from filter(is_disturbed, [evidence.fates(messages.Hello, since=0)])
+
+
+def absent_clients(evidence: ScalingEvidence) -> Points:
+    """Yield what happens to the tasks that cannot reach the coordinator."""
+    is_running = evidence.sim.lifecycle.is_up(cluster.clients(evidence.sim).id)
+    yield by_rule(tasks.client_resend_rule(evidence.sim.params) if is_running else tasks.RESUME_RULE)
+    yield from filter(is_disturbed, [evidence.fates(messages.Submit, since=0)])
 
 
 def overdue_results(evidence: ScalingEvidence, plans: Sequence[WorkerPlan]) -> Points:

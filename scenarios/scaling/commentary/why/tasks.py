@@ -16,6 +16,7 @@ from scenarios.scaling.checks.faults import SLOWDOWN
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.client import resend_timeout
 from scenarios.scaling.protocol.manager.agent import Manager
+from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.queries import cluster
 
 if TYPE_CHECKING:
@@ -24,6 +25,8 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.scaling.protocol.records import WorkerRecord
     from scenarios.scaling.queries.run import ScalingEvidence
+
+RESUME_RULE = "When the clients resume, they submit all the tasks that fell due meanwhile."
 
 
 def _task_fates(evidence: ScalingEvidence, kind: type, task: int, sender: int, receiver: int) -> Fates:
@@ -91,10 +94,10 @@ def resend_rule(manager: Manager) -> str:
     return f"Losing an assigned task or a result {effect} until repeated heartbeats omit the task, and it is resent."
 
 
-def client_resend_rule(evidence: ScalingEvidence) -> str:
+def client_resend_rule(params: ScalingParams) -> str:
     """State how the clients recover a lost submission."""
-    until = "it has ended" if evidence.sim.params.loop == "closed" else "the coordinator acks it"
-    return f"The clients resend a task after {brief_duration(resend_timeout(evidence.sim.params))}, until {until}."
+    until = "it has ended" if params.loop == "closed" else "the coordinator acks it"
+    return f"The clients resend a task after {brief_duration(resend_timeout(params))}, until {until}."
 
 
 # Rules

@@ -52,7 +52,7 @@ def test_a_backlog_is_shown_with_the_reason_for_not_scaling_up(params: dict, rea
 def test_a_utilization_at_the_target_is_a_reason_for_not_scaling_up() -> None:
     sim = backlog(15, target=1, interval=60)
     assert status(sim).endswith(
-        "not scaling up: reported utilization 100% is not above 110% (target 100% plus tolerance)"
+        "not scaling up: reported utilization is now 100%, not above 110% (target 100% plus tolerance)"
     )
 
 

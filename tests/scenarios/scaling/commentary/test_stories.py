@@ -10,7 +10,7 @@ from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from scenarios.scaling.commentary.stories.load import Burst, Overload
-from scenarios.scaling.commentary.stories.workers import SlowWorker, WorkerCrash, WorkerRestart
+from scenarios.scaling.commentary.stories.workers import LateWorker, ReturningWorker, SilentWorker
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.queries import arrivals, cluster
 from scenarios.scaling.screen import views
@@ -21,7 +21,7 @@ from widgets.main_view.registry import draw, owner_of
 
 pytestmark = pytest.mark.integration
 
-STORIES = [Burst, WorkerCrash, WorkerRestart, SlowWorker, Overload]
+STORIES = [Burst, SilentWorker, ReturningWorker, LateWorker, Overload]
 FAULTS_AND_REPAIRS = (
     "spike x3 for 10s",
     "spike x10 for 5s",

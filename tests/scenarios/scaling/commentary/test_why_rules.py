@@ -9,7 +9,6 @@ import pytest
 
 from engine.base.duration import MILLISECOND
 from engine.runtime.events import MESSAGE, SENT, SOURCE, TIME
-from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.scaling.commentary.why import health, status, tasks
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.messages import COORDINATOR
@@ -216,7 +215,7 @@ def test_the_delay_after_which_the_clients_resend(latency):
     run = scripted_run("at 0s drop submit clients > coordinator", "at 1s submit 1", latency=latency)
     submitted = next_note(run, notes.Submitted)
     resent = arrivals(run_until(run, After(notes.Done)), messages.Submit, COORDINATOR)[0]
-    text = tasks.client_resend_rule(RunEvidence(run.sim))
+    text = tasks.client_resend_rule(run.sim.params)
     assert_states(text, "The clients resend a task after {}", resent[SENT] - submitted.time)
 
 
