@@ -23,6 +23,7 @@ MAX_AWAITED_SPIKES = 3
 MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
 BURST_FACTOR = 3
 BURST_S = 10
+QUEUED_SHARE = 0.25  # of a burst's extra tasks; spare and new workers take many of them at once
 
 GUIDE = Guide(
     summary=(
@@ -71,11 +72,12 @@ def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
     timeout, calm = MAX_LEASES * _lease_s(params), _lead_in(params, _is_calm)
     has_rate = params.loop == "open" and params.arrival_rate  # in a closed loop, the users wait instead of adding load
     if has_rate and params.policy != "fixed":
+        extra_tasks = (BURST_FACTOR - 1) * BURST_S * params.arrival_rate
         yield StoryStep(
             title="Send a burst of tasks",
             command=f"spike x{BURST_FACTOR} for {BURST_S}s",
             effect="The queue grows, because new workers need time to start.",
-            causes="queue > {start.queue + 40}",
+            causes=f"queue > {{start.queue + {math.ceil(QUEUED_SHARE * extra_tasks)}}}",
             story=Burst,
             lead_in=_lead_in(params, _suits_burst),
         )

@@ -39,14 +39,13 @@ def explained_headlines(sim: ScalingRun) -> Iterator[ExplainedHeadline]:
         return
     if obstacle := client_obstacle(sim):
         yield obstacle
-    queued, ready = cluster.count_queued(sim), cluster.records_in_state(sim, "ready")
-    if queued > BACKLOG_PER_WORKER * max(1, len(ready)):
-        yield _backlog_headline(sim, f"{queued:,} tasks queued")
+    if has_backlog(sim):
+        yield _backlog_headline(sim, f"{cluster.count_queued(sim):,} tasks queued")
 
 
-def has_obstacle(sim: ScalingRun) -> bool:
-    """Return whether some tasks cannot be served until a repair."""
-    return bool(coordinator_obstacle(sim) or client_obstacle(sim))
+def has_backlog(sim: ScalingRun) -> bool:
+    """Return whether the queue is long enough for the status line."""
+    return cluster.count_queued(sim) > BACKLOG_PER_WORKER * max(1, len(cluster.records_in_state(sim, "ready")))
 
 
 def coordinator_obstacle(sim: ScalingRun) -> ExplainedHeadline | None:

@@ -22,7 +22,7 @@ from scenarios.scaling.queries.run import ScalingRun
 from scenarios.scaling.screen.worker_status import running_status, worker_status
 
 MAX_NAMED = 2  # workers that a manager waits for
-IDLE_AFTER_US = 2 * SECOND  # without a task
+IDLE_AFTER_US = 4 * SECOND  # without a task; after a spike, the surplus workers take turns about this often
 
 
 def activities(sim: ScalingRun) -> dict[int, Activity]:

@@ -30,6 +30,7 @@ from engine.declarations.sampled_metrics import measure_sampled
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.parts.lifelines import TimelineSamples, lifelines, samples_since, with_faults
 from engine.views.rows import row_of
+from scenarios.scaling.commentary.headlines import has_backlog
 from scenarios.scaling.commentary.stories.load import SpikeStory, can_shed, shedding_threshold
 from scenarios.scaling.protocol.manager.adaptive import AdaptiveRouting
 from scenarios.scaling.protocol.manager.agent import Manager
@@ -229,9 +230,9 @@ def _autoscaler_caption(sim: ScalingRun) -> str:
         return ""
     if not sim.lifecycle.is_up(COORDINATOR):
         return "Autoscaler: stopped with the coordinator"
-    if not sizer.calculation:
-        return f"Autoscaler: decides every {format_span(sizer.interval)}"
-    return f"Autoscaler's last decision: {'; '.join(sizer.calculation)}"
+    if sizer.calculation and has_backlog(sim):  # the status line may give the present utilization
+        return f"Last decision: {'; '.join(sizer.calculation)}"
+    return f"Autoscaler: {'; '.join(sizer.calculation) or f'decides every {format_span(sizer.interval)}'}"
 
 
 def _row_weights(sim: ScalingRun, current: bytes) -> dict[int, int]:

@@ -6,8 +6,8 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.stories.change import Change
+from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
-from scenarios.scaling.commentary.headlines import has_obstacle
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.protocol.client import resend_timeout

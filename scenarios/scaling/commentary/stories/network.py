@@ -6,7 +6,7 @@ from engine.base.commands.values import MILLION
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_text, stage
 from engine.runtime.stories.change import Change
-from scenarios.scaling.commentary.headlines import has_obstacle
+from engine.runtime.stories.harm import has_obstacle
 from scenarios.scaling.commentary.stories.load import MIN_BACKLOG
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool, tell_decision
 from scenarios.scaling.commentary.stories.workers import NO_TASK

@@ -6,7 +6,7 @@ from engine.base.plural import plural
 from engine.declarations.stories import Effect, Rule, StoryStop
 from engine.runtime.behaviours import count_during_attack
 from engine.runtime.stories.change import Change
-from scenarios.scaling.commentary.headlines import BACKLOG_PER_WORKER, client_obstacle, coordinator_obstacle
+from scenarios.scaling.commentary.headlines import client_obstacle, coordinator_obstacle, has_backlog
 from scenarios.scaling.commentary.stories.pool import describe_pool
 from scenarios.scaling.commentary.why import attacks, autoscaler, health, status, tasks
 from scenarios.scaling.protocol.manager.silence import SilenceRule
@@ -94,8 +94,7 @@ def _repair(sim: ScalingRun, change: Change) -> StoryStop:
     health, queued = cluster.coordinator(sim).health, cluster.count_queued(sim)
     brief = f"The pool has {describe_pool(sim)}, and {plural(queued, 'task')} queued."
     final = " An ejection is final." if any(agent in health.ejected for agent in change.agents) else ""
-    is_behind = queued > BACKLOG_PER_WORKER * len(cluster.ready_workers(sim))
-    return StoryStop(brief + final, brief, tone="warn" if is_behind else "plain")
+    return StoryStop(brief + final, brief, tone="warn" if has_backlog(sim) else "plain")
 
 
 RULES: dict[Effect, Rule] = {

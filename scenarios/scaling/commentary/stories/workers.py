@@ -10,10 +10,11 @@ from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.stories.change import Change
+from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, is_silent
 from scenarios.scaling.checks.faults import SLOWDOWN
-from scenarios.scaling.commentary.headlines import coordinator_obstacle, has_obstacle
+from scenarios.scaling.commentary.headlines import coordinator_obstacle
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool, tell_decision
 from scenarios.scaling.commentary.why.health import ejection_rule
 from scenarios.scaling.protocol import notes
@@ -359,7 +360,7 @@ class ReturningWorker(WorkerStory):
         coordinator = cluster.coordinator(sim)
         record, repaired = coordinator.records.get(self.worker), coordinator.ctx.steady - (sim.now - self.start)
         if not has_restarted and record and record.state == "ready" and record.detector.last > repaired:
-            brief = f"A heartbeat has renewed the lease of {self.name} in time, so it stays in the pool."
+            brief = f"A heartbeat has renewed the lease of {self.name} in time, so it stays."
             return StoryStop(f"{brief} The coordinator retries a silent worker's tasks only after its lease.", brief)
         return None
 

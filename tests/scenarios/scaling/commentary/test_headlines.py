@@ -95,8 +95,11 @@ def test_a_pool_that_can_grow_counts_down_to_its_next_decision(policy: str) -> N
     assert text.endswith("1.5 s")
 
 
-def test_a_frozen_coordinator_is_the_reason_for_a_backlog() -> None:
-    assert status(backlog(script="at 0.4s freeze coordinator")) == "17 tasks queued; coordinator is not running"
+def test_a_frozen_coordinator_outranks_its_backlog() -> None:
+    assert (
+        status(backlog(script="at 0.4s freeze coordinator"))
+        == "the coordinator is frozen: no tasks are assigned and no results accepted"
+    )
 
 
 def test_overdue_results_are_the_reason_for_a_backlog() -> None:

@@ -6,13 +6,15 @@ from math import ceil
 import pytest
 
 from engine.base.duration import SECOND, format_span
+from engine.declarations.stories import MAX_STOPS
+from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from scenarios.scaling.commentary.stories.load import Burst, Overload
 from scenarios.scaling.commentary.stories.workers import LateWorker, ReturningWorker, SilentWorker
 from scenarios.scaling.protocol import notes
-from scenarios.scaling.queries import arrivals, cluster
+from scenarios.scaling.queries import arrivals, cluster, counters
 from scenarios.scaling.screen import views
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 from tests.widgets.main_view.support import text_lines
@@ -33,6 +35,9 @@ FAULTS_AND_REPAIRS = (
     "crash coordinator",
     "partition w-1 | *",
     "heal",
+    "freeze 1 of worker",
+    "thaw *",
+    "loss 30%",
 )
 
 
@@ -67,13 +72,27 @@ def check_claims(sim, text):
         assert ceil(round(float(found[2]) * int(found[3]) / int(found[4]), 6)) == int(found[5])
         assert int(found[1]) == coordinator.sizer.desired
         assert f"{found[2]}% × {found[3]} worker" in views.timelines(sim).caption
-    if found := claim(r"(w-\d+) (?:is|are) still starting"):
-        assert sim.agents[sim.ids[found[1]]].status == "starting"
+    if claim("A new worker cannot help for"):
+        assert any(worker.status == "starting" for worker in cluster.workers(sim))
+    if found := claim(r"(w-\d+) is idle while (\d+) tasks are queued: .*task (\d+)"):
+        worker = sim.agents[sim.ids[found[1]]]
+        assert worker.task is None and int(found[2]) == cluster.count_queued(sim)
+        assert int(found[3]) in coordinator.plans[worker.id].tasks
+        assert (int(found[3]) in worker.finished) == ("its result" in text)
+        assert next(line for line in views.timelines(sim).lines if line.id == worker.id).note.endswith(found[3])
+    if found := claim(r"sees heartbeats, not the (\d+) queued tasks?, and wants (\d+) workers?: (.*)\."):
+        assert (int(found[1]), int(found[2])) == (cluster.count_queued(sim), coordinator.sizer.desired)
+        assert found[3] in views.timelines(sim).caption
+    if found := claim(r"ran task (\d+) again, since no result came from (w-\d+)"):
+        assert int(found[1]) in sim.agents[sim.ids[found[2]]].finished
+    if found := claim(r"Task (\d+) should take .* but (w-\d+) has not received it"):
+        assert int(found[1]) not in sim.agents[sim.ids[found[2]]].held
+    if found := claim(r"the clients keep (\d+) tasks"):
+        assert int(found[1]) == len({*coordinator.open, *cluster.clients(sim).pending})
     if claim("the queue has drained"):
         assert not coordinator.dispatcher.waiting and sim.now >= cluster.clients(sim).load.boost_until
-    if found := claim(r"no recommendation was above (\d+)\. The pool shrinks from (\d+)"):
-        assert max(size for _, size in coordinator.sizer.scaler.stabiliser.recommendations) <= int(found[1])
-        assert latest(sim, notes.Shrinks).data.before == int(found[2])
+    if found := claim(r"pool shrinks from (\d+) to (\d+)"):
+        assert latest(sim, notes.Shrinks, lambda note: (note.before, note.wanted) == (int(found[1]), int(found[2])))
     if claim("So the coordinator sheds load"):
         assert latest(sim, notes.Degraded).data.workers == sim.params.max_workers
     if found := claim(r"(w-\d+) crashed, and lost its work on task (\d+)"):
@@ -95,6 +114,7 @@ def check_claims(sim, text):
         done = latest(sim, notes.Done, lambda note: note.task == int(found[1]))
         assert found[2] == format_span(done.time - done.data.since)
     if claim("No accepted task was lost"):
+        assert not counters.LOST.value(sim)
         assert all(one["holds"] is not False for one in sim.invariants() if one["kind"] == "safety")
     return sum(map(bool, claims))
 
@@ -103,7 +123,7 @@ def finished_stories(seed):
     """Press `N` to the end, and return the stories that have reached the guarantee."""
     driver, finished, claims = start_demo("scaling", seed), [], 0
     for told, story, offer in press_through(driver):
-        assert told.number == story.stops and len(offer) <= 26
+        assert told.number == story.stops <= MAX_STOPS and len(offer) <= 26
         claims += check_claims(driver.sim, told.stop.text)
         if told.is_last and told.stop.tone == "good" and told.total > 2:
             finished.append(type(story))
@@ -138,7 +158,8 @@ def test_the_story_is_the_same_after_rewinds(seed):
 
 
 def test_a_thawed_worker_is_not_said_to_redo_its_task():
-    assert not stops_of("at 4.05s freeze 1 of state:busy; at 9.8s thaw *", 20, seed=18268)
+    story = " ".join(stops_of("at 4.05s freeze 1 of state:busy; at 9.8s thaw *", 20, seed=18268))
+    assert "has kept its state" in story and not re.search("from the start|lost its work|restart", story)
 
 
 def test_a_restart_keeps_the_task_of_the_crash():
@@ -155,7 +176,7 @@ def test_a_task_without_retries_is_not_reported_as_safe():
 def test_the_crash_of_the_coordinator_ends_a_story():
     driver = start_demo("scaling", 1, "at 8s crash w-1; at 9s crash coordinator")
     driver.go_to_time(10 * SECOND)
-    assert driver.sim.fault_log.stories.current is None
+    assert not isinstance(driver.sim.fault_log.stories.current, SilentWorker)
 
 
 def test_a_burst_names_a_periodic_spike_only_if_it_meets_one():
@@ -235,3 +256,60 @@ def test_a_pool_sheds_tasks_only_at_its_maximum_and_not_at_the_rate_limit(seed, 
     assert set(sizes) == {20}
     if teams == 1:  # teams have no story
         assert any("cannot grow beyond 20 workers" in one.stop.text for one in sim.fault_log.stories.stops)
+
+
+@pytest.mark.parametrize(
+    ("script", "phrases"),
+    [
+        ("at 10s freeze w-2", ["is frozen", "suspects w-2", "declares w-2 dead", "side effects can occur twice"]),
+        ("at 10s partition w-2 > *", ["w-2 is still running", "again, since no result came from w-2"]),
+        ("at 10s partition * > w-2", ["No task can reach w-2", "has not received it", "ejects w-2"]),
+        ("at 10s byzantine w-2 hoarder", ["finishes none", "ejects w-2"]),
+        ("at 10s partition w-1,w-2,w-3 | *", ["sees heartbeats", "3 workers without a report count as"]),
+        ("at 10s latency 2s coordinator - w-1", ["ejects w-1", "4× as long"]),
+        ("at 10s loss 30%", ["is idle while", "sees heartbeats", "hides load from the autoscaler"]),
+        ("at 30s latency 500ms", ["is idle while", "sees heartbeats", "hides load from the autoscaler"]),
+        ("at 10s crash coordinator; at 20s restart *", ["no standby", "are on disk", "waited up to"]),
+        ("at 10s freeze w-2; at 12.5s thaw *", ["renewed the lease of w-2 in time"]),
+    ],
+)
+def test_a_fault_is_told_by_the_response_to_it(script, phrases):
+    stops = stops_of(script, 65, seed=3)
+    assert [phrase for phrase in phrases if phrase not in " ".join(stops)] == [], stops
+    assert "counted twice" in stops[-1]
+
+
+@pytest.mark.parametrize(
+    "fault", ["freeze coordinator", "partition coordinator > *", "loss 100%", "crash clients", "partition clients > *"]
+)
+def test_no_stop_reassures_during_an_outage(fault):
+    driver = start_demo("scaling", 1, f"at 20s {fault}; at 30s duplicate 30%")
+    lines = [Framer(driver.sim).headline() for _ in play_through(driver, 40)]
+    assert len(lines) == 4
+    for line in lines:
+        assert line.tone == "warn" and re.search("The (coordinator|clients) (is|are|can|cannot) ", line.texts[0])
+
+
+def test_a_conclusion_counts_the_dead_letters_of_the_whole_run():
+    *_, outcome = stops_of("at 10s crash w-2; at 30s restart w-2", 36, seed=101, retries=0)
+    assert outcome.startswith("2 tasks ran out of retries earlier.")
+
+
+def test_the_capacity_counts_slow_and_unreachable_workers():
+    driver = start_demo("scaling", 1, "at 1s byzantine w-1 slow; at 1s partition * > w-2", policy="fixed", workers=8)
+    driver.go_to_time(SECOND + 1)
+    assert arrivals.capacity(driver.sim) == 6 + 1 / 8
+
+
+def test_a_rule_does_not_blame_the_fault_for_a_periodic_spike():
+    assert stops_of("at 50s skew w-1 +1s", 60)[-1].endswith("A periodic spike added to the load.")
+    assert "periodic" not in stops_of("at 30s skew w-1 +1s", 40)[-1]
+
+
+def test_the_present_utilization_is_told_from_that_of_the_last_decision():
+    driver, captions = start_demo("scaling", 3, "at 10s loss 30%"), []
+    for seconds in range(50, 75):
+        driver.go_to_time(seconds * SECOND)
+        if any("utilization is now" in line.texts[0] for line in driver.sim.scenario.headlines(driver.sim)):
+            captions.append(views.timelines(driver.sim).caption)
+    assert captions and all(caption.startswith("Last decision: ") for caption in captions)
