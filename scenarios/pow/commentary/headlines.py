@@ -10,6 +10,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.panes import Headline
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from scenarios.pow.commentary.attack_headlines import attack_headlines
+from scenarios.pow.commentary.obstacles import obstacles
 from scenarios.pow.commentary.why.branches import explain_fork
 from scenarios.pow.protocol.notes import Fork
 from scenarios.pow.queries.forks import competing_trees, fork_height_of
@@ -19,7 +20,7 @@ FORK_RANK = 45
 
 
 def headlines(sim: PowRun) -> Iterator[Headline]:
-    """Yield the headlines of attacks and of a fork."""
+    """Yield the headlines of attacks, of a fork and of obstacles."""
     return (explained.headline for explained in explained_headlines(sim))
 
 
@@ -27,6 +28,7 @@ def explained_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
     """Yield each headline with its reason."""
     yield from attack_headlines(sim)
     yield from _fork_headlines(sim)
+    yield from obstacles(sim)
 
 
 def _fork_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:

@@ -14,7 +14,7 @@ from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import NORMAL_SLOWNESS
 from engine.views.memoize import memoize
 from engine.views.stopped import running
-from scenarios.pow.protocol.chain import BLOCK_REWARD, BlockRecord
+from scenarios.pow.protocol.chain import BLOCK_REWARD, BlockRecord, success_probability
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import counters
 from scenarios.pow.queries.run import PowRun
@@ -298,6 +298,18 @@ def hash_power_shares(sim: PowRun) -> dict[int, float]:
 def total_hash_power(sim: PowRun) -> float:
     """Return the hash power of the running miners, as a multiple of the initial total. A slow miner has less."""
     return math.fsum([node.power * NORMAL_SLOWNESS / node.ctx.slowness for node in running_miners(sim)])
+
+
+def mean_find_time(sim: PowRun) -> int | None:
+    """Return the expected time (µs) between two blocks of the running miners, stale or not; None if none mines."""
+    nodes = running_miners(sim)
+    rate = math.fsum(
+        [
+            node.power * NORMAL_SLOWNESS / node.ctx.slowness * success_probability(node.tree.tip.next_target)
+            for node in nodes
+        ]
+    )
+    return round(nodes[0].rules.interval * success_probability(nodes[0].rules.target) / rate) if rate else None
 
 
 def shares_among(nodes: list[Miner]) -> dict[int, float]:

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
-from itertools import groupby
+from collections.abc import Iterable
 from operator import attrgetter
 from typing import NamedTuple
 
@@ -15,8 +14,6 @@ from scenarios.pow.protocol.confirmations import count_confirmations
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster, counters
 from scenarios.pow.queries.run import PowRun
-
-MAX_LIST_CELLS = 12  # of the numbers of a side's miners
 
 
 class Branch(NamedTuple):
@@ -102,23 +99,3 @@ def best_tip(sim: PowRun, records: Iterable[BlockRecord]) -> BlockRecord:
         return best[0]
     tips = [node.tree.tip.id for node in cluster.running_miners(sim)]
     return max(best, key=lambda record: tips.count(record.id))
-
-
-def name_miners(sim: PowRun, agents: Sequence[int]) -> str:
-    """Name `agents`, which are in ascending order: `miner-3`, `miners 1,2,4–8`, or `12 miners` if that is too long."""
-    if len(agents) == 1:
-        return sim.names[agents[0]]
-    spans = []
-    for _, run in groupby(enumerate(agents), lambda pair: pair[1] - pair[0]):
-        numbers = [sim.names[agent].rpartition("-")[2] for _, agent in run]
-        spans += [f"{numbers[0]}–{numbers[-1]}"] if len(numbers) > 2 else numbers
-    listed = ",".join(spans)
-    return f"miners {listed}" if len(listed) <= MAX_LIST_CELLS else plural(len(agents), "miner")
-
-
-def name_running(sim: PowRun) -> str:
-    """Name the running miners as the subject of a sentence, as in `All 8 miners`."""
-    count = len(cluster.running_miners(sim))
-    if count < len(sim.present()):
-        return "All running miners"
-    return "Both miners" if count == 2 else f"All {count:,} miners"

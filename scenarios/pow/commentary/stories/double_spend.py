@@ -7,11 +7,12 @@ from typing import Any
 
 from engine.base.plural import plural
 from engine.base.viewdata.main_view.followed_fork import BranchState, FollowedBranch, FollowedFork, MarkedPayment
-from engine.declarations.stories import Stage, StoryStop, stage
+from engine.declarations.stories import Effect, Stage, Story, StoryStop, stage, violation_stop
+from engine.runtime.stories.change import Change
 from engine.runtime.trace.trace import Noted
 from scenarios.pow.checks.faults import PRICE, DoubleSpender
 from scenarios.pow.checks.formulas import double_spend_probability
-from scenarios.pow.commentary.stories.base import MiningStory, unless_violated
+from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.branches import Branches, best_tip, branches_to, descendants, mined_records
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import BlockRecord
@@ -19,6 +20,7 @@ from scenarios.pow.protocol.confirmations import DEFINITION, count_confirmations
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
+from scenarios.pow.queries.sides import sides
 
 AMOUNT = f"${PRICE}"
 
@@ -41,6 +43,8 @@ class DoubleSpend(MiningStory):
         self.attacker_name, self.merchant_name = attacker.name, sim.names[attack.merchant]
         self.share = cluster.hash_power_shares(sim).get(attacker.id, 0.0)
         """The attacker's share of the hash power, as of the end of its attempt."""
+        self.share_range = self.share, self.share
+        """Its lowest and its highest share during the attempt."""
         self.payment = ""
         """The id of the payment to the merchant, once the attacker has sent it."""
         self.refund: BlockRecord | None = None
@@ -52,9 +56,16 @@ class DoubleSpend(MiningStory):
         self.lost_blocks = 0
         """The number of blocks in the branch that lost."""
 
-    def can_continue(self, sim: PowRun) -> bool:
-        """Return whether the attacker and its victim both run."""
-        return self.attacker != self.merchant and all(map(sim.lifecycle.is_up, (self.attacker, self.merchant)))
+    @classmethod
+    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+        """Return the story of a new attacker or the unfinished one, if it and its victim run on the only side."""
+        story = change.previous if change.effect is not Effect.LIES else None
+        for node in [cluster.miner(sim, agent) for agent in change.agents if change.effect is Effect.LIES]:
+            if isinstance(node.strategy, DoubleSpender):
+                story = cls(sim, node, node.strategy)
+        if not isinstance(story, DoubleSpend) or story.is_over or story.attacker == story.merchant:
+            return None
+        return story if len(sides(sim)) == 1 and {story.attacker, story.merchant} <= set(sides(sim)[0]) else None
 
     def open(self, sim: PowRun) -> StoryStop:
         self.follow(sim)
@@ -77,6 +88,7 @@ class DoubleSpend(MiningStory):
             return
         attacker = cluster.miner(sim, self.attacker)
         self.share = cluster.hash_power_shares(sim).get(self.attacker, 0.0)
+        self.share_range = min(self.share, *self.share_range), max(self.share, *self.share_range)
         if not self.payment and (began := self.first(notes.DoubleSpend, lambda one: one.agent == self.attacker)):
             self.payment = began.data.transfer
             self.merchant, self.confirmations = began.data.merchant, began.data.confirmations
@@ -175,11 +187,13 @@ class DoubleSpend(MiningStory):
             has_waited = self.first(notes.DoubleSpendWins, lambda note: note.agent == self.attacker)
             reason = f"saw {plural(self.confirmations, 'confirmation')}" if has_waited else "was made honest"
             more = sim.params.fork_choice.words.more
-            return StoryStop(
-                f"{attacker} {reason} while its private branch had {more}, so it published that{score}{since}.",
-                f"{attacker} published its private branch{score}.",
-                tone="warn",
-            )
+            text = f"{attacker} {reason} while its private branch had {more}, so it published that{score}{since}."
+            if branches and not sim.params.fork_choice.outweighs(private.tip, public.tip):
+                text = (
+                    f"{attacker} {reason} and published its private branch{score}{since}. It lacked the newest "
+                    "public blocks, and believed that it was ahead."
+                )
+            return StoryStop(text, f"{attacker} published its private branch{score}.", tone="warn")
         gave_up = self._about_payment(notes.DoubleSpendEnds)
         reason = "Its chance to catch up was below one in a million." if gave_up else "It was made honest."
         return StoryStop(
@@ -222,7 +236,11 @@ class DoubleSpend(MiningStory):
         else:
             outcome = "failed"
             cost = f"{self.attacker_name} wasted {plural(self.lost_blocks, 'block')}."
-        if round(self.share, 9) >= 1 / 2:
+        lowest, highest = [f"{one:.0%}" for one in self.share_range]
+        if lowest != highest:
+            rule = f"The attacker had between {lowest} and {highest} of the hash power, so its chance varied."
+            brief = f"it had {lowest} to {highest} of the hash power"
+        elif round(self.share, 9) >= 1 / 2:
             rule = f"With {share} of the hash power, an attacker that keeps mining outruns any number of confirmations."
             brief = f"no payment is safe from {share} of the hash power"
         else:
@@ -233,7 +251,7 @@ class DoubleSpend(MiningStory):
             )
             brief = f"{share} of the hash power had a chance of {chance}"
         stop = StoryStop(f"The double spend {outcome}. {rule} {cost}", f"The attack {outcome}: {brief}.")
-        return unless_violated(sim, stop._replace(tone="bad" if self.is_reverted else "good"))
+        return violation_stop(sim) or stop._replace(tone="bad" if self.is_reverted else "good")
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         branches = self._branches(sim)

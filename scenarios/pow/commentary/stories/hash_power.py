@@ -1,21 +1,148 @@
-"""The story of a change to one miner's share of the hash power."""
+"""The stories of the hash power: a miner gets another share of it, stops, or returns."""
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
-from engine.declarations.stories import StoryStop, stage
-from scenarios.pow.commentary.stories.base import MiningStory, unless_violated
+import math
+from itertools import takewhile
+
+from engine.base.duration import SECOND, format_span
+from engine.base.plural import plural
+from engine.declarations.stories import (
+    Story,
+    StoryStop,
+    fitting_brief,
+    fitting_text,
+    screen_time,
+    stage,
+    violation_stop,
+)
+from engine.runtime.stories.change import Change
+from scenarios.pow.commentary.stories.base import MiningStory
+from scenarios.pow.commentary.stories.branches import best_tip
 from scenarios.pow.protocol import notes
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
+from scenarios.pow.queries.sides import sides
 
 COUNTED_BLOCKS = 10
+PAUSE_S = 4  # on the screen, between the stops of lost hash power, however soon blocks come
+MAX_AWAITED_PERIOD = 32  # blocks between two changes of the difficulty, up to which it waits for the next one
+
+
+def describe_rate(sim: PowRun) -> str:
+    """Say how often the running miners, which must have hash power, find a block in the long run."""
+    mean, usual = format_span(cluster.mean_find_time(sim) or 0), format_span(round(sim.params.interval * SECOND))
+    rate = f"a block takes {mean} on average" + f" instead of {usual}" * (mean != usual)
+    return f"With {round(100 * cluster.total_hash_power(sim), 1):g}% of the initial hash power, {rate}."
+
+
+class LostHashPower(MiningStory):
+    """The others mine on without the miners that have stopped. Blocks are rarer until the difficulty falls."""
+
+    hears = (notes.Mined, notes.Retarget)
+
+    @classmethod
+    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+        has_stopped = any(change.separates(agent, agent) and cluster.miner(sim, agent).power for agent in change.agents)
+        return cls(sim) if has_stopped and cluster.hash_power_shares(sim) else None
+
+    def open(self, sim: PowRun) -> StoryStop:
+        stopped = [cluster.miner(sim, agent) for agent in self.change.agents]
+        shares = cluster.shares_among([*stopped, *cluster.running_miners(sim)])
+        share = math.fsum([shares[node.id] for node in stopped])
+        lost = f"{self.change.cause}: {100 * share:.3g}% of the hash power stops."
+        rule = "Mining needs no leader and no quorum, so nobody waits, but blocks become rarer."
+        return StoryStop(f"{lost} {rule}", fitting_brief(lost, self.change.brief))
+
+    @stage("Watch the other miners", "No miner found a block")
+    def mines_on(self, sim: PowRun) -> StoryStop | None:
+        if not self.notes(notes.Mined) or sim.now - self.start < screen_time(sim, PAUSE_S):
+            return None
+        mined, self.told_at = self.notes(notes.Mined)[-1], sim.now
+        brief = f"Mining continues: {sim.names[mined.agent]} found block #{mined.data.height}."
+        return StoryStop(f"{brief} {describe_rate(sim)} The wait for any one block is luck.", brief)
+
+    @stage("Check the difficulty", "The difficulty did not change")
+    def concludes(self, sim: PowRun) -> StoryStop | None:
+        mined, period = self.notes(notes.Mined), sim.params.retarget
+        if sim.now - self.told_at < screen_time(sim, PAUSE_S):
+            return None
+        if retargets := self.notes(notes.Retarget):
+            return violation_stop(sim) or _describe_retarget(sim, retargets[-1].data)
+        if 0 < period <= MAX_AWAITED_PERIOD and len(mined) < 2 * MAX_AWAITED_PERIOD:
+            return None
+        takes = f"a block takes {format_span(cluster.mean_find_time(sim) or 0)} on average"
+        rule = f"The difficulty adjusts only every {plural(period, 'block')}, so {takes} until then."
+        if not period:
+            fixed = "Bitcoin would lower the difficulty, but here it is fixed (retarget=0)"
+            rule = f"{fixed}, so {takes} until the hash power returns."
+        brief = f"The difficulty is unchanged, so {takes}."
+        return violation_stop(sim) or StoryStop(f"Mining never stopped. {rule}", brief, tone="good")
+
+
+def _describe_retarget(sim: PowRun, retarget: notes.Retarget) -> StoryStop:
+    before, after = retarget.before, retarget.after
+    mean = sim.params.interval * SECOND * after / 2**sim.params.bits / cluster.total_hash_power(sim)
+    brief = f"After block #{retarget.height}, the difficulty {'rises' if after > before else 'falls'}"
+    return StoryStop(
+        f"{brief} from {before:,} to {after:,} hashes per block, so a block takes {format_span(round(mean))} on "
+        "average. It follows the recent block times, luck included.",
+        f"{brief} to {after:,} hashes per block.",
+    )
+
+
+class CatchUp(MiningStory):
+    """A miner that runs again fetches the blocks that it has missed. Of several, the story follows the last one."""
+
+    def __init__(self, sim: PowRun, agent: int, side: tuple[int, ...]) -> None:
+        super().__init__(sim)
+        self.agent, self.name = agent, sim.names[agent]
+        self.target = best_tip(sim, [cluster.miner(sim, peer).visible_tip() for peer in side])
+        self.height = cluster.miner(sim, agent).tree.tip.height
+
+    @classmethod
+    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+        back = [
+            node
+            for node in cluster.running_miners(sim)
+            if node.id in change.agents and change.reconnects(node.id, node.id)
+        ]
+        if not back or not cluster.hash_power_shares(sim):
+            return None
+        last = min(back, key=lambda node: node.tree.tip.height)
+        side = next(side for side in sides(sim) if last.id in side)
+        story = cls(sim, last.id, side)
+        return story if story.target.height > story.height else None
+
+    def open(self, sim: PowRun) -> StoryStop:
+        cause, who = self.change.cause, "It" if self.change.agents == (self.agent,) else self.name
+        lag = f"{who} is {plural(self.target.height - self.height, 'block')} behind"
+        rule = f"{lag}, at #{self.height}. It lost no state, and fetches the blocks that its peers announce."
+        if self.change.has_restarted(sim, self.agent):
+            kept = f"It kept its chain up to #{self.height} on disk, but lost its mempool"
+            rule = f"{lag}. {kept}. It asks a peer for the newer blocks."
+        return StoryStop(fitting_text(f"{cause}. {rule}", rule), fitting_brief(f"{cause}. {lag}.", f"{lag}."))
+
+    @stage("Wait for {name} to catch up", "{name} did not catch up")
+    def catches_up(self, sim: PowRun) -> StoryStop | None:
+        tip = cluster.miner(sim, self.agent).visible_tip()
+        if sim.params.fork_choice.outweighs(self.target, tip):
+            return None
+        brief = f"{self.name} caught up to block #{tip.height} in {format_span(sim.now - self.start)}"
+        text = f"{brief}, and checked each block itself. {describe_rate(sim)}"
+        return violation_stop(sim) or StoryStop(text, f"{brief}.", tone="good")
 
 
 class HashPower(MiningStory):
     """A miner's share of the hash power is its chance of finding each block."""
 
     hears = (notes.Hashpower, notes.Mined)
+
+    @classmethod
+    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+        latest = takewhile(lambda note: note.index >= change.event, reversed(sim.trace.notes))
+        is_set = any(isinstance(note.data, notes.Hashpower) for note in latest)
+        return cls(sim) if is_set and cluster.hash_power_shares(sim) else None
 
     def open(self, sim: PowRun) -> StoryStop:
         change = self.notes(notes.Hashpower)[-1]
@@ -43,4 +170,4 @@ class HashPower(MiningStory):
             rule = "With less than half of the hash power, it would need luck to revert a block."
             brief = "It needs luck to outrun the others."
         span = format_span(mined[-1].time - self.start)
-        return unless_violated(sim, StoryStop(f"{found} in {span}. {rule}", f"{found}. {brief}"))
+        return violation_stop(sim) or StoryStop(f"{found} in {span}. {rule}", f"{found}. {brief}")

@@ -3,60 +3,39 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Sequence
+from itertools import combinations, product
 
-from engine.base.duration import format_span
+from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view.followed_fork import FollowedBranch, FollowedFork, MarkedPayment
-from engine.declarations.stories import Stage, Story, StoryStop, stage
+from engine.declarations.stories import Story, StoryStop, fitting_text, stage, violation_stop
 from engine.protocols.ledger import Transfer, account_of
-from engine.runtime.topology.connectivity import Cut, reachability
+from engine.runtime.stories.change import Change
 from engine.views.memoize import memoize
-from scenarios.pow.commentary.stories.base import MiningStory, unless_violated
-from scenarios.pow.commentary.stories.branches import (
-    Branch,
-    Branches,
-    best_tip,
-    branches_to,
-    descendants,
-    name_miners,
-    name_running,
-)
+from scenarios.pow.commentary.miner_names import name_miners, name_running
+from scenarios.pow.commentary.stories.base import MiningStory
+from scenarios.pow.commentary.stories.branches import Branch, Branches, best_tip, branches_to, descendants
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import competing_trees, found_at
 from scenarios.pow.queries.run import PowRun
+from scenarios.pow.queries.sides import Sides, is_open_one_way, sides, sides_without
 
+PAYMENT_INTERVALS = 24  # block intervals for which a partition waits for a payment, per miner of its smaller side
 MIN_CONFIRMATIONS = 2  # that each side's payment has at the last stop of a partition
-
-Sides = tuple[tuple[int, ...], ...]
-"""The ids of the miners on each of two sides."""
-
-
-def sides_of(sim: PowRun, cuts: Sequence[Cut]) -> Sides | None:
-    """Return the sides of `cuts`, or None unless there are two, both have a running miner, and nothing crosses."""
-    reach = reachability(sim.present(), sim.topology, cuts)
-    sides = tuple(sorted([tuple(sorted(group)) for group in reach.groups]))
-    if len(sides) != 2 or not all(any(map(sim.lifecycle.is_up, side)) for side in sides):
-        return None
-    first, second = sides[0][0], sides[1][0]
-    return None if reach.reaches(first, second) or reach.reaches(second, first) else sides
 
 
 class _TwoSides(MiningStory):
     """Follows the branch of each side, and one payment in it that the other side has not seen."""
 
-    def __init__(self, sim: PowRun, sides: Sides) -> None:
+    def __init__(self, sim: PowRun, two: Sides) -> None:
         super().__init__(sim)
-        self.sides = sides
-        self.names = [name_miners(sim, side) for side in sides]
+        self.sides = tuple(sorted(two))
+        self.names = [name_miners(sim, side) for side in self.sides]
         self.payments: list[Transfer | None] = [None, None]
 
     def _branches_of_sides(self, sim: PowRun) -> Branches | None:
-        tips = [
-            best_tip(sim, [cluster.miner(sim, agent).tree.tip for agent in side if sim.lifecycle.is_up(agent)])
-            for side in self.sides
-        ]
+        tips = [best_tip(sim, [cluster.miner(sim, agent).visible_tip() for agent in side]) for side in self.sides]
         return branches_to(sim, *tips)
 
     def _choose_payments(self, sim: PowRun, branches: Branches) -> None:
@@ -72,27 +51,34 @@ class _TwoSides(MiningStory):
 class Partition(_TwoSides):
     """Each side mines its own branch, and confirms payments that the other side does not have."""
 
-    def __init__(self, sim: PowRun, sides: Sides) -> None:
-        super().__init__(sim, sides)
-        self.has_payments = bool(sim.params.transactions)
+    def __init__(self, sim: PowRun, two: Sides) -> None:
+        super().__init__(sim, two)
+        if not sim.params.transactions:
+            self.omit("confirms")
         self.needed: int = min(MIN_CONFIRMATIONS, sim.params.confirmations)
         self.has_confirmed = False
         self.tips: list[bytes] = []
         self.branches: Branches | None = None
         """The branches that end in the `tips` of the running miners, as of the latest test of a stage."""
 
-    def open(self, sim: PowRun) -> StoryStop:
-        first, second = self.names
-        shares = cluster.hash_power_shares(sim)
-        share = math.fsum([shares.get(agent, 0.0) for agent in self.sides[0]])
-        return StoryStop(
-            f"No block can cross between {first} ({share:.0%} of the hash power) and {second} ({1 - share:.0%}). "
-            "Mining needs no quorum, so neither side waits.",
-            "No block can cross. Mining needs no quorum, so neither side waits.",
-        )
+    @classmethod
+    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+        """Return the story of the largest two sides that the change concerns, if both have an honest miner."""
+        honest = {node.id for node in cluster.running_miners(sim) if node.power} - set(cluster.attackers(sim))
+        for two in combinations([side for side in sides(sim) if honest.intersection(side)], 2):
+            if any(change.separates(*pair) or change.reconnects(*pair) for pair in product(*two)):
+                return None if sim.params.relay == "direct" and is_open_one_way(sim, two) else cls(sim, two)
+        return None
 
-    def stages(self) -> Sequence[Stage]:
-        return (Partition.forks, Partition.confirms) if self.has_payments else (Partition.forks,)
+    def open(self, sim: PowRun) -> StoryStop:
+        (first, second), count = self.names, len(sides(sim))
+        shares = [math.fsum([cluster.hash_power_shares(sim)[agent] for agent in side]) for side in self.sides]
+        between = f"{first} ({shares[0]:.0%} of the hash power) and {second} ({shares[1]:.0%})"
+        split = f"No block can cross between {f'the {count} sides, such as ' * (count > 2)}{between}"
+        reason = ": a download needs both directions" * is_open_one_way(sim, self.sides)
+        rule = f"Mining needs no quorum, so {'no' if count > 2 else 'neither'} side waits."
+        text = fitting_text(f"{split}{reason}. {rule}", f"{split}. {rule}")
+        return StoryStop(text, f"No block can cross. {rule}", names_harm=True)
 
     def follow(self, sim: PowRun) -> None:
         tips = [node.tree.tip.id for node in cluster.running_miners(sim)]
@@ -111,18 +97,22 @@ class Partition(_TwoSides):
             f"The chain forks after block #{height}. Each miner extends the branch with the {most} that it knows, "
             "and knows only that of its own side.",
             f"The chain forks after #{height}: each side extends the only branch it knows.",
+            names_harm=True,
         )
 
-    @stage("Wait for two payments", "The two sides did not both confirm a payment")
+    @stage("Compare the ledgers", "The two sides did not both confirm a payment")
     def confirms(self, sim: PowRun) -> StoryStop | None:
         stop = self._describe_payments(self.branches, self.needed)
         self.has_confirmed = stop is not None
-        return stop
+        patience = PAYMENT_INTERVALS * min(map(len, self.sides)) * sim.params.interval * SECOND
+        if stop or all(self.payments) or sim.now - self.start < patience:
+            return stop
+        brief = "Each side has its own ledger, but only one can survive a heal."
+        rule = f"A branch grows with the hash power of its side, and the {sim.params.fork_choice.words.most} wins."
+        return StoryStop(f"{brief} {rule}", brief, tone="warn", names_harm=True)
 
     def restate(self, sim: PowRun) -> StoryStop | None:
-        if self.stops == 1:  # a crash changes the shares
-            return self.open(sim)
-        if not self.is_over:
+        if self.stops > 1 and not self.is_over:
             return self._describe_wait(self._branches_of_sides(sim))
         return self._describe_payments(self._branches_of_sides(sim), 1) if self.has_confirmed else None
 
@@ -142,6 +132,7 @@ class Partition(_TwoSides):
             f"Waiting for {late[0] if len(late) == 1 else 'each side'} to give a payment "
             f"{plural(self.needed, 'confirmation')}.",
             f"The chain forks: {lengths}. Waiting for a payment in each.",
+            names_harm=True,
         )
 
     def _describe_payments(self, branches: Branches | None, needed: int) -> StoryStop | None:
@@ -152,12 +143,15 @@ class Partition(_TwoSides):
         counts = branches[0].confirmations(first.id), branches[1].confirmations(second.id)
         if min(counts) < needed:
             return None
+        payments = (
+            f"Each side confirms a payment that the other lacks. The ${first.amount} payment has "
+            f"{plural(counts[0], 'confirmation')}, and the ${second.amount} payment has {counts[1]}."
+        )
         return StoryStop(
-            f"Each side confirms a payment that the other lacks: ${first.amount} has "
-            f"{plural(counts[0], 'confirmation')}, and ${second.amount} has {counts[1]}. "
-            "The ledgers disagree, and only one branch can survive a heal.",
+            f"{payments} Only one of the two ledgers can survive a heal.",
             "Each side confirms its own payment, but only one branch can survive.",
             tone="warn",
+            names_harm=True,
         )
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:
@@ -174,8 +168,8 @@ class Partition(_TwoSides):
 class Heal(_TwoSides):
     """The side that loses the fork choice reverts its branch, and the payment in that branch is mined again."""
 
-    def __init__(self, sim: PowRun, sides: Sides, previous: Story | None) -> None:
-        super().__init__(sim, sides)
+    def __init__(self, sim: PowRun, two: Sides, previous: Story | None) -> None:
+        super().__init__(sim, two)
         branches = self._branches_of_sides(sim)
         self.at_heal = branches if branches and all(branch.blocks for branch in branches) else None
         """The branches at the heal; None if the chain had not forked."""
@@ -185,15 +179,28 @@ class Heal(_TwoSides):
         self.agreed_at: int | None = None
         """The time (µs) at which the miners first followed one chain again."""
         if self.at_heal:
-            if isinstance(previous, Partition) and previous.sides == sides:
+            if isinstance(previous, Partition) and previous.sides == self.sides:
                 pairs = zip(self.at_heal, previous.payments, strict=True)
                 self.payments = [one if one and branch.block_with(one.id) else None for branch, one in pairs]
             self._choose_payments(sim, self.at_heal)
-        self.has_payment = any(self.payments)
+        if not any(self.payments):
+            self.omit("follows_payment")
+
+    @classmethod
+    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+        """Return the story if the change has joined the only two sides, or has not disturbed the story of that."""
+        if not change.is_repair or len(sides(sim)) != 1:
+            return None
+        if isinstance(change.previous, Heal) and not change.previous.is_over:
+            return change.previous
+        before = sides_without(sim, change.reconnects)
+        story = cls(sim, before, change.previous) if len(before) == 2 else None
+        return (
+            story if story and story.at_heal and not any(change.reconnects(one, one) for one in change.agents) else None
+        )
 
     def open(self, sim: PowRun) -> StoryStop:
-        if self.at_heal is None:
-            return StoryStop("The network is healed before the chain has forked.")
+        assert self.at_heal
         first, second = self._branches(sim) or self.at_heal
         lengths = f"{first.length} against {len(second.blocks)}"
         rule = sim.params.fork_choice
@@ -207,11 +214,6 @@ class Heal(_TwoSides):
     def restate(self, sim: PowRun) -> StoryStop | None:
         return self.open(sim) if self.stops == 1 else None
 
-    def stages(self) -> Sequence[Stage]:
-        if self.at_heal is None:
-            return (Heal.catches_up,)
-        return Heal.reverts, *[Heal.follows_payment] * self.has_payment, Heal.concludes
-
     def follow(self, sim: PowRun) -> None:
         if self.agreed_at is None and len(competing_trees(sim)) == 1:
             self.agreed_at = sim.now
@@ -220,15 +222,12 @@ class Heal(_TwoSides):
         """Return the branches of the heal, with the blocks that were added to each since."""
         if self.at_heal is None:
             return None
-        tips = [best_tip(sim, descendants(sim, branch.blocks[0]).values()) for branch in self.at_heal]
+        nodes, tips = cluster.running_miners(sim), []
+        for branch in self.at_heal:
+            blocks = descendants(sim, branch.blocks[0]).values()
+            public = [one for one in blocks if any(one.id in n.tree.records and one.id not in n.hidden for n in nodes)]
+            tips.append(best_tip(sim, public or blocks))
         return branches_to(sim, *tips)
-
-    @stage("Wait for the miners", "The miners did not reach the same tip")
-    def catches_up(self, sim: PowRun) -> StoryStop | None:
-        if len({node.tree.tip.id for node in cluster.running_miners(sim)}) > 1:
-            return None
-        text = f"{name_running(sim)} have the same tip, {format_span(sim.now - self.start)} after the heal."
-        return unless_violated(sim, StoryStop(text, tone="good"))
 
     @stage("Wait for the reorg", "Neither side left its branch")
     def reverts(self, sim: PowRun) -> StoryStop | None:
@@ -277,9 +276,9 @@ class Heal(_TwoSides):
             return None
         mined = f"{sim.names[block.body.miner]} has mined"
         return StoryStop(
-            f"A reverted payment is still valid, and returns to the mempools. {mined} the ${payment.amount} again, in "
-            f"block #{block.height}, where its confirmations start from 1.",
-            f"The ${payment.amount} is still valid, so {mined} it again, in #{block.height}.",
+            f"A reverted payment is still valid, and returns to the mempools. {mined} the ${payment.amount} payment "
+            f"again, in block #{block.height}, where its confirmations start from 1.",
+            f"{mined} the reverted ${payment.amount} payment again, in #{block.height}.",
         )
 
     @stage("Check the guarantee", "The miners did not agree on one chain")
@@ -293,7 +292,7 @@ class Heal(_TwoSides):
             f"One chain again, but no block is final: {self.reverted.length} reverted.",
             tone="good",
         )
-        return unless_violated(sim, stop)
+        return violation_stop(sim) or stop
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         branches = self._branches(sim)

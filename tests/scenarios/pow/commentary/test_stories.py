@@ -21,6 +21,9 @@ COMMANDS = (
     "heal",
     "crash miner-3",
     "restart *",
+    "loss 30%",
+    "byzantine miner-2 selfish",
+    "byzantine miner-4 invalid-blocks",
     "latency 10s",
     "hashpower miner-8 0.7",
     "double-spend miner-8 miner-1 2",
@@ -57,8 +60,10 @@ def check_partition(sim, story, number, text):
         (height,) = numbers_in(r"after block #(\d+)", text)
         assert leaders[0].id_at(height) == leaders[1].id_at(height)
         assert len({tree.id_at(height + 1) for tree in leaders} - {None}) == 2
+    elif number == 3 and "own ledger" in text:
+        assert None in story.payments
     elif number == 3:
-        counts = numbers_in(r"has (\d+) confirmations, and \$\d+ has (\d+)", text)
+        counts = numbers_in(r"payment has (\d+) confirmations, and the \$\d+ payment has (\d+)", text)
         for payment, count, own, other in zip(story.payments, counts, sides, sides[::-1], strict=True):
             assert count in [confirmations_on(node, payment.id) for node in own]
             assert not any(confirmations_on(node, payment.id) for node in other)
@@ -101,15 +106,15 @@ def check_double_spend(sim, story, number, text):
 
 
 def check_slow_network(sim, story, number, text):
-    if number == 3:
-        wasted, count = numbers_in(r"(\d+) of (\d+) new blocks came at a height", text)
+    if story.is_over:
+        wasted, count = numbers_in(r"(\d+) of (\d+) new blocks are wasted", text)
         growth = count - wasted
         blocks = cluster.found_blocks(sim)
         before = [block.height for block in blocks if block.time <= story.start]
         assert (count, growth) == (len(blocks) - len(before), max(one.height for one in blocks) - max(before))
 
 
-def check_restored_network(sim, story, number, text):
+def check_agreement(sim, story, number, text):
     assert number == 1 or len({node.tree.tip.id for node in sim.agents}) == 1
 
 
@@ -125,7 +130,7 @@ CHECKS = {
     "Heal": check_heal,
     "DoubleSpend": check_double_spend,
     "SlowNetwork": check_slow_network,
-    "RestoredNetwork": check_restored_network,
+    "Agreement": check_agreement,
     "HashPower": check_hash_power,
 }
 
@@ -196,18 +201,19 @@ def test_an_immediate_repair_has_an_ending(script, last):
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
-    "script",
+    ("script", "name"),
     [
-        f"{MINORITY_ATTACK}; at 21s crash miner-1",
-        f"{MINORITY_ATTACK}; at 21s partition miner-[1-4] | *",
-        "at 20s partition miner-1 | *; at 21s crash miner-1",
-        "at 20s partition miner-[1-4] | *; at 21s byzantine miner-2 selfish",
+        (f"{MINORITY_ATTACK}; at 21s crash miner-1", "LostHashPower"),
+        (f"{MINORITY_ATTACK}; at 21s partition miner-[1-4] | *", "Partition"),
+        (f"{MINORITY_ATTACK}; at 21s crash miner-2", "DoubleSpend"),
+        ("at 20s partition miner-1 | *; at 21s crash miner-1", "LostHashPower"),
+        ("at 20s partition miner-[1-4] | *; at 21s byzantine miner-2 selfish", "SelfishMining"),
     ],
 )
-def test_a_fault_that_makes_a_story_false_ends_it(script):
+def test_a_second_fault_replaces_a_story_unless_an_attack_can_continue(script, name):
     driver = start_demo("pow", 1, script)
-    assert len(list(play_through(driver, 22))) == 1
-    assert driver.sim.fault_log.stories.current is None
+    list(play_through(driver, 22))
+    assert type(driver.sim.fault_log.stories.current).__name__ == name
 
 
 @pytest.mark.integration
