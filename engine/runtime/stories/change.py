@@ -67,7 +67,10 @@ class Change(NamedTuple):
     @property
     def noun(self) -> str:
         """A word such as `crash`, `partition` or `repair`, as in "4 s after the crash"."""
-        return self.started[-1].noun if self.started else "repair"
+        if not self.started:
+            return "repair"
+        is_dead_link = self.started[-1].kind is FaultKind.LOSS and self.effect is Effect.SILENCE
+        return "link failure" if is_dead_link else self.started[-1].noun
 
     def concerns(self, agent: int, other: int) -> bool:
         """Return whether it is a fault that can affect the messages between two agents, or `reconnects` them."""
