@@ -178,10 +178,24 @@ class Walkthrough:
 
             return _Skip(title, lambda _: self._driver.sim.now if has_arrived() else stories.next_time + 1, has_arrived)
         if turn and turn.trial and self.is_waiting and not stories.has_conclusion:
-            return _Skip(SKIP_TO_EFFECT, partial(self._find_verdict, turn.trial), lambda: not self.is_waiting)
+            skip = _Skip(SKIP_TO_EFFECT, partial(self._find_verdict, turn.trial), lambda: not self.is_waiting)
+            return self._ending_at_stop(skip)
         if (ending := self.ending) and not ending.is_reached:
-            return _Skip(SKIP_TO_NORMAL, self._run_until(self._has_ended, needs_control=True), self._has_ended)
+            skip = _Skip(SKIP_TO_NORMAL, self._run_until(self._has_ended, needs_control=True), self._has_ended)
+            return self._ending_at_stop(skip)
         return None
+
+    def _ending_at_stop(self, skip: _Skip) -> _Skip:
+        """Return `skip`, but ending early if a cue begins a story on the way."""
+        stories, count = self._stories, self._stories.count
+
+        def find_moment(seconds: float) -> int | None:
+            if stories.count != count:
+                return self._driver.sim.now
+            moment = skip.find_moment(seconds)
+            return None if moment is None else min(moment, stories.next_time + 1)
+
+        return _Skip(skip.title, find_moment, lambda: stories.count != count or skip.has_arrived())
 
     def _next_fault(self) -> FaultToTry | None:
         """Return the first fault that has been neither started nor skipped, and whose story the run has not had.
