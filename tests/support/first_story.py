@@ -3,6 +3,7 @@
 import pytest
 
 from app.ui.guides.walkthrough import Walkthrough
+from engine.runtime.stories.opening import Opening
 from engine.views.framing import Framer
 from tests.support.told_stories import play_through, press_through, start_demo
 from widgets.kit.viewport import Viewport
@@ -20,8 +21,20 @@ def first_story(name, seed):
 
 
 def told_by(name, script, seconds, **params):
-    """Return the sentences that `script` leads to within these virtual `seconds`."""
-    return [arrival.told.stop.text for arrival in play_through(start_demo(name, 1, script, **params), seconds)]
+    """Return the sentences of the responses that `script` leads to within these virtual `seconds`."""
+    arrivals = play_through(start_demo(name, 1, script, **params), seconds)
+    return [arrival.told.stop.text for arrival in arrivals if not isinstance(arrival.story, Opening)]
+
+
+def whole_story(name, script, seconds, **params):
+    """Return the run at the end of the first response to `script` that concludes, and that story's text."""
+    driver, texts = start_demo(name, 1, script, **params), {}
+    for told, story, _ in play_through(driver, seconds):
+        assert not told.is_missed, told
+        texts.setdefault(story, []).append(told.stop.text)
+        if told.is_last and not isinstance(story, Opening):
+            return driver.sim, " ".join(texts[story])
+    raise AssertionError(f"no response has concluded: {list(texts.values())}")
 
 
 def drawn(sim):
