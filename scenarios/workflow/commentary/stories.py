@@ -1,30 +1,27 @@
-"""The story of a step whose worker crashes: only that step runs again, and it has its effect once."""
+"""The story of a step that is taken from its worker: only that step runs again, and it has its effect once."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
+from engine.declarations.decorators import one_of
+from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.stories.change import Change
-from scenarios.common.sole_fault import sole_crash
+from engine.runtime.stories.harm import has_obstacle
+from engine.runtime.trace.trace import Noted
+from scenarios.common.last_sent import last_sent
+from scenarios.common.silence import describe_absence, is_silent
+from scenarios.workflow.commentary.headlines import is_cut_off_from_service
 from scenarios.workflow.protocol import notes
 from scenarios.workflow.protocol.asl.execution import Execution, TaskRequest
-from scenarios.workflow.protocol.orchestrator import MISSED_HEARTBEATS
+from scenarios.workflow.protocol.messages import ORCHESTRATOR, Assign
+from scenarios.workflow.protocol.orchestrator import MISSED_HEARTBEATS, RESTARTED
 from scenarios.workflow.protocol.worker import Worker
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.run import WorkflowRun
 
 MAX_NAME_LENGTH = 18  # of a state in a user's definition
 MAX_NAMED_STEPS = 2
-
-
-def choose(sim: WorkflowRun, trigger: Change) -> Story | None:
-    """Return the story of a worker's crash, if no other fault is active and its step has just had its effect."""
-    worker = sole_crash(sim, trigger)
-    task = _unreported_task(sim, worker) if isinstance(worker, Worker) else None
-    if worker is None or task is None or not sim.alive(Worker):
-        return None
-    return LostStep(sim, worker.id, task)
 
 
 def runs_later_step(sim: WorkflowRun, agent: int) -> bool:
@@ -54,9 +51,10 @@ def _finished_steps(execution: Execution) -> list[str]:
 
 
 class LostStep(Story):
-    """Follows the step that a worker was running when it crashed."""
+    """Follows a step that the orchestrator takes back from a silent or restarted worker."""
 
-    hears = (notes.WorkerLost, notes.Deduplicated, notes.TaskCompleted)
+    cues = (notes.WorkerLost,)
+    hears = (notes.WorkerLost, notes.Deduplicated, notes.EffectApplied, notes.TaskCompleted)
 
     def __init__(self, sim: WorkflowRun, worker: int, task: TaskRequest) -> None:
         super().__init__(sim)
@@ -67,6 +65,22 @@ class LostStep(Story):
         self.past_visits = set(range(len(execution.states))) - {thread.visit for thread in execution.threads.values()}
         names = [abbreviate(name, MAX_NAME_LENGTH) for name in _finished_steps(execution)]
         self.finished = " and ".join(names) if len(names) <= MAX_NAMED_STEPS else f"the {len(names):,} earlier steps"
+        self.has_run_twice = False
+
+    @classmethod
+    def at_change(cls, sim: WorkflowRun, change: Change) -> Story | None:
+        for worker in orchestrator_of(sim).leases:
+            is_lost = change.separates(worker, ORCHESTRATOR) and is_silent(sim, worker, ORCHESTRATOR)
+            if is_lost and (task := _unreported_task(sim, one_of(Worker, sim, worker))) and not has_obstacle(sim):
+                return cls(sim, worker, task)
+        return None
+
+    @classmethod
+    def at_cue(cls, sim: WorkflowRun, change: Change, cue: Noted[notes.WorkerLost]) -> Story | None:
+        """Find the task in the worker's latest assignment, because a Map has several of one state."""
+        assigned = last_sent(sim, Assign, cue.data.worker, before=cue.time)
+        task = assigned and orchestrator_of(sim).open_task(assigned.task.token)
+        return cls(sim, cue.data.worker, task) if task and task.state == cue.data.state else None
 
     def follow(self, sim: WorkflowRun) -> None:
         """Forget the notes about other executions, which would soon reach the limit in a large run."""
@@ -74,20 +88,24 @@ class LostStep(Story):
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.data.execution == self.execution]
 
     def open(self, sim: WorkflowRun) -> StoryStop:
-        crash = f"{self.worker_name} crashed during {self.step}."
-        text = f"{crash} The service has applied that step's effect, but its result is lost."
+        fault = f"{describe_absence(sim, [self.worker], ORCHESTRATOR)} during {self.step}."
+        fate = "has not arrived" if sim.lifecycle.is_alive(self.worker) else "is lost"
+        text = f"{fault} The service has applied that step's effect, but its result {fate}."
         kept = f" The history records {self.finished} as done." if self.finished else ""
-        return StoryStop(fitting_text(text + kept, text), fitting_brief(f"{crash} Its result is lost.", crash))
+        return StoryStop(fitting_text(text + kept, text), fitting_brief(f"{fault} Its result {fate}.", fault))
 
     @stage("Wait for the timeout", "The orchestrator did not declare {worker_name} dead")
     def timeout(self, sim: WorkflowRun) -> StoryStop | None:
         lost = self.first(notes.WorkerLost, lambda note: note.data.worker == self.worker)
         if lost is None:
-            return self._cancellation(sim)
+            return self.pass_on(sim) if self._completion() else self._failure(sim)
         missed = f"{self.worker_name} missed {MISSED_HEARTBEATS} heartbeats"
+        verdict = f"{missed}, so the orchestrator declares it dead. It"
+        if lost.data.reason == RESTARTED:
+            missed = f"{self.worker_name} has restarted"
+            verdict = f"{missed} without its task, so the orchestrator"
         return StoryStop(
-            f"{missed}, so the orchestrator declares it dead. It takes {self.step} back, and keeps every result "
-            "that is in the history.",
+            f"{verdict} takes {self.step} back, and keeps every result that is in the history.",
             f"{missed}: {self.step} is reclaimed.",
             lost,
         )
@@ -98,9 +116,12 @@ class LostStep(Story):
         repeat = self.first(
             notes.Deduplicated, lambda note: note.data.state == self.state and holder in (None, note.data.worker)
         )
-        is_queued = self.token in orchestrator_of(sim).queue.tasks
-        if repeat is None or is_queued or repeat.data.worker == self.worker:
-            return self._cancellation(sim)
+        if holder is not None and (effect := self.first(notes.EffectApplied, lambda one: one.data.visit == self.visit)):
+            brief = f"{sim.names[holder]} takes over {self.step}."
+            return StoryStop(f"{brief} The service had not run that step yet, so it applies the effect.", brief, effect)
+        if repeat is None or self.token in orchestrator_of(sim).queue.tasks:
+            return self.pass_on(sim) if self._completion() else self._failure(sim)
+        self.has_run_twice = True
         rerun = f"{sim.names[repeat.data.worker]} runs {self.step} again"
         return StoryStop(
             f"{rerun}. Its call has the same idempotency key, so the service returns the stored result, and does not "
@@ -111,14 +132,15 @@ class LostStep(Story):
 
     @stage("Wait for the result", "No worker completed {step}")
     def result(self, sim: WorkflowRun) -> StoryStop | None:
-        completed = self.first(notes.TaskCompleted, lambda note: note.data.visit == self.visit)
-        if completed is None:
-            return self._cancellation(sim)
-        delay = format_span(completed.time - self.start)
-        cost = f"The result came {delay} after the crash."
+        if (completed := self._completion()) is None:
+            return self._failure(sim)
+        origin = f"the {self.change.noun}" if self.start == self.change.time else "the step was taken back"
+        cost = f"The result came {format_span(completed.time - self.start)} after {origin}."
         if self.first(notes.TaskCompleted, lambda note: note.data.visit in self.past_visits):
             return StoryStop(f"{self.step} is done, but a finished step ran again.", tone="bad")
-        done = f"{self.step} is done: it ran twice, and had its effect once."
+        losses = sum([note.data.state == self.state for note in self.notes(notes.WorkerLost)])
+        runs = "ran twice, and " if self.has_run_twice and losses == 1 else ""
+        done = f"{self.step} is done: it {runs}had its effect once."
         kept = f"No worker repeated {self.finished}. " if self.finished else ""
         return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{done} {kept}{cost}", f"{done} {cost}"),
@@ -129,11 +151,20 @@ class LostStep(Story):
             "good",
         )
 
-    def _cancellation(self, sim: WorkflowRun) -> StoryStop | None:
-        """Return the last stop if the step's attempt has ended without a result."""
-        is_completed = self.first(notes.TaskCompleted, lambda note: note.data.visit == self.visit)
-        if is_completed or orchestrator_of(sim).find_task(self.token) is not None:
-            return None
+    def _completion(self) -> Noted[notes.TaskCompleted] | None:
+        return self.first(notes.TaskCompleted, lambda note: note.data.visit == self.visit)
+
+    def _failure(self, sim: WorkflowRun) -> StoryStop | None:
+        """Return the last stop if work is blocked, or if the step's attempt has ended without a result."""
+        orchestrator = orchestrator_of(sim)
+        if orchestrator.find_task(self.token) is not None:
+            holder = orchestrator.holders.get(self.token)
+            is_stuck = holder is None or is_cut_off_from_service(sim, holder)
+            stop = StoryStop(f"{self.step} has no result yet.", is_ending=True)
+            return stop if is_stuck and has_obstacle(sim) else None
         brief = f"This attempt at {self.step} ended without a result."
-        rule = "A timeout, the failure of another branch or a cancellation ends an attempt."
+        rule = "An error, a timeout, the failure of another branch or a cancellation ends an attempt."
         return StoryStop(f"{brief} {rule}", brief, tone="warn", is_ending=True)
+
+
+STORIES = Stories(responses=(LostStep,))

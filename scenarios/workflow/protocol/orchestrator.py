@@ -42,6 +42,7 @@ MAX_RUNNING = 200
 MAX_SUMMARIES = 100
 
 MISSED_HEARTBEATS = 3  # after which a worker is declared dead
+RESTARTED = "has restarted"  # a reason of `WorkerLost`
 CHECKS_PER_PING = 3
 MAX_REMINDER_DELAY = 16 * SECOND
 
@@ -381,7 +382,7 @@ class Orchestrator(Agent):
 
     def on_ready(self, sender: int, ready: messages.Ready) -> None:
         if ready.has_restarted and sender in self.leases:
-            self.reclaim(sender, "has restarted")
+            self.reclaim(sender, RESTARTED)
         if sender not in self.leases:
             self.idle[sender] = None
         self.dispatch()

@@ -10,6 +10,7 @@ from engine.base.viewdata.main_view import StageView, StateGraph, at_least
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
 from engine.views.rows import row_of
+from engine.views.stopped import stopped_label
 from scenarios.workflow.commentary.headlines import activity
 from scenarios.workflow.commentary.stories import LostStep
 from scenarios.workflow.protocol.messages import ORCHESTRATOR
@@ -45,8 +46,8 @@ def _with_subject(sim: WorkflowRun, graph: StateGraph) -> StateGraph:
     execution = orchestrator.running[story.execution]
     thread = execution.threads[task.thread]
     title = f"{graph.title}: {story.step} {activity(sim, execution, thread)}"
-    if orchestrator.holders.get(story.token) == story.worker:
-        title += ", which is down"
+    if orchestrator.holders.get(story.token) == story.worker and (stopped := stopped_label(sim, story.worker)):
+        title += f", which is {stopped.text}"
     focus = next((index for index, node in enumerate(graph.nodes) if node.label == story.state), graph.focus)
     nodes = [replace(node, tone="warn") if node.label == story.state else node for node in graph.nodes]
     return replace(graph, title=title, nodes=tuple(nodes), focus=focus)

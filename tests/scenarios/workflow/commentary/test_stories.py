@@ -3,8 +3,10 @@
 import pytest
 
 from engine.base.duration import SECOND
+from engine.views.framing import Framer
 from scenarios.workflow.protocol import notes
 from scenarios.workflow.queries.cluster import orchestrator_of
+from tests.support.first_story import whole_story
 from tests.support.sole_crashes import SEEDS, first_story, main_view_text, notes_since, read, safety_holds
 from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
 
@@ -42,10 +44,35 @@ def test_the_story_follows_the_step_that_the_worker_was_running(seed):
     assert states_of(notes.EffectApplied).count(state) == 1 and safety_holds(sim)
 
 
-@pytest.mark.parametrize("command", ["restart w-1", "crash orch", "partition w-2 | *"])
-def test_a_repair_or_a_second_fault_ends_the_story(command):
-    driver = start_demo("workflow", 2, f"at 10s crash w-1; at 11s {command}")
-    assert [told.number for told, _, _ in play_through(driver, 20)] == [1]
+@pytest.mark.parametrize(
+    ("script", "phrase"),
+    [
+        ("at 10.8s freeze w-1", "w-1 is frozen during Pick of e-4"),
+        ("at 10.8s partition w-1 | *", "4.4 s after the partition"),
+        ("at 10.8s partition * > w-2", "The service had not run that step yet"),
+        ("at 10.8s loss 100% w-1 - orch", "w-1 has no link to orch"),
+        ("at 10.8s crash w-1; at 11s restart w-1", "w-1 has restarted without its task"),
+        ("at 10.8s crash w-1; at 11s loss 10%", "w-1 missed 3 heartbeats"),
+    ],
+)
+def test_other_faults_take_a_step_from_its_worker_too(script, phrase):
+    sim, text = whole_story("workflow", script, 30)
+    state, number = read(r"(\w+) of e-(\d+) is done", text)
+
+    def count(kind):
+        return sum((one.data.state, one.data.execution) == (state, int(number)) for one in notes_since(sim, 0, kind))
+
+    assert phrase in text and "is lost" not in text
+    assert count(notes.WorkerLost) == count(notes.EffectApplied) == count(notes.TaskCompleted) == 1
+    assert ("it ran twice" in text) == bool(count(notes.Deduplicated))
+
+
+def test_the_story_ends_if_the_orchestrator_has_no_worker():
+    sim, text = whole_story("workflow", "at 10.8s partition orch | *", 30)
+    assert (
+        text.endswith("has no result yet.")
+        and "The orchestrator can reach no worker." in Framer(sim).headline().texts[0]
+    )
 
 
 def test_the_story_of_a_users_step_ends_if_that_times_out():
