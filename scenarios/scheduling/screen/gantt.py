@@ -165,7 +165,7 @@ def _bars(sim: SchedulingRun, workers: list[Worker], since: int) -> dict[int, li
 
 def _tone(sim: SchedulingRun, record: TaskRecord) -> Tone:
     """Return a task's colour. The jobs of a periodic task share one, and the subject of a story has its own."""
-    if (story := _lost_task(sim)) and story.task_id == record.task.id:
+    if (story := _lost_task(sim)) and story.subject.id == record.task.id:
         return "warn"
     return TONES[(record.task.priority if sim.params.source == "periodic" else record.number) % len(TONES)]
 

@@ -8,8 +8,9 @@ from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from scenarios.scheduling.protocol import notes
 from scenarios.scheduling.queries.cluster import scheduler_of
+from tests.support.first_story import whole_story
 from tests.support.sole_crashes import SEEDS, first_story, main_view_text, notes_since, read, safety_holds
-from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
+from tests.support.told_stories import check_rewinds_and_replay
 
 pytestmark = pytest.mark.integration
 
@@ -42,10 +43,23 @@ def test_the_story_follows_the_task_that_the_worker_was_running(seed):
     assert safety_holds(sim) and f"following {task}" in main_view_text(sim)
 
 
-@pytest.mark.parametrize("command", ["restart w-2", "crash scheduler", "partition w-1 | *"])
-def test_a_repair_or_a_second_fault_ends_the_story(command):
-    driver = start_demo("scheduling", 2, f"at 10s crash w-2; at 11s {command}")
-    assert [told.number for told, _, _ in play_through(driver, 25)] == [1]
+@pytest.mark.parametrize(
+    ("script", "phrase"),
+    [
+        ("at 12s freeze w-2", "w-2 is frozen during t12"),
+        ("at 12s partition w-2 > *", "w-2 cannot reach scheduler during t12"),
+        ("at 12s partition * > w-2", "suspends w-2 for confirming no assignment"),
+        ("at 12s loss 100% w-2 - scheduler", "the link failure lost no task"),
+        ("at 10s byzantine w-2 straggler", "suspends w-2 for being slow"),
+        ("at 12s crash w-2; at 13s freeze w-1; at 13.5s thaw w-1; at 14s loss 5%", "w-2 was silent"),
+    ],
+)
+def test_other_faults_take_a_task_from_its_worker_too(script, phrase):
+    sim, text = whole_story("scheduling", script, 60)
+    (task,), (successor,) = read(r"takes (\w+) back", text), read(r"(w-\d) completed", text)
+    [completed] = [note.data for note in notes_since(sim, 0, notes.Completed) if note.data.task == task]
+    assert phrase in text and "work is lost" not in text
+    assert sim.names[completed.worker] == successor != "w-2" and f"{successor} starts {task}" in text
 
 
 def test_the_story_is_the_same_after_rewinds_and_in_a_replay():
