@@ -10,13 +10,14 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MatrixCell, MessageKind, OrgChart, OrgMessage, OrgNode, StageView, Wait
 from engine.base.viewdata.panes import AgentRow, Column, Headline
+from engine.base.viewdata.story_lines import Obstacle
 from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.views.messages.traffic import in_flight, spacetime
 from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
-from scenarios.common.silence import is_silent, silence_countdown
+from scenarios.common.silence import describe_isolation, is_silent, silence_countdown
 from scenarios.hierarchy.commentary.stories import LeadReplaced
 from scenarios.hierarchy.protocol.delegator import Delegator
 from scenarios.hierarchy.protocol.jobs import value_of
@@ -70,11 +71,13 @@ MESSAGE_KINDS = (
 
 
 def headlines(sim: HierarchyRun) -> Iterator[Headline]:
-    """Yield a status line if the root has stopped, a silent member has tasks, or a team has an acting lead."""
+    """Yield a status line if work is blocked, a silent member has tasks, or a team has an acting lead."""
     yield from _reassignment(sim)
     if stopped := stopped_label(sim, ROOT):
         brief = f"The root is {stopped.text}"
-        yield Headline((f"{brief}: teams finish their orders and keep the results", brief), "warn", OUTAGE_RANK)
+        yield Obstacle((f"{brief}: teams finish their orders and keep the results", brief), "warn", OUTAGE_RANK)
+    elif isolation := describe_isolation(sim, ROOT, range(ROOT + 1, len(sim.agents)), "other agent"):
+        yield Obstacle((f"The root {isolation}",), "warn", OUTAGE_RANK)
     elif acting := next((member for member in running(sim, Member) if member.is_acting_lead), None):
         yield Headline((f"{acting.name} leads the team of {sim.names[acting.home]}",), "accent", ACTING_RANK)
 

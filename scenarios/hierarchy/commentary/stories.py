@@ -1,27 +1,23 @@
-"""The story of a lead's crash: its team replaces it, and keeps the work that it has done."""
+"""The story of a lead that does not answer: its team replaces it, and keeps the work that it has done."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.base.plural import plural
+from engine.base.plural import list_names, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, fitting_brief, stage, violation_stop
+from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, stage, violation_stop
 from engine.runtime.stories.change import Change
-from scenarios.common.sole_fault import sole_crash
+from engine.runtime.stories.harm import has_obstacle
+from engine.runtime.trace.trace import Noted
+from engine.views.stopped import running
+from scenarios.common.silence import can_exchange, describe_absence
 from scenarios.hierarchy.protocol import notes
+from scenarios.hierarchy.protocol.jobs import Job
 from scenarios.hierarchy.protocol.layout import ROOT
 from scenarios.hierarchy.protocol.member import Lead, Member
 from scenarios.hierarchy.protocol.root import Root
 from scenarios.hierarchy.protocol.worker import Worker
 from scenarios.hierarchy.queries.run import HierarchyRun
-
-
-def choose(sim: HierarchyRun, trigger: Change) -> Story | None:
-    """Return the story of a lead's crash, if no other fault is active and its whole team is at work on the job."""
-    lead = sole_crash(sim, trigger)
-    if not isinstance(lead, Lead) or not _is_at_work(sim, lead):
-        return None
-    return LeadReplaced(sim, lead)
 
 
 def has_first_results(sim: HierarchyRun, agent: int) -> bool:
@@ -43,29 +39,51 @@ def _is_at_work(sim: HierarchyRun, lead: Lead) -> bool:
 
 
 def _team_of(sim: HierarchyRun, lead: Lead) -> list[Member]:
-    return [member for member in sim.alive(Member) if member.home == lead.id]
+    return [member for member in running(sim, Member) if member.home == lead.id]
 
 
 class LeadReplaced(Story):
-    """Follows the tasks that a team had when its lead crashed, to the end of their job."""
+    """Follows the tasks that a team had when it lost its lead, to the end of their job."""
 
+    cues = (notes.TookOver,)
     hears = (notes.LeadChanged, notes.TookOver, notes.TaskStopped, notes.JobDone)
+    usual_plan = ("timeout", "takeover", "job_done")
 
-    def __init__(self, sim: HierarchyRun, lead: Lead) -> None:
+    def __init__(self, sim: HierarchyRun, lead: Lead, team: list[Member], job: Job) -> None:
         super().__init__(sim)
-        self.lead = lead.name
-        self.job = one_of(Root, sim, ROOT).jobs.started
-        self.job_size = len(job.tasks) if (job := one_of(Root, sim, ROOT).job) else 0
-        self.successor, *self.siblings = [member.id for member in _team_of(sim, lead)]
-        self.tasks = frozenset(lead.tasks)
+        self.lead_id, self.lead, self.job, self.job_size = lead.id, lead.name, job.number, len(job.tasks)
+        self.successor, *self.siblings = [member.id for member in team]
+        self.tasks = frozenset([task for member in (lead, *team) for task in member.tasks if task in job.tasks])
         self.finishers = {  # the worker that finished each of the tasks first
             task.id: worker.id
-            for worker in sim.alive(Worker)
+            for worker in sim.agents
+            if isinstance(worker, Worker)
             for task in worker.tasks.values()
             if task.id in self.tasks and task.status == "done" and task.assignee == worker.id
         }
         self.repeated: set[str] = set()
-        self.outage = 0  # from the crash until the team had an acting lead
+        self.outage = 0  # from the fault until the team had an acting lead; 0 if the story began only then
+
+    @classmethod
+    def at_change(cls, sim: HierarchyRun, change: Change) -> Story | None:
+        job = one_of(Root, sim, ROOT).job
+        for lead in sim.agents:
+            if job and isinstance(lead, Lead) and lead.id not in sim.lifecycle.left and _is_at_work(sim, lead):
+                team = _team_of(sim, lead)
+                is_lost = all(change.separates(lead.id, member.id) for member in team)
+                if is_lost and all(can_exchange(sim, team[0].id, member.id) for member in team):
+                    return cls(sim, lead, team, job)
+        return None
+
+    @classmethod
+    def at_cue(cls, sim: HierarchyRun, change: Change, cue: Noted[notes.TookOver]) -> Story | None:
+        job, lead = one_of(Root, sim, ROOT).job, one_of(Lead, sim, cue.data.lead)
+        followers = [member for member in _team_of(sim, lead) if member.lead == cue.agent]
+        if job is None or not followers:
+            return None
+        story = cls(sim, lead, [one_of(Member, sim, cue.agent), *followers], job)
+        story.plan = ["late_takeover", "job_done"]
+        return story
 
     def follow(self, sim: HierarchyRun) -> None:
         """Record which of the team's tasks a second worker finishes."""
@@ -76,10 +94,12 @@ class LeadReplaced(Story):
 
     def open(self, sim: HierarchyRun) -> StoryStop:
         done = f"{len(self.finishers):,} of {len(self.tasks):,} tasks"
+        fault = describe_absence(sim, [self.lead_id], self.successor)
+        team = f"{fault}. Its team has" if sim.lifecycle.is_alive(self.lead_id) else f"{fault} when its team had"
         return StoryStop(
-            f"{self.lead} crashed when its team had finished {done} of job {self.job:,}. The members keep their "
-            "tasks and results and continue, but their reports get no answer.",
-            f"{self.lead} crashed. Its team keeps working: {done} done.",
+            f"{team} finished {done} of job {self.job:,}. The members keep their tasks and results and continue, but "
+            "their reports get no answer.",
+            fitting_brief(f"{fault}. Its team keeps working: {done} done.", f"{fault}. Its team keeps working."),
         )
 
     @stage("Wait for the timeout", "The team did not give up on {lead}")
@@ -110,17 +130,34 @@ class LeadReplaced(Story):
             took_over,
         )
 
+    @stage("Wait for the new lead", "No member replaced {lead}")
+    def late_takeover(self, sim: HierarchyRun) -> StoryStop:
+        name, followers = sim.names[self.successor], list_names([sim.names[one] for one in self.siblings])
+        return StoryStop(
+            f"{name} got no heartbeats from its lead, so it moved up, and leads {followers} in place of {self.lead}. "
+            "There is no election: members follow the oldest one that answers.",
+            f"{name} got no heartbeats, and replaces {self.lead}.",
+            self.first(notes.TookOver, lambda note: note.agent == self.successor),
+        )
+
     @stage("Wait for the job's end", "Job {job} did not finish")
     def job_done(self, sim: HierarchyRun) -> StoryStop | None:
-        done = self.first(notes.JobDone)
+        done = self.first(notes.JobDone, lambda note: note.data.job == self.job)
         if done is None:
-            return None
-        cost = f"The team had no lead for {format_span(self.outage)}."
+            return StoryStop(f"Job {self.job:,} is not done.", is_ending=True) if has_obstacle(sim) else None
+        scope, cost = "In the team", f"The team had no lead for {format_span(self.outage)}."
+        brief_cost = f"No lead for {format_span(self.outage)}."
+        if not self.outage:
+            scope = "Since the takeover in the team"
+            cost = brief_cost = f"The job took {format_span(done.data.duration)}."
         repeats = f"{plural(len(self.repeated), 'finished task') if self.repeated else 'no finished task'} ran again"
         outcome = f"Job {self.job:,} is correct; {repeats}."
         return violation_stop(sim, cost) or StoryStop(
-            f"Job {self.job:,} is done, and its result is correct. In the team of {self.lead}, {repeats}. {cost}",
-            fitting_brief(f"{outcome} No lead for {format_span(self.outage)}.", outcome),
+            f"Job {self.job:,} is done, and its result is correct. {scope} of {self.lead}, {repeats}. {cost}",
+            fitting_brief(f"{outcome} {brief_cost}", outcome),
             done,
             "warn" if self.repeated else "good",
         )
+
+
+STORIES = Stories(responses=(LeadReplaced,))

@@ -10,8 +10,9 @@ from scenarios.hierarchy.protocol.jobs import value_of
 from scenarios.hierarchy.protocol.worker import Worker
 from scenarios.hierarchy.queries.cluster import root_of
 from scenarios.hierarchy.screen import org_chart
+from tests.support.first_story import whole_story
 from tests.support.sole_crashes import SEEDS, first_story, notes_since, read
-from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
+from tests.support.told_stories import check_rewinds_and_replay, start_demo
 
 pytestmark = pytest.mark.integration
 
@@ -57,10 +58,21 @@ def test_the_tree_has_no_bars_of_a_job_that_is_over():
     assert {node.progress for node in org_chart(sim).nodes[1:]} == {None}
 
 
-@pytest.mark.parametrize("command", ["restart lead-1", "crash w-1", "partition w-2 | *"])
-def test_a_repair_or_a_second_fault_ends_the_story(command):
-    driver = start_demo("hierarchy", 1, f"at 5s crash lead-1; at 6s {command}")
-    assert [told.number for told, _, _ in play_through(driver, 20)] == [1]
+@pytest.mark.parametrize(
+    ("script", "phrase"),
+    [
+        ("at 14.2s freeze lead-1", "lead-1 is frozen. Its team has finished 3 of 9"),
+        ("at 14.2s partition lead-1 > *", "lead-1 cannot reach w-1"),
+        ("at 10.2s partition lead-1 | *", "leads w-2 and w-3 in place of lead-1"),
+        ("at 14.2s crash lead-1; at 15s crash w-1", "leads w-3 in place of lead-1"),
+    ],
+)
+def test_other_faults_make_a_team_replace_its_lead_too(script, phrase):
+    sim, text = whole_story("hierarchy", script, 40)
+    successor, job = read(r"(w-\d) (?:now leads|got no heartbeats).* Job (\d) is done", text)
+    assert phrase in text and "crashed" not in text
+    assert [sim.names[note.agent] for note in notes_since(sim, 0, notes.TookOver)] == [successor]
+    assert notes_since(sim, 0, notes.JobDone)[-1].data.job == int(job)
 
 
 def test_the_story_is_the_same_after_rewinds_and_in_a_replay():
