@@ -1,27 +1,22 @@
-"""The story of a holder's crash: its lease expires, and the job that waits for its resource continues."""
+"""The story of a silent holder: its lease expires, and the job that waits for its resource continues."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
+from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.stories.change import Change
-from scenarios.common.sole_fault import sole_crash
+from engine.runtime.trace.trace import Noted
+from scenarios.common.silence import can_exchange, describe_absence, is_silent
 from scenarios.negotiation.protocol import notes
 from scenarios.negotiation.protocol.amounts import format_amounts
 from scenarios.negotiation.protocol.first_come import FirstComeOwner
 from scenarios.negotiation.protocol.process import Process
 from scenarios.negotiation.queries.run import NegotiationRun
+from scenarios.negotiation.queries.wait_for import current_deadlocks
 
 MAX_NAME_LENGTH = 12  # of a resource, or of a job from a file
-
-
-def choose(sim: NegotiationRun, trigger: Change) -> Story | None:
-    """Return the story of a holder's crash, if no other fault is active and a job waits for that holder alone."""
-    holder = sole_crash(sim, trigger)
-    owner = _blocked_owner(sim, holder) if isinstance(holder, Process) else None
-    return None if holder is None or owner is None else ExpiringLease(sim, holder.id, owner)
 
 
 def is_worker_awaited(sim: NegotiationRun) -> bool:
@@ -44,33 +39,66 @@ def _blocked_owner(sim: NegotiationRun, holder: Process) -> FirstComeOwner | Non
 
 
 class ExpiringLease(Story):
-    """Follows the first job in the queue of a resource whose only holder has crashed."""
+    """Follows the job that gets a resource when the lease of its holder expires."""
 
-    hears = (notes.LeaseExpired, notes.Acquired, notes.Finished)
+    cues = (notes.LeaseExpired,)
+    hears = (notes.LeaseExpired, notes.Acquired, notes.Finished, notes.LeaseLost)
 
-    def __init__(self, sim: NegotiationRun, holder: int, owner: FirstComeOwner) -> None:
+    def __init__(self, sim: NegotiationRun, holder: int, owner: FirstComeOwner, waiter: Process | None) -> None:
+        """Without a `waiter`, the story begins at the expiry, and follows the next job that gets the resource."""
         super().__init__(sim)
-        waiter = one_of(Process, sim, owner.table.queue[0])
-        assert waiter.job is not None
-        self.holder, self.holder_name = holder, sim.names[holder]
-        self.waiter, self.waiter_name, self.attempt = waiter.id, waiter.name, waiter.attempt
+        self.holder, self.holder_name, self.is_cued = holder, sim.names[holder], waiter is None
         self.owner, self.resource = owner.id, abbreviate(owner.name, MAX_NAME_LENGTH)
-        self.job = abbreviate(waiter.job.name, MAX_NAME_LENGTH)
-        self.lease = owner.table.leases.length
-        self.delay = 0  # from the crash until the waiter had the resource
+        self.lease, self.capacity = owner.table.leases.length, owner.capacity
+        self.delay = 0  # for which the resource was stuck
+        self.granted_at = 0
+        if waiter is None:
+            self.omit("silence")
+        else:
+            self._choose(waiter)
+
+    def _choose(self, waiter: Process) -> None:
+        self.waiter, self.waiter_name, self.attempt = waiter.id, waiter.name, waiter.attempt
+        self.job = abbreviate(waiter.job.name, MAX_NAME_LENGTH) if waiter.job else "its job"
+
+    @classmethod
+    def at_change(cls, sim: NegotiationRun, change: Change) -> Story | None:
+        for holder in sim.agents:
+            owner = _blocked_owner(sim, holder) if isinstance(holder, Process) else None
+            if owner and change.separates(holder.id, owner.id) and is_silent(sim, holder.id, owner.id):
+                waiter = one_of(Process, sim, owner.table.queue[0])
+                if can_exchange(sim, waiter.id, owner.id):
+                    return cls(sim, holder.id, owner, waiter)
+        return None
+
+    @classmethod
+    def at_cue(cls, sim: NegotiationRun, change: Change, cue: Noted[notes.LeaseExpired]) -> Story | None:
+        owner = sim.agents[cue.agent]
+        if not isinstance(owner, FirstComeOwner) or sim.params.has_demands:
+            return None
+        return cls(sim, cue.data.process, owner, None)
 
     def follow(self, sim: NegotiationRun) -> None:
         """Forget the notes of other processes, which would soon reach the limit in a large run."""
-        for kind in (notes.Acquired, notes.Finished):
-            self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.agent == self.waiter]
+        grants = [note for note in self.take(notes.Acquired) if note.data.amounts.keys() & self.capacity.keys()]
+        if self.is_cued and self.stops == 1:
+            if not grants:
+                self.take(notes.Finished)
+                return
+            self._choose(one_of(Process, sim, grants[0].agent))
+        for kind, heard in ((notes.Acquired, grants), (notes.Finished, self.take(notes.Finished))):
+            self.heard[kind] = [note for note in heard if note.agent == self.waiter]
 
     def open(self, sim: NegotiationRun) -> StoryStop:
-        held = format_amounts(one_of(FirstComeOwner, sim, self.owner).capacity)
-        crash = f"{self.holder_name} crashed while it held {held}"
+        verb, effect = "holds", "and no release can arrive"
+        if not sim.lifecycle.is_alive(self.holder):
+            verb, effect = "held", "and will send no release"
+        absence = describe_absence(sim, [self.holder], self.owner)
+        fault = f"{absence} while it {verb} {format_amounts(self.capacity)}"
         return StoryStop(
-            f"{crash}, the whole capacity, and will send no release. {self.waiter_name} is first in the queue, and "
+            f"{fault}, the whole capacity, {effect}. {self.waiter_name} is first in the queue, and "
             f"needs {self.resource} for {self.job}.",
-            fitting_brief(f"{crash}. {self.waiter_name} waits for {self.resource}.", f"{crash}."),
+            fitting_brief(f"{fault}. {self.waiter_name} waits for {self.resource}.", f"{fault}."),
         )
 
     @stage("Wait for half of the lease", "The lease of {holder_name} was not half over")
@@ -93,9 +121,9 @@ class ExpiringLease(Story):
         )
         acquired = self.first(notes.Acquired)
         if expired is None or acquired is None or acquired.time < expired.time:
-            return self._withdrawal(sim)
-        self.delay = acquired.time - self.start
-        amounts = format_amounts(acquired.data.amounts)
+            return None if self.is_cued else self._withdrawal(sim)
+        self.delay = self.lease if self.is_cued else acquired.time - self.start
+        self.granted_at, amounts = acquired.time, format_amounts(acquired.data.amounts)
         return StoryStop(
             f"The lease of {self.holder_name} expired {format_span(self.lease)} after its last renewal. The owner took "
             f"{self.resource} back, and {self.waiter_name} has acquired {amounts} for {self.job}.",
@@ -108,12 +136,15 @@ class ExpiringLease(Story):
         finished, waiter = self.first(notes.Finished), one_of(Process, sim, self.waiter)
         owners = {owner.id for owner in sim.alive(FirstComeOwner) if self.waiter in owner.table.sessions}
         if finished is None or not owners <= waiter.holdings.keys():  # The bars change when the releases arrive.
-            return None
+            return None if finished else self._setback(sim)
         done, delay = f"{self.waiter_name} finished {self.job}", format_span(self.delay)
-        cost = f"After the crash, {self.waiter_name} waited {delay} for {self.resource}."
+        cost = f"After the {self.change.noun}, {self.waiter_name} waited {delay} for {self.resource}."
+        if self.is_cued:
+            cost = f"The lease kept {self.resource} for {self.holder_name} during {delay} of silence."
+        without = "" if self.is_cued else f" without {self.holder_name}"
         guarantee = "The running processes never held more of a resource than there is."
         return violation_stop(sim, cost) or StoryStop(
-            fitting_text(f"{done} without {self.holder_name}. {guarantee} {cost}", f"{done}. {guarantee} {cost}"),
+            fitting_text(f"{done}{without}. {guarantee} {cost}", f"{done}. {guarantee} {cost}"),
             fitting_brief(f"{done}; {self.resource} was stuck {delay}, never over-allocated.", f"{done}."),
             finished,
             "good",
@@ -122,9 +153,23 @@ class ExpiringLease(Story):
     def stage_timeout(self, sim: NegotiationRun) -> int:
         return super().stage_timeout(sim) + self.lease
 
+    def _setback(self, sim: NegotiationRun) -> StoryStop | None:
+        """Return the last stop if the job has lost a lease, or is in a deadlock that will last."""
+        lost = self.first(notes.LeaseLost, lambda note: note.agent == self.waiter and note.time > self.granted_at)
+        if lost:
+            brief = f"{self.waiter_name} has no valid lease from {sim.names[lost.data.owner]}"
+            return StoryStop(
+                f"{brief}, so it releases everything and will retry {self.job}.", f"{brief}.", lost, "warn"
+            )
+        is_stuck = sim.params.policy != "detect" and any(self.waiter in knot for knot in current_deadlocks(sim))
+        return StoryStop(f"{self.waiter_name} cannot finish {self.job}.") if is_stuck else None
+
     def _withdrawal(self, sim: NegotiationRun) -> StoryStop | None:
         """Return the last stop if the waiter has given up its request without getting the resource."""
         waiter = one_of(Process, sim, self.waiter)
         if self.notes(notes.Acquired) or (waiter.attempt == self.attempt and waiter.pending is not None):
             return None
         return StoryStop(f"{self.waiter_name} withdrew its request before it got {self.resource}.", is_ending=True)
+
+
+STORIES = Stories(responses=(ExpiringLease,))

@@ -22,6 +22,7 @@ from engine.base.viewdata.main_view import (
     Words,
 )
 from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.story_lines import Obstacle
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.views.rows import row_of
@@ -289,8 +290,9 @@ def headlines(sim: NegotiationRun, configuration: Configuration) -> Iterator[Hea
     """Yield the status lines for a deadlock, for a dead holder or owner, and for the ordinary state."""
     for knot in current_deadlocks(sim)[:1]:
         brief = f"deadlock: {abbreviate_list([sim.names[process] for process in sorted(knot)], 5)}"
-        outlook = "a probe will find it" if configuration.params.policy == "detect" else "no owner will break it"
-        yield Headline((f"{brief} wait for each other · {outlook}", brief), "bad", DEADLOCK_RANK)
+        is_detected = configuration.params.policy == "detect"
+        kind, outlook = (Headline, "a probe will find it") if is_detected else (Obstacle, "no owner will break it")
+        yield kind((f"{brief} wait for each other · {outlook}", brief), "bad", DEADLOCK_RANK)
     for owner, session, state in islice(_stopped_holders(sim), 1):
         remaining = brief_duration(_lease_left(owner, session))
         name = sim.names[session.process]
@@ -303,7 +305,7 @@ def headlines(sim: NegotiationRun, configuration: Configuration) -> Iterator[Hea
     for agent in map(sim.agent, sim.present()):
         if isinstance(agent, Owner) and not sim.lifecycle.is_up(agent.id):
             brief = f"{agent.name} is not running"
-            yield Headline((f"{brief}: processes that need its resources wait", brief), "warn", DEAD_OWNER_RANK)
+            yield Obstacle((f"{brief}: processes that need its resources wait", brief), "warn", DEAD_OWNER_RANK)
     if not configuration.params.has_demands:
         yield _summary(sim, *(("eating", "meal") if configuration.role == "philosopher" else ("working", "job")))
 

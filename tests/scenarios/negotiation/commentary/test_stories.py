@@ -4,6 +4,7 @@ import pytest
 
 from engine.base.duration import SECOND
 from scenarios.negotiation.protocol import notes
+from tests.support.first_story import whole_story
 from tests.support.sole_crashes import SEEDS, first_story, main_view_text, notes_since, read, safety_holds
 from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
 
@@ -37,10 +38,22 @@ def test_the_story_follows_the_job_that_waits_for_the_crashed_holder(seed):
     assert safety_holds(sim)
 
 
-@pytest.mark.parametrize("command", ["restart p3", "crash gpu", "partition p2 | *"])
-def test_a_repair_or_a_second_fault_ends_the_story(command):
-    driver = start_demo("negotiation", 1, f"at 5.1s crash p3; at 6s {command}")
-    assert [told.number for told, _, _ in play_through(driver, 15)] == [1]
+@pytest.mark.parametrize(
+    ("script", "phrase"),
+    [
+        ("at 5.1s freeze p3", "p3 is frozen while it holds 2 gpu"),
+        ("at 5.1s partition p3 > *", "After the partition, p2 waited"),
+        ("at 5.1s loss 100% p3 - gpu", "p3 has no link to gpu"),
+        ("at 5.1s crash p3; at 6s duplicate 10%", "The lease kept"),
+    ],
+)
+def test_other_faults_let_a_lease_expire_too(script, phrase):
+    sim, text = whole_story("negotiation", script, 30)
+    owner, waiter, job = read(r"lease of p3 expired .* took (\w+) back, and (p\d) has acquired .*? for (job \d+)", text)
+    expired = [(note.agent, note.data.process) for note in notes_since(sim, 0, notes.LeaseExpired)]
+    finished = [(note.agent, note.data.job) for note in notes_since(sim, 0, notes.Finished)]
+    assert phrase in text and "will send no release" not in text and f"{waiter} finished {job}" in text
+    assert (sim.ids[owner], sim.ids["p3"]) in expired and (sim.ids[waiter], job) in finished
 
 
 def test_the_story_says_so_if_the_job_stops_waiting():
