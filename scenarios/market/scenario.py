@@ -88,7 +88,7 @@ class Market(MarketMetrics, MarketInvariants):
     # commentary/
     guide = GUIDE
     experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES)
 
     # screen/ (the methods at the end choose the views of the mode)
     columns = labels.COLUMNS

@@ -6,7 +6,7 @@ from engine.base.viewdata.chart_guides import LINE_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.market.commentary.stories import MakerCrash, has_busy_book
+from scenarios.market.commentary.stories import Halt, has_busy_book
 from scenarios.market.queries.run import MarketRun
 
 LEAD_IN_TIMEOUT_S = 60
@@ -46,7 +46,7 @@ def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
         command="crash maker",
         effect="Trading halts.",
         stops="placed",
-        story=MakerCrash,
+        story=Halt,
         lead_in=LeadIn(has_busy_book, LEAD_IN_TIMEOUT_S, "a busy order book"),
         then=FaultToTry(
             title="Restart the maker",

@@ -1,32 +1,33 @@
-"""The story of the market maker's crash, and of its restart with the same order book."""
+"""The stories of a market maker that gets no orders, and of its return with the same order book."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_moment, format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Story, StoryStop, screen_time, stage, violation_stop
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import (
+    Stories,
+    Story,
+    StoryStop,
+    fitting_brief,
+    fitting_text,
+    screen_time,
+    stage,
+    violation_stop,
+)
 from engine.runtime.stories.change import Change
-from scenarios.common.sole_fault import sole_fault
+from engine.views.stopped import running
+from scenarios.common.silence import is_silent
 from scenarios.market.protocol import notes
 from scenarios.market.protocol.book import RestingOrder
 from scenarios.market.protocol.messages import HOST
+from scenarios.market.protocol.trader import Trader
 from scenarios.market.queries.cluster import maker_of, traders_of
 from scenarios.market.queries.equilibrium import schedules_of
 from scenarios.market.queries.run import MarketRun
 
 OUTAGE_SHOWN_S = 2  # on the screen
+MAX_ORDER_WAIT_S = 6  # on the screen; traders send no orders between two periods
 BUSY_BOOK_ORDERS = 2  # on each side
-
-
-def choose(sim: MarketRun, trigger: Change) -> Story | None:
-    """Return the story of the market maker's crash in an open period, or of its restart, if it is the only fault."""
-    if not (sim.params.is_trading and sim.params.rate):
-        return None
-    if crash := sole_fault(sim, trigger, FaultKind.CRASH):
-        return MakerCrash(sim) if crash.target == HOST and maker_of(sim).period.is_open and _orders(sim) else None
-    is_repaired = not trigger.started and not sim.fault_log.spans.active() and sim.lifecycle.is_up(HOST)
-    return MakerRestart(sim, trigger.previous) if is_repaired and isinstance(trigger.previous, MakerCrash) else None
 
 
 def has_busy_book(sim: MarketRun) -> bool:
@@ -48,61 +49,99 @@ def _orders_sent(sim: MarketRun) -> int:
     return sum([trader.sequence for trader in traders_of(sim)])
 
 
-class MakerCrash(Story):
-    """Follows the `orders` that were in the book at the crash."""
+def _is_halted(sim: MarketRun) -> bool:
+    """Return whether the market maker has stopped, or no running trader can reach it."""
+    traders = running(sim, Trader)
+    return not sim.lifecycle.is_up(HOST) or (bool(traders) and all(is_silent(sim, one.id, HOST) for one in traders))
 
-    def __init__(self, sim: MarketRun) -> None:
+
+class Halt(Story):
+    """Follows the `orders` that were in the book when trading stopped. `fault` is a word such as `crash`."""
+
+    def __init__(self, sim: MarketRun, fault: str) -> None:
         super().__init__(sim)
-        self.orders = _orders(sim)
+        self.orders, self.fault = _orders(sim), fault
         self.accounts = dict(maker_of(sim).period.accounts)
         self.sent = _orders_sent(sim)
 
+    @classmethod
+    def at_change(cls, sim: MarketRun, change: Change) -> Story | None:
+        if not (sim.params.is_trading and sim.params.rate and _is_halted(sim)) or maker_of(sim).is_finished:
+            return None
+        is_cause = any(change.separates(trader.id, HOST) for trader in running(sim, Trader))
+        if isinstance(change.previous, Halt):
+            change.previous.fault = "faults" if is_cause else change.previous.fault
+            return change.previous
+        return cls(sim, change.noun) if is_cause and HOST not in sim.lifecycle.left else None
+
     def open(self, sim: MarketRun) -> StoryStop:
-        orders = plural(len(self.orders), "order")
-        return StoryStop(
-            f"The market maker crashed with {orders} (*) in its book. The book and the traders' accounts are in its "
-            "durable state, which survives a crash.",
-            f"maker crashed with {orders} (*) in its durable book.",
-        )
+        orders = f"{plural(len(self.orders), 'order')} (*)" if self.orders else "no orders"
+        if sim.lifecycle.is_down(HOST):
+            return StoryStop(
+                f"The market maker crashed with {orders} in its book. The book and the traders' accounts are in its "
+                "durable state, which survives a crash. Trading halts.",
+                f"maker crashed with {orders} in its durable book. Trading halts.",
+                names_harm=True,
+            )
+        harm = f"Trading halts, with {orders} in the book."
+        brief = fitting_brief(f"{self.change.cause}, so no new order can trade.", harm)
+        return StoryStop(fitting_text(f"{self.change.cause}. {harm}", harm), brief, names_harm=True)
 
     @stage("Wait for new orders", "No trader sent an order")
     def halt(self, sim: MarketRun) -> StoryStop | None:
         sent, waited = _orders_sent(sim) - self.sent, sim.now + 1 - self.start
-        if not sent or waited < screen_time(sim, OUTAGE_SHOWN_S):
+        if waited < screen_time(sim, OUTAGE_SHOWN_S if sent else MAX_ORDER_WAIT_S):
             return None
-        new = f"{plural(sent, 'new order')} in {format_span(waited)}"
+        new = f"{plural(sent, 'new order') if sent else 'no order'} in {format_span(waited)}"
+        effect = f"nothing new can trade until {'a trader can reach it' if sim.lifecycle.is_up(HOST) else 'it runs'}"
+        if self.orders and not sim.lifecycle.is_up(HOST):
+            repair = "restarts" if sim.lifecycle.is_down(HOST) else "thaws"
+            effect = f"its {plural(len(self.orders), 'stored order')} (*) cannot trade until it {repair}"
         return StoryStop(
-            f"Traders sent {new}, and none was accepted. Only the market maker matches orders, so its "
-            f"{plural(len(self.orders), 'stored order')} (*) cannot trade until it restarts.",
-            f"{new}, but nothing trades without maker.",
+            f"Traders sent {new}{', and none was accepted' if sent else ''}. Only the market maker matches orders, "
+            f"so {effect}.",
+            f"{new}, but nothing trades without maker." if sent else "Nothing trades without maker.",
             tone="warn",
+            names_harm=True,
         )
 
 
-class MakerRestart(Story):
-    """Follows the same `orders` to the first trade after the restart."""
+class Resumption(Story):
+    """Follows the same `orders` to the first trade after the repair."""
 
-    hears = (notes.Traded, notes.Closed)
+    hears = (notes.Placed, notes.Traded, notes.Closed)
 
-    def __init__(self, sim: MarketRun, crash: MakerCrash) -> None:
+    def __init__(self, sim: MarketRun, halt: Halt) -> None:
         super().__init__(sim)
-        self.orders, self.accounts, self.outage = crash.orders, crash.accounts, sim.now - crash.start
+        self.orders, self.accounts, self.fault = halt.orders, halt.accounts, halt.fault
+        self.outage = sim.now - halt.start
+
+    @classmethod
+    def at_change(cls, sim: MarketRun, change: Change) -> Story | None:
+        halt = change.previous
+        return cls(sim, halt) if isinstance(halt, Halt) and change.is_repair and not maker_of(sim).is_finished else None
 
     def open(self, sim: MarketRun) -> StoryStop:
+        repair, brief = self.change.cause, "maker is back"
+        if self.change.has_restarted(sim, HOST):
+            repair, brief = "The market maker restarted from its durable state", "maker restarted"
         if _orders(sim) != self.orders or maker_of(sim).period.accounts != self.accounts:
-            return StoryStop("maker restarted, but its book or accounts have changed.", tone="bad", is_ending=True)
-        orders = plural(len(self.orders), "order")
+            self.orders = [order for order in self.orders if order in _orders(sim)]
+            changed = f"its book has changed since the {self.fault}"
+            return StoryStop(f"{repair}. Orders reach maker again, but {changed}.", f"{brief}, but {changed}.")
+        orders = f"{plural(len(self.orders), 'order')} (*)" if self.orders else "empty book"
+        book = f"The book has the same {orders} as" if self.orders else "The book is empty, as it was"
         return StoryStop(
-            f"The market maker restarted from its durable state. The book has the same {orders} (*) as before the "
-            "crash, and each account has the same cash and goods.",
-            f"maker restarted with the same {orders} (*) and accounts.",
+            f"{repair}. {book} before the {self.fault}, and each account has the same cash and goods.",
+            f"{brief} with the same {orders} and accounts.",
         )
 
     @stage("Wait for a trade", "Nothing was traded")
     def trade(self, sim: MarketRun) -> StoryStop | None:
         noted = self.first(notes.Traded)
         if noted is None:
-            closed = self.first(notes.Closed)
+            placed = self.first(notes.Placed)
+            closed = placed and self.first(notes.Closed, lambda note: note.index >= placed.index)
             text = "maker accepted orders again, but none matched before the period closed."
             return StoryStop(text, note=closed) if closed else None
         trade, numbers = noted.data, [order.number for order in self.orders]
@@ -110,13 +149,13 @@ class MakerRestart(Story):
         if stored := next((order for order in (trade.bid, trade.ask) if order.number in numbers), None):
             return StoryStop(
                 f"Trading resumed: {deal}. The {stored.side} of {sim.names[stored.trader]} at {stored.price} was "
-                "one of the orders (*) from before the crash.",
-                f"{deal}, with {sim.names[stored.trader]}'s pre-crash {stored.side}.",
+                f"one of the orders (*) from before the {self.fault}.",
+                f"{deal}, with {sim.names[stored.trader]}'s stored {stored.side}.",
                 noted,
             )
+        rule = f"An order from before the {self.fault} (*) stays in the book until it trades or its trader replaces it."
         return StoryStop(
-            f"Trading resumed: {deal}. Both orders were new. An order from before the crash (*) stays in the book "
-            "until it trades or its trader replaces it.",
+            f"Trading resumed: {deal}. Both orders were new.{f' {rule}' if self.orders else ''}",
             f"Trading resumed with new orders: {deal}.",
             noted,
         )
@@ -126,7 +165,7 @@ class MakerRestart(Story):
         accounts, outage = maker_of(sim).period.accounts.values(), format_span(self.outage)
         paid, received = (sum([max(0, sign * account.cash) for account in accounts]) for sign in (-1, 1))
         bought, sold = (sum([max(0, sign * account.goods) for account in accounts]) for sign in (1, -1))
-        cost = f"The crash stopped trading for {outage}."
+        cost = f"The {self.fault} stopped trading for {outage}."
         return violation_stop(sim, cost) or StoryStop(
             f"No money or goods were lost: at {format_moment(sim.now + 1)}, buyers had paid {paid:,} for "
             f"{plural(bought, 'unit')}, and sellers had received {received:,} for {sold:,}. {cost}",
@@ -135,8 +174,11 @@ class MakerRestart(Story):
         )
 
 
-def stored_orders(sim: MarketRun) -> list[RestingOrder]:
-    """Return the orders that the present story follows."""
+def followed(sim: MarketRun) -> Halt | Resumption | None:
+    """Return the story whose orders the book marks."""
     stories = sim.fault_log.stories
-    story = stories.latest if isinstance(stories.latest, MakerCrash) else stories.current
-    return story.orders if isinstance(story, MakerCrash | MakerRestart) else []
+    story = stories.latest if isinstance(stories.latest, Halt) else stories.current
+    return story if isinstance(story, Halt | Resumption) else None
+
+
+STORIES = Stories(responses=(Halt, Resumption))

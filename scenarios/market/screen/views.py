@@ -9,9 +9,10 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BookOrder, Curve, OrderBook, Plot, StageView, TapeTrade, Words, at_least
 from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.story_lines import Obstacle
 from engine.declarations.agent import Agent
 from engine.views.rows import row_of
-from engine.views.stopped import stopped_label
+from engine.views.stopped import running, stopped_label
 from scenarios.market.commentary import stories
 from scenarios.market.protocol.book import BookSide, RestingOrder
 from scenarios.market.protocol.messages import HOST, Trade
@@ -33,7 +34,8 @@ def main_view(sim: MarketRun) -> StageView:
     maker = maker_of(sim)
     demand, supply, equilibrium = schedules_of(sim)
     trades = history.recent_trades(sim)
-    stopped, marked = stopped_label(sim, HOST), {order.number for order in stories.stored_orders(sim)}
+    stopped, story = stopped_label(sim, HOST), stories.followed(sim)
+    marked = {order.number for order in story.orders} if story else set()
     book = OrderBook(
         f"Order book: {maker.name} is {stopped.text}" if stopped else "Order book",
         bids=_book_orders(sim, maker.period.book.bids, marked),
@@ -45,8 +47,8 @@ def main_view(sim: MarketRun) -> StageView:
         prices=tuple([record.price for record in maker.trades.records if isinstance(record, Trade)]),
     )
     title = "Call market" if sim.params.mode == "call" else "Double auction"
-    if any(order.is_marked for order in (*book.bids, *book.asks)):
-        title += " (* order from before the crash)"
+    if story and any(order.is_marked for order in (*book.bids, *book.asks)):
+        title += f" (* order from before the {story.fault})"
     return StageView(title, (book, _price_plot(sim, trades, equilibrium)), height=MAIN_VIEW_HEIGHT)
 
 
@@ -146,7 +148,7 @@ def headlines(sim: MarketRun) -> Iterator[Headline]:
     maker = maker_of(sim)
     period = maker.period
     if not (sim.lifecycle.is_up(HOST) or maker.is_finished):
-        yield Headline(("The market maker is not running",), "warn", OUTAGE_RANK)
+        yield Obstacle(("The market maker is not running",), "warn", OUTAGE_RANK)
     elif period.number and not sim.params.rate:
         texts = ("Traders wait for orders: use the bid, ask and withdraw commands", "Traders wait for orders")
         yield Headline(texts, "dim", PROGRESS_RANK)
@@ -155,6 +157,9 @@ def headlines(sim: MarketRun) -> Iterator[Headline]:
         brief = f"Period {period.number}: surplus {surplus:,} of {possible:,}"
         full = f"{brief}, after {period.quotes:,} of {sim.params.quotes:,} orders"
         texts = (full, brief)
-        if cut_off := sum([sim.network.blocks(agent, HOST) for agent in sim.present()] if sim.network.cuts else ()):
-            texts = (f"{brief}; {plural(cut_off, 'trader')} cannot reach the market maker", brief)
+        traders = running(sim, Trader) if sim.disturbed else ()
+        if cut_off := sum([not sim.network.is_open(trader.id, HOST) for trader in traders]):
+            harm = f"{plural(cut_off, 'trader')} cannot reach the market maker"
+            yield Obstacle((f"{brief}; {harm}", harm), "warn", PROGRESS_RANK, causes=(harm,))
+            return
         yield Headline(texts, "accent", PROGRESS_RANK)

@@ -4,7 +4,7 @@ import pytest
 
 from scenarios.market.queries.cluster import maker_of, traders_of
 from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
-from tests.support.told_stories import check_rewinds_and_replay
+from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
 
 
 def orders(sim):
@@ -47,10 +47,29 @@ def test_the_book_survives_the_crash(seed):
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
+    ("fault", "repair", "noun"),
+    [
+        ("freeze maker", "thaw maker", "freeze"),
+        ("partition * > maker", "heal", "partition"),
+        ("loss 100% maker - *", "loss 0% maker - *", "link failure"),
+        ("crash b-1; at 17.8s crash maker; at 18s freeze s-1", "restart maker", "crash"),
+    ],
+)
+def test_other_faults_halt_the_trading_too(fault, repair, noun):
+    driver = start_demo("market", 1, f"at 17.8s {fault}; at 21s {repair}")
+    stops = [told.stop for told, _, _ in play_through(driver, 40)]
+    text = " ".join(stop.text for stop in stops)
+    assert "none was accepted" in text and ("restart" in text) == (noun == "crash")
+    assert not [note for note in notes_of(driver.sim, "placed", 17_900_000) if note.time < 21_000_000]
+    assert stops[-1].text.endswith(f"The {noun} stopped trading for 3.2 s.") and stops[-1].tone == "good"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
     ("script", "params"),
     [
         ("at 2s crash b-1", {}),
-        ("at 1s crash b-1;at 2s crash maker", {}),
+        ("at 2s partition maker > *", {}),
         ("at 2s crash aggregator", {"mode": "solvers"}),
     ],
 )
