@@ -1,4 +1,4 @@
-"""The story of a lost ack, which makes at-least-once delivery process a message twice."""
+"""The story of a lost or late ack, which makes at-least-once delivery process a message twice."""
 
 from __future__ import annotations
 
@@ -6,42 +6,71 @@ from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_moment, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
-from engine.declarations.stories import Story, StoryStop, stage, violation_stop
+from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.events import KIND, SENT, SOURCE, Kind
-from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.stories.change import Change
-from scenarios.common.sole_fault import sole_fault
+from engine.runtime.stories.harm import has_stopped_work
+from engine.runtime.trace.trace import Noted
 from scenarios.messaging.protocol import notes
+from scenarios.messaging.protocol.params import MessagingParams
 from scenarios.messaging.queries import counters
 from scenarios.messaging.queries.outstanding import count_outstanding
 from scenarios.messaging.queries.run import MessagingRun
-from scenarios.messaging.queries.traffic import Hop, Traffic
+from scenarios.messaging.queries.traffic import Hop, Traffic, notes_since
 
 MIN_TIMEOUT_LATENCIES = 3  # with a shorter timeout, a sender may retry before its ack is due
+MIN_LOSS, MAX_LOSS = 0.05, 0.75  # between these, a first retry soon gets through after a lost ack
 
 
-def choose(sim: MessagingRun, trigger: Change) -> Story | None:
-    """Return the story of message loss on all links, if direct messages are retried and no other fault is active."""
-    params, loss = sim.params, sole_fault(sim, trigger, FaultKind.LOSS)
+def _retries_directly(params: MessagingParams) -> bool:
+    """Return whether senders retry single messages on one link, and only if their acks are overdue."""
     is_plain = params.pattern == "direct" and params.batch == 1 and not (params.steps or params.pool or params.ttl)
-    has_retries = params.retries and params.timeout > MIN_TIMEOUT_LATENCIES * params.latency
-    if loss and loss.target is None and params.delivery == "at-least-once" and is_plain and has_retries:
-        return LostAck(sim, loss.value / MILLION)
-    return None
+    has_retries = params.retries > 0 and params.timeout > MIN_TIMEOUT_LATENCIES * params.latency
+    return params.delivery == "at-least-once" and is_plain and has_retries
 
 
 class LostAck(Story):
-    """Follows the first message, on the link `hop`, whose ack is lost and whose first retry gets through."""
+    """Follows a message, on the link `hop`, that is processed again because its sender had no ack."""
 
-    hears = (notes.Duplicate,)
+    cues = hears = (notes.Duplicate,)
     usual_plan = ("lost_ack", "duplicate", "verdict")
 
-    def __init__(self, sim: MessagingRun, loss: float) -> None:
+    def __init__(self, sim: MessagingRun) -> None:
         super().__init__(sim)
-        self.loss = loss
-        self.earlier_duplicates = counters.DUPLICATES.value(sim)
+        self.loss = (sim.network.default_link.loss or 0) / MILLION
         self.hop: Hop | None = None
         self.label = self.sender = self.receiver = ""
+
+    @classmethod
+    def at_change(cls, sim: MessagingRun, change: Change) -> Story | None:
+        if change.effect is not Effect.LOSS or change.agents or not _retries_directly(sim.params):
+            return None
+        story = cls(sim)
+        is_due = story.loss > sim.params.loss and MIN_LOSS <= story.loss <= MAX_LOSS and not has_stopped_work(sim)
+        return story if is_due else None
+
+    @classmethod
+    def at_cue(cls, sim: MessagingRun, change: Change, cue: Noted[notes.Duplicate]) -> Story | None:
+        story = cls(sim)
+        if _retries_directly(sim.params) and change.concerns(cue.data.id[0], cue.data.to):
+            story._follow_retry(sim, cue)
+        story.omit("lost_ack")
+        return story if story.hop else None
+
+    def _follow_retry(self, sim: MessagingRun, duplicate: Noted[notes.Duplicate]) -> None:
+        """Choose the message of `duplicate` if a retry has caused that, and the links' usual loss has not."""
+        sender, receiver, _ = hop = duplicate.data.id[0], duplicate.data.to, duplicate.data.id
+        events = [event for _, event in Traffic(sim, duplicate.time).hops.get(hop, ())]
+        arrivals = {event[SENT] for event in events if (event[SOURCE], event[KIND]) == (sender, Kind.DELIVER)}
+        has_lost_ack = any((event[SOURCE], event[KIND]) == (receiver, Kind.LOST) for event in events)
+        has_usual_loss = (sim.network.link_settings(receiver, sender).loss or 0) <= round(sim.params.loss * MILLION)
+        if len(arrivals) > 1 and not (has_lost_ack and has_usual_loss):
+            self.plan = ["lost_ack", "repetition", "verdict"]
+            self._choose_hop(sim, hop)
+
+    def _choose_hop(self, sim: MessagingRun, hop: Hop) -> None:
+        source, target, (_, number, _) = self.hop = hop
+        self.sender, self.receiver, self.label = sim.names[source], sim.names[target], f"{sim.names[source]}#{number}"
 
     def open(self, sim: MessagingRun) -> StoryStop:
         loss = format_percent(self.loss)
@@ -57,13 +86,12 @@ class LostAck(Story):
         since = max(self.start, sim.now - sim.fault_log.stories.interval)
         traffic = Traffic(sim, since)
         for hop, transmissions in traffic.hops.items():
-            source, target, (_, number, _) = hop
+            source, target, _ = hop
             fates = [(event[SOURCE], event[KIND]) for _, event in transmissions[:3]]
             is_repeated = fates == [(source, Kind.DELIVER), (target, Kind.LOST), (source, Kind.DELIVER)]
             # `traffic` may lack the first attempts of an older message.
             if is_repeated and transmissions[0][1][SENT] == traffic.messages[hop].born >= self.start:
-                self.hop, self.sender, self.receiver = hop, sim.names[source], sim.names[target]
-                self.label = f"{self.sender}#{number}"
+                self._choose_hop(sim, hop)
                 timeout = format_span(round(sim.params.timeout * SECOND))
                 return StoryStop(
                     f"{self.receiver} processed the message {self.label}, but its ack was lost. {self.sender} cannot "
@@ -71,7 +99,11 @@ class LostAck(Story):
                     f"The ack of {self.label} was lost, so {self.sender} retried after {timeout}.",
                     tone="warn",
                 )
-        return None
+        repeats = self.take(notes.Duplicate)
+        if repeats and sim.now - self.start > self.stage_timeout(sim) // 2:  # another fault delays or stops the acks
+            self.heard[notes.Duplicate] = repeats
+            self._follow_retry(sim, repeats[0])
+        return self.pass_on(sim) if self.hop else None
 
     @stage("Wait for the duplicate", "No retry of {label} arrived")
     def duplicate(self, sim: MessagingRun) -> StoryStop | None:
@@ -87,10 +119,21 @@ class LostAck(Story):
             "warn",
         )
 
+    @stage("Wait for the duplicate", "No retry of {label} arrived")
+    def repetition(self, sim: MessagingRun) -> StoryStop:
+        return StoryStop(
+            f"{self.sender} had no ack for {self.label} in time, so it retried, and {self.receiver} processed the "
+            "message again. At-least-once delivery does not discard duplicates.",
+            f"No ack came in time, so {self.receiver} processed a retry of {self.label} too.",
+            self.first(notes.Duplicate, lambda one: self.hop and one.data.id == self.hop[2]),
+            "warn",
+        )
+
     @stage("Count the duplicates", "The duplicates were not counted")
     def verdict(self, sim: MessagingRun) -> StoryStop:
-        duplicates = plural(counters.DUPLICATES.value(sim) - self.earlier_duplicates, "duplicate")
-        cost = f"Cost since the fault: {duplicates}."
+        duplicates = plural(len(list(notes_since(sim, self.change.time, "duplicate"))), "duplicate")
+        since = f"since the {'repair' if self.change.is_repair else 'fault'}"
+        cost = f"Cost {since}: {duplicates}."
         delivered, pending, dead = (
             counters.DELIVERED.value(sim),
             count_outstanding(sim),
@@ -102,7 +145,7 @@ class LostAck(Story):
         return violation_stop(sim, cost) or StoryStop(
             f"{self.label} arrived at least once, and no message was silently lost: at {format_moment(sim.now + 1)}, "
             f"{delivered:,} were delivered, {pending:,} pending{dead_letters}. {cost}",
-            f"{self.label} arrived at least once; {duplicates} since the fault.",
+            f"{self.label} arrived at least once; {duplicates} {since}.",
             tone="good",
         )
 
@@ -114,3 +157,6 @@ def followed(sim: MessagingRun) -> LostAck | None:
     """Return the story that is being told, if it has found its message."""
     story = sim.fault_log.stories.current
     return story if isinstance(story, LostAck) and story.hop else None
+
+
+STORIES = Stories(responses=(LostAck,))

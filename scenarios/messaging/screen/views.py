@@ -19,9 +19,11 @@ from engine.base.viewdata.main_view import (
     at_least,
 )
 from engine.base.viewdata.panes import AgentRow, Headline
+from engine.base.viewdata.story_lines import Obstacle
 from engine.declarations.agent import Agent
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
+from scenarios.common.silence import can_exchange
 from scenarios.messaging.protocol import messages
 from scenarios.messaging.protocol.broker import QUEUE_CAPACITY, Broker
 from scenarios.messaging.protocol.delivery import MessagingAgent
@@ -253,4 +255,6 @@ def _stuck_headline(sim: MessagingRun, stuck: Counter[int]) -> Headline:
     dead_letters = counters.DEAD_LETTERS.value(sim)
     dead = f"; {plural(dead_letters, 'dead letter')}" if dead_letters else ""
     texts = dict.fromkeys((f"{brief}{target}{dead}", f"{brief}{target}", brief, shortest))
-    return Headline(tuple(texts), "warn", UNACKED_RANK, "heal" if sim.network.cuts else "")
+    links = {(agent.id, to) for agent in running(sim, MessagingAgent) for to, _ in agent.unacked if to in stuck}
+    kind = Headline if all(can_exchange(sim, *link) for link in links) else Obstacle
+    return kind(tuple(texts), "warn", UNACKED_RANK, "heal" if sim.network.cuts else "")

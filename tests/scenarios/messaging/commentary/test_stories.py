@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
+from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by, whole_story
 from tests.support.told_stories import check_rewinds_and_replay
 
 
@@ -33,14 +33,38 @@ def test_a_lost_ack_causes_a_duplicate(seed):
     waiting = {id for agent in sim.agents for _, id in agent.unacked} - delivered
     assert f"{len(delivered)} were delivered, {len(waiting)} pending" in stop.text
     assert f"; {len(notes_of(sim, 'duplicate', start))} duplicate" in stop.brief and stop.tone == "good"
-    assert not list(stops)
+    assert [stop.text for stop in stops] == ["The message loss has ended."]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    "script",
+    [
+        "at 5s partition a-01 > *",
+        "at 5s freeze a-01; at 9s thaw a-01",
+        "at 5s latency 0.7s",
+        "at 5s latency 0.7s; at 5.1s loss 50%",
+        "at 5s loss 90% a-02 > *",
+        "at 5s byzantine a-02 ungrateful",
+    ],
+)
+def test_other_faults_cause_a_duplicate_too(script):
+    sim, text = whole_story("messaging", script, 50)
+    sender, number, receiver = re.search(
+        r"no ack for (\S+)#(\d+) in time, so it retried, and (\S+) processed", text
+    ).groups()
+    id = sim.ids[sender], int(number), 0
+    for kind, agent in (("retried", sender), ("duplicate", receiver)):
+        assert (id, sim.ids[agent]) in [(note.data.id, note.agent) for note in notes_of(sim, kind, 5_000_000)]
+    assert f"{len(notes_of(sim, 'duplicate', sim.fault_log.stories.change.time))} duplicate" in text
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("script", "params"),
     [
-        ("at 1s crash a-01;at 2s loss 50%", {}),
+        ("at 1s skew a-01 +1s", {"loss": 0.4}),
+        ("at 1s duplicate 50%", {}),
         ("at 2s loss 50%", {"delivery": "exactly-once"}),
         ("at 2s loss 50%", {"pattern": "queue"}),
     ],
