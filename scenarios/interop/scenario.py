@@ -76,7 +76,7 @@ class Interop(InteropMetrics, InteropInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES)
 
     # screen/
     stage = staticmethod(views.main_view)

@@ -1,45 +1,75 @@
-"""The story of a lost tool result: the agent retries the call, and its idempotency key keeps it to one execution."""
+"""The story of a lost or late tool result: the agent retries, and its idempotency key keeps it to one execution."""
 
 from __future__ import annotations
+
+from itertools import chain
 
 from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, stage, violation_stop
-from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
+from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.stories.change import Change
-from scenarios.common.sole_fault import sole_fault
+from engine.runtime.stories.harm import has_stopped_work
+from engine.runtime.trace.trace import Noted
+from scenarios.common.silence import can_exchange, describe_absence
 from scenarios.interop.protocol import notes
 from scenarios.interop.protocol.a2a_server import ActiveTask
-from scenarios.interop.protocol.messages.envelopes import request_id
-from scenarios.interop.protocol.messages.mcp import ToolResult
+from scenarios.interop.protocol.messages.envelopes import request_id, subject_of
+from scenarios.interop.protocol.messages.mcp import CallTool, ToolResult
 from scenarios.interop.protocol.profiles import TOOLS
 from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.queries.run import InteropRun
 
-
-def choose(sim: InteropRun, trigger: Change) -> Story | None:
-    """Return the story of loss on the links from the tool server, if calls have keys and no other fault is active."""
-    params, loss = sim.params, sole_fault(sim, trigger, FaultKind.LOSS)
-    if loss is None or not params.deduplicate or params.timeout <= params.longest_call:
-        return None
-    is_from_tools = loss.target and all(sim.agents[source].role == "tool-server" for source, _ in loss.target)
-    return LostResult(sim, loss.value / MILLION) if is_from_tools else None
+MIN_LOSS, MAX_LOSS = 0.05, 0.75  # between these, a result is soon lost, and a retry soon gets its own
 
 
 class LostResult(Story):
-    """Follows the first call that loses the result of its first attempt: call `step` of the task `task_id`."""
+    """Follows a call that is retried although the tool has run: call `step` of the task `task_id`."""
 
-    hears = (notes.CallDeduplicated,)
+    cues = hears = (notes.CallDeduplicated,)
 
-    def __init__(self, sim: InteropRun, loss: float) -> None:
+    def __init__(self, sim: InteropRun, loss: float = 0) -> None:
         super().__init__(sim)
         self.loss = loss
-        self.agent = self.order = self.step = self.attempts = self.lost_at = self.answered_at = 0
+        self.agent = self.server = self.order = self.step = self.attempts = self.lost_at = self.answered_at = 0
         self.task_id = self.name = self.tool = self.call = ""
+
+    @classmethod
+    def at_change(cls, sim: InteropRun, change: Change) -> Story | None:
+        """Return the story if all links from the tool server now lose the same share of its results."""
+        params, servers = sim.params, [agent for agent in change.agents if sim.agents[agent].role == "tool-server"]
+        if change.effect is not Effect.LOSS or not params.deduplicate or params.timeout <= params.longest_call:
+            return None
+        links = [sim.network.link_settings(server, agent.id) for server in servers for agent in sim.alive(RemoteAgent)]
+        losses = {(link.loss or 0) / MILLION for link in links}
+        loss = losses.pop() if len(losses) == 1 else 0
+        is_due = loss > params.loss and MIN_LOSS <= loss <= MAX_LOSS and not has_stopped_work(sim)
+        return cls(sim, loss) if is_due else None
+
+    @classmethod
+    def at_cue(cls, sim: InteropRun, change: Change, cue: Noted[notes.CallDeduplicated]) -> Story | None:
+        """Return the story if the tool server has recognized a retry, and not the network's copy of a call."""
+        events = chain(sim.calendar, reversed(sim.trace.ring))
+        reply = next((one for one in events if one[CAUSE] == cue.index and isinstance(one[MESSAGE], ToolResult)), None)
+        if reply is None or not change.concerns(reply[TARGET], cue.agent):
+            return None
+        call = subject_of(reply[MESSAGE].id)
+        if reply[MESSAGE].id == request_id(call, 1):
+            return None
+        story, (task_id, _, step) = cls(sim), call.partition(".")
+        story.choose_call(sim, reply, task_id, int(step), cue.data.order, cue.data.tool)
+        sent = {one[MESSAGE].id for one in sim.trace.ring if isinstance(one[MESSAGE], CallTool)}
+        story.attempts = sum([subject_of(id) == call for id in sent])
+        story.omit("lost_result")
+        return story
+
+    def choose_call(self, sim: InteropRun, reply: Event, task_id: str, step: int, order: int, tool: str) -> None:
+        self.agent, self.server, self.name = reply[TARGET], reply[SOURCE], sim.names[reply[TARGET]]
+        self.task_id, self.step, self.order, self.tool = task_id, step, order, tool
+        self.call = f"call {step} of order {order:,}"
 
     def open(self, sim: InteropRun) -> StoryStop:
         loss = format_percent(self.loss)
@@ -70,13 +100,12 @@ class LostResult(Story):
                 for task in one_of(RemoteAgent, sim, event[TARGET]).store.active.values():
                     step = len(task.outputs) + 1
                     if task.attempts == 1 and event[MESSAGE].id == request_id(f"{task.id}.{step}", 1):
-                        self.agent, self.task_id, self.step, self.lost_at = event[TARGET], task.id, step, event[TIME]
-                        return self._report_loss(sim, task)
+                        self.choose_call(sim, event, task.id, step, task.order.number, TOOLS[task.order.skill])
+                        self.lost_at = event[TIME]
+                        return self._report_loss()
         return None
 
-    def _report_loss(self, sim: InteropRun, task: ActiveTask) -> StoryStop:
-        self.name, self.order, self.tool = sim.names[self.agent], task.order.number, TOOLS[task.order.skill]
-        self.call = f"call {self.step} of order {self.order:,}"
+    def _report_loss(self) -> StoryStop:
         return StoryStop(
             f"tools ran {self.tool} for {self.call}, and stored the result under the call's idempotency key. The "
             f"reply was lost, so {self.name} cannot tell if it ran.",
@@ -88,10 +117,11 @@ class LostResult(Story):
     def retry(self, sim: InteropRun) -> StoryStop | None:
         if self.attempts < 2:
             return None
-        timeout = format_span(round(sim.params.timeout * SECOND))
+        wait = f"within its timeout of {format_span(round(sim.params.timeout * SECOND))}"
+        if self.change.has_restarted(sim, self.agent):
+            wait = "after its restart"
         return StoryStop(
-            f"{self.name} had no result within its timeout of {timeout}, so it sent {self.call} again, with the same "
-            "idempotency key.",
+            f"{self.name} had no result {wait}, so it sent {self.call} again, with the same idempotency key.",
             f"{self.name} retried {self.call} with the same key.",
         )
 
@@ -109,14 +139,19 @@ class LostResult(Story):
 
     @stage("Wait for the result", "{name} got no result for {call}")
     def result(self, sim: InteropRun) -> StoryStop | None:
-        if not self.answered_at:
+        if not self.answered_at and can_exchange(sim, self.agent, self.server):
             return None
-        attempts, delay = plural(self.attempts, "attempt"), format_span(self.answered_at - self.lost_at)
-        cost = f"The loss delayed it by {delay}."
+        if not self.answered_at:
+            text = f"{describe_absence(sim, [self.server], self.agent)}, so {self.call} has no result."
+            return StoryStop(f"{text} {self.tool} has run once, and no retry runs it again.", text, tone="warn")
+        attempts, cost, late = plural(self.attempts, "attempt"), "", ""
+        if self.lost_at:
+            delay = format_span(self.answered_at - self.lost_at)
+            cost, late = f" The loss delayed it by {delay}.", f", {delay} late"
         return violation_stop(sim, cost) or StoryStop(
             f"{self.name} has the result of {self.call}. It took {attempts}, but {self.tool} ran once, because all "
-            f"had the same key. {cost}",
-            f"Order {self.order:,}, call {self.step}: {attempts}, 1 execution, {delay} late.",
+            f"had the same key.{cost}",
+            f"Order {self.order:,}, call {self.step}: {attempts}, 1 execution{late}.",
             tone="good",
         )
 
@@ -125,3 +160,6 @@ def followed_task(sim: InteropRun, agent: int) -> str:
     """Return the id of the task of `agent` that the present story follows, or an empty string."""
     story = sim.fault_log.stories.current
     return story.task_id if isinstance(story, LostResult) and story.agent == agent else ""
+
+
+STORIES = Stories(responses=(LostResult,))

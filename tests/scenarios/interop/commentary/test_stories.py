@@ -6,7 +6,7 @@ import pytest
 
 from engine.runtime.events import KIND, MESSAGE, Kind
 from scenarios.interop.protocol.messages.mcp import CallTool
-from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
+from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by, whole_story
 from tests.support.told_stories import check_rewinds_and_replay
 
 
@@ -42,7 +42,28 @@ def test_a_retried_call_runs_once(seed):
     stop = next(stops)
     assert f"{len(keys())} attempts, 1 execution" in stop.brief and stop.tone == "good"
     assert executions() == len(set(keys())) == 1
-    assert not list(stops)
+    assert [stop.text for stop in stops] == ["The message loss has ended."]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("script", "phrase"),
+    [
+        ("at 2.5s freeze tools; at 6s thaw tools", "ran once"),
+        ("at 2.5s latency 0.7s", "ran once"),
+        ("at 2.5s loss 30%", "ran once"),
+        ("at 1s crash agent-1; at 2.5s loss 50% tools > *", "The loss delayed it"),
+        ("at 2.5s partition tools > *", "tools cannot reach agent-"),
+        ("at 2.5s loss 100% tools > agent-1", "tools cannot reach agent-1"),
+    ],
+)
+def test_other_faults_make_an_agent_retry_too(script, phrase):
+    sim, text = whole_story("interop", script, 20)
+    step, order = map(int, re.search(r"sent call (\d) of order (\d+) again", text).groups())
+    assert phrase in text
+    assert [(note.data.order, note.data.step) for note in notes_of(sim, "executed")].count((order, step)) == 1
+    for kind in ("call-retried", "call-deduplicated"):
+        assert order in [note.data.order for note in notes_of(sim, kind)]
 
 
 @pytest.mark.integration
@@ -50,7 +71,7 @@ def test_a_retried_call_runs_once(seed):
     ("script", "params"),
     [
         ("at 2s loss 50% client > *", {}),
-        ("at 1s crash agent-1;at 2s loss 50% tools > *", {}),
+        ("at 1s duplicate 50%", {}),
         ("at 2s loss 50% tools > *", {"deduplicate": False}),
     ],
 )
