@@ -87,7 +87,7 @@ class Security(SecurityMetrics, SecurityInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES)
 
     # screen.py
     stage = staticmethod(screen.main_view)
@@ -165,7 +165,7 @@ class Security(SecurityMetrics, SecurityInvariants):
         _require_running(sim, m.BROKER)
         adversary = adversary_of(sim)
         if kind != adversary.attack:
-            evidence_of(sim).score = Score()
+            evidence_of(sim).score = Score(start_event=sim.events)
         adversary.attack = kind
         sim.note(None, "command-effect", {"text": f"The adversary's attack is now “{kind}”"})
         if kind in ("none", self.params.attack):

@@ -4,25 +4,21 @@ from __future__ import annotations
 
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, fitting_brief, stage, violation_stop
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import Effect, Stories, Story, StoryStop, fitting_brief, stage, violation_stop
 from engine.runtime.stories.change import Change
+from engine.runtime.stories.harm import has_stopped_work
+from engine.runtime.trace.trace import Noted
 from scenarios.security.checks.adversary import adversary_of
 from scenarios.security.protocol import notes
+from scenarios.security.protocol.messages import BROKER
 from scenarios.security.protocol.worker import Worker
 from scenarios.security.queries.evidence import Case, evidence_of
 from scenarios.security.queries.run import SecurityRun
 
 
-def choose(sim: SecurityRun, trigger: Change) -> Story | None:
-    """Return a story if the only fault is an impersonation, or if the adversary returns from that to its replays."""
-    active, adversary, params = sim.fault_log.spans.active(), adversary_of(sim), sim.params
-    if not params.signatures or adversary.stolen_serial is not None:
-        return None
-    if isinstance(trigger.previous, Forgery) and not active and not trigger.started:
-        return Replay(sim) if adversary.attack == "replay" and params.replay_protection else None
-    is_new = len(active) == 1 and trigger.started_of(FaultKind.SCENARIO) == active and active[0].target == "attack"
-    return Forgery(sim) if is_new and adversary.attack == "impersonate" else None
+def _ending_without_work(sim: SecurityRun, text: str) -> StoryStop | None:
+    """Return `text` as the last stop if work has stopped, because the adversary reacts only to real requests."""
+    return StoryStop(text, is_ending=True) if has_stopped_work(sim) else None
 
 
 class AttackStory(Story):
@@ -34,19 +30,40 @@ class AttackStory(Story):
         """The decision that the story tells, which the main view marks."""
         self.client = self.worker = ""
 
+    @classmethod
+    def at_change(cls, sim: SecurityRun, change: Change) -> Story | None:
+        """Begin the story when the adversary begins its attack, and continue it during other faults."""
+        if not cls.is_due(sim) or not sim.params.signatures:
+            return None
+        if evidence_of(sim).score.start_event == change.event:
+            return cls(sim)
+        story = change.previous
+        return story if isinstance(story, cls) and not (story.is_over or has_stopped_work(sim)) else None
+
+    @staticmethod
+    def is_due(sim: SecurityRun) -> bool:
+        """Return whether the adversary makes this attack, and the workers can reject it."""
+        raise NotImplementedError
+
     def find_denial(self, sim: SecurityRun, how: notes.Interference, check: str) -> Case | None:
         """Follow and return the first new request of this kind that has failed a worker's `check`, if there is one."""
         for case in evidence_of(sim).cases:
             is_new = case.event > self.start_event and isinstance(sim.agents[case.agent], Worker)
             if is_new and (case.interference, case.decision.failed) == (how, check):
-                self.case = case
-                self.client, self.worker = sim.name_of(case.decision.subject), sim.names[case.agent]
+                self.choose_case(sim, case)
                 return case
         return None
+
+    def choose_case(self, sim: SecurityRun, case: Case) -> None:
+        self.case, self.client, self.worker = case, sim.name_of(case.decision.subject), sim.names[case.agent]
 
 
 class Forgery(AttackStory):
     """Follows the first task that the adversary forges in a client's name."""
+
+    @staticmethod
+    def is_due(sim: SecurityRun) -> bool:
+        return adversary_of(sim).attack == "impersonate" and adversary_of(sim).stolen_serial is None
 
     def open(self, sim: SecurityRun) -> StoryStop:
         change = "switches from its usual replays to" if sim.params.attack == "replay" else "now sends"
@@ -59,7 +76,7 @@ class Forgery(AttackStory):
     @stage("Wait for a forgery", "No worker rejected a forgery")
     def rejection(self, sim: SecurityRun) -> StoryStop | None:
         if self.find_denial(sim, "forged", "signatures") is None:
-            return None
+            return _ending_without_work(sim, "No forgery has reached a worker's signature check.")
         step = "handshake" if sim.params.encryption else "task"
         return StoryStop(
             f"The adversary posed as {self.client}. {self.worker} rejected its {step} at the signature check, "
@@ -78,23 +95,43 @@ class Forgery(AttackStory):
 
 
 class Replay(AttackStory):
-    """Follows the first copy of a client's request that the adversary sends."""
+    """Follows the first copy of a client's request that the adversary sends, or that another fault causes."""
+
+    cues = (notes.Denied,)
 
     def __init__(self, sim: SecurityRun) -> None:
         super().__init__(sim)
         self.action = ""
 
+    @staticmethod
+    def is_due(sim: SecurityRun) -> bool:
+        return adversary_of(sim).attack == "replay" and sim.params.replay_protection
+
+    @classmethod
+    def at_cue(cls, sim: SecurityRun, change: Change, cue: Noted[notes.Denied]) -> Story | None:
+        """Return the story if a worker has rejected a retry or the network's duplicate, and not the adversary's."""
+        case = next((case for case in evidence_of(sim).cases if case.event == cue.index), None)
+        if case is None or case.interference or case.decision.failed != "replay_protection":
+            return None
+        is_affected = change.concerns(cue.agent, BROKER) or change.concerns(cue.data.subject, BROKER)
+        if not is_affected or change.effect is Effect.COMMAND or not sim.params.signatures:
+            return None
+        story = cls(sim)
+        story.choose_case(sim, case)
+        return story
+
     def open(self, sim: SecurityRun) -> StoryStop:
+        is_usual = sim.params.attack == "replay"
         return StoryStop(
-            "The adversary returns to its usual attack, and replays real requests. A copy has the client's valid "
-            "signature, so the signature check cannot stop it.",
-            "The adversary returns to replaying validly signed requests.",
+            f"The adversary {'returns to its usual attack, and' if is_usual else 'now'} replays real requests. A copy "
+            "has the client's valid signature, so the signature check cannot stop it.",
+            f"The adversary {'returns to' if is_usual else 'is'} replaying validly signed requests.",
         )
 
     @stage("Wait for a replay", "No worker rejected a replay")
     def rejection(self, sim: SecurityRun) -> StoryStop | None:
-        if (case := self.find_denial(sim, "replayed", "replay_protection")) is None:
-            return None
+        if (case := self.case or self.find_denial(sim, "replayed", "replay_protection")) is None:
+            return _ending_without_work(sim, "No copy has reached a worker's replay check.")
         self.action, reason = case.decision.action, case.decision.reason
         return StoryStop(
             f"The copy of “{self.action}” from {self.client} passed the signature check, but {self.worker} rejected "
@@ -114,3 +151,6 @@ class Replay(AttackStory):
             f"No task ran twice; {self.worker} stores {nonces} to detect copies.",
             tone="good",
         )
+
+
+STORIES = Stories(responses=(Forgery, Replay))

@@ -50,6 +50,7 @@ class Score(Struct):
     attempts: int = 0
     accepted: int = 0  # forged or repeated requests
     read: int = 0
+    start_event: int = -1  # the index of the command that began the attack, if one did
 
 
 class Evidence:

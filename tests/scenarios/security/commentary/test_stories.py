@@ -4,7 +4,8 @@ import pytest
 
 from scenarios.security.queries.evidence import evidence_of
 from scenarios.security.screen import main_view
-from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+from tests.support.first_story import told_by, whole_story
+from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
 
 RUNS = [
     pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
@@ -47,8 +48,30 @@ def test_a_forgery_fails_the_signature_check_and_a_copy_the_replay_check(seed, s
 @pytest.mark.integration
 @pytest.mark.parametrize(("first", "params"), [("attack stolen-key", {}), ("attack none", {"signatures": False})])
 def test_no_story_is_told_if_a_forgery_can_succeed(first, params):
-    driver = start_demo("security", 1, f"at 1s {first}; at 2s attack impersonate", **params)
-    assert not list(play_through(driver, 6))
+    assert not told_by("security", f"at 1s {first}; at 2s attack impersonate", 6, **params)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("script", "attack", "check"),
+    [
+        ("at 5s duplicate 50%", "none", "replay_protection"),
+        ("at 5s freeze w-1; at 9s thaw w-1", "none", "replay_protection"),
+        ("at 5s attack replay", "none", "replay_protection"),
+        ("at 4s crash c-2; at 5s attack impersonate; at 5.01s loss 1%", "replay", "signatures"),
+    ],
+)
+def test_other_faults_make_a_worker_reject_a_request_too(script, attack, check):
+    sim, text = whole_story("security", script, 30, attack=attack)
+    case = marked_case(sim)
+    assert case.decision.failed == check and case.time > 5_000_000 and f"{sim.names[case.agent]} rejected" in text
+    assert ("adversary" in text) == bool(case.interference) and "usual attack" not in text
+
+
+@pytest.mark.integration
+def test_the_story_ends_if_the_adversary_sees_no_request():
+    _, text = whole_story("security", "at 4s partition broker | *; at 5s attack impersonate", 60)
+    assert text.endswith("No forgery has reached a worker's signature check.")
 
 
 @pytest.mark.integration
