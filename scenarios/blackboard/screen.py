@@ -23,7 +23,7 @@ from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
-from scenarios.blackboard.commentary.stories import WrongGuess
+from scenarios.blackboard.commentary.stories import WrongEntry
 from scenarios.blackboard.protocol.controller import Controller
 from scenarios.blackboard.protocol.entries import FILLS_CELL, Entry, Kind, hypothesis_name, with_dependents
 from scenarios.blackboard.protocol.identification import latest_posterior
@@ -65,7 +65,7 @@ def main_view(sim: BlackboardRun) -> StageView:
         host=BOARD,
     )
     story = sim.fault_log.stories.current
-    if isinstance(story, WrongGuess) and story.entry and board.find(f"entry {story.entry.number}"):
+    if isinstance(story, WrongEntry) and story.entry and board.find(f"entry {story.entry.number}"):
         board = replace(board, subject=story.entry.number, dependents=story.dependents)
     return StageView("Blackboard", (board, spacetime(sim, sim.present()[:MAX_LANES])))
 

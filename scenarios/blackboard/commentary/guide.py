@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from engine.base.viewdata.chart_guides import BAR_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
-from scenarios.blackboard.commentary.stories import WrongGuess, can_mislead
+from scenarios.blackboard.commentary.stories import WrongEntry, can_mislead
 from scenarios.blackboard.queries.run import BlackboardRun
 from scenarios.common.agent_names import names_of
 
@@ -49,7 +49,7 @@ def faults_to_try(sim: BlackboardRun) -> Iterator[FaultToTry]:
             command="byzantine guesser wrong",
             effect="A wrong guess is retracted, with all the entries that rest on it.",
             causes="guesser byzantine and guessed and retracted about guesser",
-            story=WrongGuess,
+            story=WrongEntry,
             lead_in=LeadIn(can_mislead, LEAD_IN_TIMEOUT_S, "a guess with many consequences"),
         )
     if "guesser" in sources:

@@ -6,12 +6,14 @@ from collections.abc import Iterator
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import Obstacle
 from scenarios.blackboard.protocol.identification import latest_posterior
 from scenarios.blackboard.protocol.messages import BOARD, CONTROLLER
 from scenarios.blackboard.protocol.sudoku.grid import grid_of
 from scenarios.blackboard.protocol.sudoku.puzzles import CELLS
 from scenarios.blackboard.queries.cluster import board_of, conflicting_entries
 from scenarios.blackboard.queries.run import BlackboardRun
+from scenarios.common.silence import can_exchange
 
 PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
 OUTAGE_RANK = 45
@@ -23,9 +25,9 @@ def headlines(sim: BlackboardRun) -> Iterator[Headline]:
     if not contents.is_open:
         return
     if stopped := [sim.names[agent] for agent in (BOARD, CONTROLLER) if not sim.lifecycle.is_up(agent)]:
-        yield Headline((f"The {stopped[0]} is not running",), "warn", OUTAGE_RANK)
-    elif sim.network.blocks(BOARD, CONTROLLER) or sim.network.blocks(CONTROLLER, BOARD):
-        yield Headline(("The controller is cut off from the board",), "warn", OUTAGE_RANK)
+        yield Obstacle((f"The {stopped[0]} is not running",), "warn", OUTAGE_RANK)
+    elif not can_exchange(sim, BOARD, CONTROLLER):
+        yield Obstacle(("The controller is cut off from the board",), "warn", OUTAGE_RANK)
     elif sim.params.problem == "sudoku":
         if contradiction := conflicting_entries(sim):
             text = f"Contradiction between {plural(len(contradiction), 'entry')}, marked !"

@@ -1,32 +1,25 @@
-"""The story of a wrong guess, from its posting to its retraction with all the entries that rest on it."""
+"""The story of a wrong digit, from its posting to its retraction with all the entries that rest on it."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Story, StoryStop, stage, violation_stop
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import Change as FaultChange
+from engine.runtime.stories.harm import has_obstacle
+from engine.runtime.trace.trace import Noted
 from scenarios.blackboard.checks.faults import Wrong
 from scenarios.blackboard.protocol import notes
-from scenarios.blackboard.protocol.entries import Claim, Entry, with_dependents
-from scenarios.blackboard.protocol.messages import BOARD, Change
+from scenarios.blackboard.protocol.entries import Claim, Entries, Entry, with_dependents
+from scenarios.blackboard.protocol.messages import BOARD, CONTROLLER, Change
 from scenarios.blackboard.protocol.sudoku.agents import RULE_BY_SOURCE, Checker, Guesser
-from scenarios.blackboard.protocol.sudoku.backtracking import resolve_contradiction
+from scenarios.blackboard.protocol.sudoku.backtracking import follows_from_support, resolve_contradiction
 from scenarios.blackboard.protocol.sudoku.grid import Grid, grid_of
 from scenarios.blackboard.queries.cluster import board_of
 from scenarios.blackboard.queries.run import BlackboardRun
-from scenarios.common.sole_fault import sole_fault
+from scenarios.common.silence import can_exchange
 
 MIN_CONSEQUENCES = 5  # of the guess for which `N` waits
-
-
-def choose(sim: BlackboardRun, trigger: FaultChange) -> Story | None:
-    """Return the story of a guesser that falsifies its guesses, if the run has a checker and no other fault."""
-    fault = sole_fault(sim, trigger, FaultKind.BYZANTINE)
-    if fault is None or fault.value != Wrong().name or not sim.alive(Checker):
-        return None
-    return WrongGuess(sim, fault.target) if isinstance(sim.agents[fault.target], Guesser) else None
 
 
 def can_mislead(sim: BlackboardRun) -> bool:
@@ -53,10 +46,20 @@ def _steps_to_contradiction(entries: list[Entry]) -> int | None:
     return len(deduced)
 
 
-class WrongGuess(Story):
-    """Follows the first `entry` of a guesser that deductions can refute, and the `dependents` that rest on it."""
+def _is_refutable(entry: Entry, entries: Entries) -> bool:
+    """Return whether deductions lead to a contradiction, and `entry` is a guess or does not follow from its support."""
+    is_suspect = entry.kind == "guess" or (entry.kind == "digit" and not follows_from_support(entry, entries))
+    return is_suspect and _steps_to_contradiction([*entries.values()]) is not None
 
-    hears = (notes.Guessed,)
+
+def _takes_part(sim: BlackboardRun, source: int) -> bool:
+    return can_exchange(sim, source, BOARD) and can_exchange(sim, source, CONTROLLER)
+
+
+class WrongEntry(Story):
+    """Follows the first `entry` of a lying source that deductions can refute, and the `dependents` that rest on it."""
+
+    cues = hears = (notes.Guessed, notes.Posted)
     usual_plan = ("posting", "contradiction", "retraction", "verdict")
 
     def __init__(self, sim: BlackboardRun, source: int) -> None:
@@ -65,6 +68,21 @@ class WrongGuess(Story):
         self.entry: Entry | None = None
         self.dependents: tuple[int, ...] = ()
         self.posted_at = self.lifetime = 0
+
+    @classmethod
+    def at_change(cls, sim: BlackboardRun, change: FaultChange) -> Story | None:
+        """Begin the story when a guesser begins to lie, and continue it while the checker can work."""
+        if has_obstacle(sim) or not any(_takes_part(sim, checker.id) for checker in sim.alive(Checker)):
+            return None
+        if isinstance(change.previous, cls) and change.previous.entry and not change.previous.is_over:
+            return change.previous
+        liars = [one.id for one in sim.alive(Guesser) if one.id in change.agents and one.mode == Wrong().name]
+        return cls(sim, liars[0]) if liars and change.effect is Effect.LIES and _takes_part(sim, liars[0]) else None
+
+    @classmethod
+    def at_cue(cls, sim: BlackboardRun, change: FaultChange, cue: Noted[notes.Guessed | notes.Posted]) -> Story | None:
+        is_checked = any(_takes_part(sim, checker.id) for checker in sim.alive(Checker))
+        return cls(sim, cue.data.author) if is_checked and sim.agents[cue.data.author].mode == Wrong().name else None
 
     def open(self, sim: BlackboardRun) -> StoryStop:
         return StoryStop(
@@ -81,14 +99,15 @@ class WrongGuess(Story):
     @stage("Wait for a wrong guess", "No guess of {name} could be refuted")
     def posting(self, sim: BlackboardRun) -> StoryStop | None:
         entries = board_of(sim).contents.entries
-        for noted in self.take(notes.Guessed):
+        for noted in [*self.take(notes.Guessed), *self.take(notes.Posted)]:
             entry = entries.get(noted.data.entry)
-            if entry and entry.author == self.source and _steps_to_contradiction([*entries.values()]) is not None:
+            if entry and entry.author == self.source and _is_refutable(entry, entries):
                 self.entry, self.posted_at = entry, noted.time
+                posted = f"{self.name} posted the wrong {entry.kind} {entry.text}"
                 return StoryStop(
-                    f"{self.name} posted the wrong guess {entry.text} as entry {entry.number}. The other sources trust "
-                    "the board, so they deduce further digits from it.",
-                    f"{self.name} posted the wrong guess {entry.text}; others trust it.",
+                    f"{posted} as entry {entry.number}. The other sources trust the board, so they deduce further "
+                    "digits from it.",
+                    f"{posted}; others trust it.",
                     noted,
                     "warn",
                 )
@@ -103,10 +122,11 @@ class WrongGuess(Story):
         blame = resolve_contradiction(contents.entries) if grid_of(contents.entries).contradiction else None
         if blame is None or blame.retracts != self.entry.number:
             return None
-        built = f"{plural(len(self.dependents), 'entry')} built on {text}"
+        built = f"{plural(len(self.dependents), 'entry')} built on {text}" if self.dependents else text
+        culprit = "latest guess behind it" if self.entry.kind == "guess" else "first digit without a valid proof"
         return StoryStop(
             f"With {built}, the grid reached a contradiction (!). The checker traces its support back, and blames "
-            "the latest guess behind it.",
+            f"the {culprit}.",
             f"Contradiction (!), with {built}.",
             tone="warn",
         )
@@ -125,7 +145,8 @@ class WrongGuess(Story):
         self.dependents = tuple(with_dependents(retracted, self.entry.number))[1:]
         self.lifetime = sim.now + 1 - self.posted_at
         rule = "The board removes every entry that rests on a retracted one, directly or not."
-        brief = f"{by} retracted {text} and {plural(len(self.dependents), 'dependent entry')}."
+        cascade = f" and {plural(len(self.dependents), 'dependent entry')}" if self.dependents else ""
+        brief = f"{by} retracted {text}{cascade}."
         if root != self.entry:
             brief = f"{by} retracted {root.text}, and with it the wrong {text}."
         return StoryStop(f"{brief} {rule}", brief)
@@ -133,7 +154,7 @@ class WrongGuess(Story):
     @stage("Check the board", "The board was not checked")
     def verdict(self, sim: BlackboardRun) -> StoryStop:
         assert self.entry is not None
-        lost = plural(len(self.dependents), "entry")
+        lost = plural(len(self.dependents), "entry") if self.dependents else "no entry"
         cost = f"In {format_span(self.lifetime)} on the board, it wasted {lost} of other work."
         return violation_stop(sim, cost) or StoryStop(
             f"No entry rests on {self.entry.text} any more: each remaining entry has all its support on the board. "
@@ -141,3 +162,6 @@ class WrongGuess(Story):
             f"Nothing rests on {self.entry.text} any more; it wasted {lost}.",
             tone="good",
         )
+
+
+STORIES = Stories(responses=(WrongEntry,))

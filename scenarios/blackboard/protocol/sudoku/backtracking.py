@@ -15,7 +15,7 @@ def resolve_contradiction(entries: Entries) -> Proposal | None:
     contradiction = grid_of(entries).contradiction
     suspects = with_support(entries, contradiction)
     for entry in suspects.values():
-        if entry.kind == "digit" and not _follows_from_support(entry, entries):
+        if entry.kind == "digit" and not follows_from_support(entry, entries):
             return Proposal(retracts=entry.number)
     guesses = [entry for entry in suspects.values() if entry.kind == "guess"]
     if not guesses:
@@ -28,5 +28,5 @@ def resolve_contradiction(entries: Entries) -> Proposal | None:
     return Proposal((exclusion,), retracts=culprit.number)
 
 
-def _follows_from_support(entry: Entry, entries: Entries) -> bool:
+def follows_from_support(entry: Entry, entries: Entries) -> bool:
     return Grid([entries[number] for number in entry.support]).forces(entry.cell, entry.value)

@@ -1,11 +1,13 @@
 """The story of a wrong guess agrees with the board and the trace."""
 
+import re
+
 import pytest
 
 from scenarios.blackboard.protocol.entries import with_dependents
 from scenarios.blackboard.protocol.sudoku.grid import grid_of
 from scenarios.blackboard.queries.cluster import board_of
-from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
+from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by, whole_story
 from tests.support.told_stories import check_rewinds_and_replay, start_demo
 
 
@@ -37,11 +39,28 @@ def test_a_wrong_guess_is_retracted_with_its_dependents(seed):
     assert not doomed.keys() & entries.keys()
     assert all(number in entries for entry in entries.values() for number in entry.support)
     assert f"wasted {retracted.dependents} entries" in stop.text and stop.tone == "good"
-    assert not list(stops)
+    assert [stop.text for stop in stops] == ["guesser is honest again."]
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("script", ["at 2s byzantine boxes wrong", "at 1s crash rows;at 2s byzantine guesser wrong"])
+@pytest.mark.parametrize(
+    ("script", "phrase"),
+    [
+        ("at 2s byzantine boxes wrong", "boxes posted the wrong digit"),
+        ("at 1s crash rows; at 2s byzantine guesser wrong", "guesser posted the wrong guess"),
+        ("at 2s byzantine guesser wrong; at 3s loss 5%", "guesser posted the wrong guess"),
+    ],
+)
+def test_other_faults_end_in_a_retraction_too(script, phrase):
+    sim, text = whole_story("blackboard", script, 90)
+    number = int(re.search(r"as entry (\d+)", text)[1])
+    assert phrase in text and "checker retracted" in text and " 0 " not in text
+    assert number in [note.data.entry for note in notes_of(sim, "retracted")]
+    assert number not in board_of(sim).contents.entries
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("script", ["at 2s crash rows", "at 1s crash checker;at 2s byzantine guesser wrong"])
 def test_other_faults_have_no_story(script):
     assert told_by("blackboard", script, 5) == []
 
