@@ -9,7 +9,7 @@ from engine.declarations.stories import LeadIn, StoryStep
 from engine.views.stopped import running
 from scenarios.auction.checks.faults import FAKES_WORK
 from scenarios.auction.commentary.stories.cheat import Cheat
-from scenarios.auction.commentary.stories.contractors import WinnerCrash
+from scenarios.auction.commentary.stories.contractors import LostTask
 from scenarios.auction.commentary.stories.managers import Failover
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.reputation import BAR_LEASES, FAILURE_TRUST_FACTOR, MIN_TRUST
@@ -35,7 +35,7 @@ GUIDE = Guide(
         "from. Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
         "below the rows shows the time until the manager or its standby acts. Zoom the view for the board, which "
         "lists tasks with their bids, progress and remaining lease.\n\n"
-        "After a crash or a cheat, the timeline follows the task that the status line speaks of. That task has its "
+        "After a fault, the timeline follows the task that the status line speaks of. That task has its "
         "own colour, and the bids on the right are those of its latest round.\n\n"
         f"Each failed award multiplies the manager's trust in the contractor by {FAILURE_TRUST_FACTOR:g}. The manager "
         f"{PROCUREMENT.weight_verb} each bid by that trust, so at 50% a bid of 1.27 counts as "
@@ -87,7 +87,7 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
             effect="The lease of {target} expires, so its task is open again.",
             causes="lease-lost about health:crashed",
             timeout=timeout,
-            story=WinnerCrash,
+            story=LostTask,
             lead_in=LeadIn(_has_long_job, params.lease, "work in progress") if params.continuous else None,
         )
     yield StoryStep(

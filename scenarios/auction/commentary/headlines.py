@@ -7,17 +7,17 @@ from functools import partial
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import Obstacle
+from engine.declarations.agent import Agent
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.headline import ATTACK
 from engine.views.parts.countdowns import status_texts
 from scenarios.auction.commentary.why import attacks, leadership, status
-from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.leases import MAJORITY, VOTERS
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.queries import counters, waiting
 from scenarios.auction.queries.run import AuctionRun
-from scenarios.common.silence import describe_isolation
 
 NO_LEADER_RANK = 50
 FAILED_AWARD_RANK = 45
@@ -33,14 +33,14 @@ def explained_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
     """Yield the status lines with their reasons."""
     yield from _attack_headlines(sim)
     remedy = "heal" if sim.network.cuts else ""
-    contractors = [agent.id for agent in sim.agents if isinstance(agent, Contractor)]
     for managers in waiting.managers_by_market(sim):
         leader = waiting.working_leader(sim, managers)
         if leader is None:
-            headline = Headline(_no_leader_texts(sim, managers), "warn", NO_LEADER_RANK, remedy)
+            kind = Headline if any(waiting.can_lead(sim, one) for one in managers) else Obstacle
+            headline = kind(_no_leader_texts(sim, managers), "warn", NO_LEADER_RANK, remedy)
             yield ExplainedHeadline(headline, partial(leadership.no_leader, managers=managers))
-        elif isolation := describe_isolation(sim, leader.id, contractors, "contractor"):
-            headline = Headline((f"{leader.name} {isolation}",), "warn", NO_LEADER_RANK, remedy)
+        elif isolation := waiting.contractor_isolation(sim, leader):
+            headline = Obstacle((f"{leader.name} {isolation}",), "warn", NO_LEADER_RANK, remedy)
             yield ExplainedHeadline(headline, partial(status.no_contractor, leader=leader))
         else:
             yield from _failed_awards(sim, leader, remedy)
@@ -49,20 +49,24 @@ def explained_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
 def _attack_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
     """Yield what each attack has achieved so far, unless a violation or a failed award shows that."""
     for agent in active_attackers(sim):
-        count = partial(count_during_attack, sim, agent)
-        if agent.mode == "shill":
-            awards = plural(count(counters.SHILLED_AWARDS.name), "award")
-            loss = f"{count(counters.SHILLED_CENTS.name) / 100:,.2f} in {awards}"
-            texts = (f"Fake bids have cost the contractors {loss}", f"Fake bids cost contractors {loss}")
-        elif agent.mode == "doubler":
-            bids = plural(count(counters.DUPLICATE_BIDS.name), "duplicate bid")
-            texts = (f"The manager counts the bid that arrives first, and has ignored {bids}", f"{bids} ignored so far")
-        elif agent.mode == "late":
-            bids = plural(count(counters.LATE_BIDS.name), "late bid")
-            texts = (f"The manager has rejected {bids} so far", f"{bids} rejected so far")
-        else:
-            continue
-        yield ExplainedHeadline(Headline(texts, "warn", ATTACK), partial(attacks.attack, agent=agent))
+        if texts := attack_texts(sim, agent):
+            yield ExplainedHeadline(Headline(texts, "warn", ATTACK), partial(attacks.attack, agent=agent))
+
+
+def attack_texts(sim: AuctionRun, agent: Agent) -> tuple[str, str] | None:
+    """Say what the mode of `agent` has achieved so far, in full and briefly. None if it has no count of its own."""
+    count = partial(count_during_attack, sim, agent)
+    if agent.mode == "shill":
+        awards = plural(count(counters.SHILLED_AWARDS.name), "award")
+        loss = f"{count(counters.SHILLED_CENTS.name) / 100:,.2f} in {awards}"
+        return f"Fake bids have cost the contractors {loss}", f"Fake bids cost contractors {loss}"
+    if agent.mode == "doubler":
+        bids = plural(count(counters.DUPLICATE_BIDS.name), "duplicate bid")
+        return f"The manager counts the bid that arrives first, and has ignored {bids}", f"{bids} ignored so far"
+    if agent.mode == "late":
+        bids = plural(count(counters.LATE_BIDS.name), "late bid")
+        return f"The manager has rejected {bids} so far", f"{bids} rejected so far"
+    return None
 
 
 def _no_leader_texts(sim: AuctionRun, managers: list[Manager]) -> tuple[str, ...]:
@@ -74,8 +78,7 @@ def _no_leader_texts(sim: AuctionRun, managers: list[Manager]) -> tuple[str, ...
         brief = f"Leader {holder.name} is frozen"
     else:
         brief = f"Leader {holder.name} cannot renew its lease"
-    running = [one for one in managers if sim.lifecycle.is_up(one.id)]
-    if not any(waiting.has_majority(sim, one) for one in running):
+    if not any(waiting.has_majority(sim, one) for one in managers):
         return f"{brief}: no manager can get {MAJORITY} of the {VOTERS} votes", brief
     if late := waiting.renewing_manager(sim, managers):
         return f"{brief}: {late.name} got no ack in time to renew its lease", brief

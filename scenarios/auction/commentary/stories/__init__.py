@@ -1,5 +1,19 @@
-"""The stories of the auction's faults. `choice.py` has the rules that select one."""
+"""The responses of the Contract Net to faults and repairs. A sale and a trade have no leases on work, and so none."""
 
-from scenarios.auction.commentary.stories.choice import choose
+from engine.declarations.stories import Effect, Stories
+from scenarios.auction.commentary.stories import sentences
+from scenarios.auction.commentary.stories.cheat import Cheat
+from scenarios.auction.commentary.stories.contractors import ContractorReturn, HolderRestart, LostTask, MissingReply
+from scenarios.auction.commentary.stories.managers import Failover, Outage, VoterLoss, VoterReturn
+from scenarios.auction.commentary.stories.rules import absorbing_rule
 
-__all__ = ["choose"]
+RESPONSE_LEASES = 3  # in which a contractor can win a task, and lose it
+
+_REPAIRS = (VoterReturn, HolderRestart, ContractorReturn)
+STORIES = Stories(
+    responses=(Outage, Failover, *_REPAIRS, Cheat, LostTask, MissingReply, VoterLoss),
+    rules=dict.fromkeys(Effect, absorbing_rule),
+    guarantee=sentences.ONE_HOLDER,
+    role=sentences.role_of,
+    response_time=lambda sim: RESPONSE_LEASES * sim.params.task_lease.first_length(),
+)

@@ -1,24 +1,28 @@
-"""The stories of a defaulter: a contractor that underbids, reports progress and never delivers."""
+"""The story of a defaulter: a contractor that underbids, reports progress and never delivers."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, stage
+from engine.declarations.stories import Effect, Story, StoryStop, screen_time, stage
+from engine.runtime.stories.change import Change
 from engine.runtime.trace.trace import Noted
-from scenarios.auction.checks.faults import UNDERCUT_RATIO
+from scenarios.auction.checks.faults import FAKES_WORK, UNDERCUT_RATIO
 from scenarios.auction.commentary.stories import sentences
-from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory, unfinished_award
+from scenarios.auction.commentary.stories.followed_task import TaskStory, unfinished_award
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.leases import OVERDUE_FACTOR
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.award_text import RoundReasons
-from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR, MIN_TRUST
+from scenarios.auction.protocol.manager.reputation import MIN_TRUST
 from scenarios.auction.protocol.ranking import format_trust
-from scenarios.auction.queries import cluster
+from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
+from scenarios.common.silence import can_exchange
+
+LOST_BID_WAIT_S = 45  # on the screen, from the end of the first lease
 
 
 class Cheat(TaskStory):
@@ -33,6 +37,12 @@ class Cheat(TaskStory):
         self.name = abbreviate_list([sim.names[cheat] for cheat in cheats], 2)
         self._awards_read = 0
         self._lost_bid: tuple[str, StoryStop] | None = None  # the task, and the stop about it
+
+    @classmethod
+    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+        cheats = [one for one in change.agents if sim.agents[one].mode == FAKES_WORK and change.effect is Effect.LIES]
+        bidders = [one for one in cheats if any(can_exchange(sim, one, leader.id) for leader in waiting.leaders(sim))]
+        return cls(sim, bidders) if bidders else None
 
     def open(self, sim: AuctionRun) -> StoryStop:
         who = (
@@ -57,10 +67,11 @@ class Cheat(TaskStory):
 
     @stage("Wait for its first award", "No task went to {name}")
     def award(self, sim: AuctionRun) -> StoryStop | None:
-        record = next(filter(None, [unfinished_award(sim, cheat) for cheat in self.cheats]), None)
-        if record is None or record.overdue or not cluster.running_task(sim, record.winner, record.task.id):
+        followed = next(filter(None, [unfinished_award(sim, cheat) for cheat in self.cheats]), None)
+        record = followed and followed.record(sim)
+        if not (followed and record) or record.overdue or not cluster.running_task(sim, record.winner, record.task.id):
             return None
-        self.adopt(FollowedTask(sim, record))
+        self.adopt(followed)
         self.cheat, self.name = record.winner, sim.names[record.winner]
         cost = sim.params.task_cost(record.task, one_of(Contractor, sim, self.cheat).profile)
         bid = record.bids.get(self.cheat)
@@ -74,27 +85,11 @@ class Cheat(TaskStory):
             award,
         )
 
-    @stage("Watch the fake work", "The promised time for {task} did not pass")
-    def fake_work(self, sim: AuctionRun) -> StoryStop | None:
-        subject = self.subject
-        lease = subject.leases[0]
-        if early := self._early_ending(sim):
-            return early
-        if not lease.renewals or lease.renewals[-1] <= lease.start + subject.promised:
-            return None
-        promise = (
-            f"promised {self.task} in {format_span(subject.promised)}" if subject.promised else f"holds {self.task}"
-        )
-        return StoryStop(
-            f"{self.name} {promise}, but only pretends to work. Its false progress reports keep renewing the lease.",
-            f"{self.name} {promise}. Its false reports renew the lease.",
-        )
-
     @stage("Wait until it is overdue", "{task} did not become overdue")
     def overdue(self, sim: AuctionRun) -> StoryStop | None:
         record, manager = self.subject.record(sim), self.subject.manager(sim)
         if record is None or not record.overdue:
-            return self._early_ending(sim)
+            return self.pass_on(sim) if self.subject.first(notes.TrustLowered) else None
         age, lease = (
             format_span(sim.now - self.subject.leases[0].start),
             format_span(manager.contract_net.leases.length),
@@ -102,23 +97,14 @@ class Cheat(TaskStory):
         promised = self.subject.promised
         limit = f"{OVERDUE_FACTOR} × the promised {format_span(promised)}" if promised else "the longest time allowed"
         return StoryStop(
-            f"{self.task} has no result after {age}, which is more than {limit} plus a lease of {lease}. "
-            f"So {manager.name} cancels the award, and stops renewing the lease.",
+            f"{self.name}'s false reports renew the lease. But {self.task} has no result after {age}, "
+            f"more than {limit} plus a lease of {lease}. So {manager.name} stops renewing it.",
             f"{self.task} exceeds {limit} + {lease}: no more renewals.",
         )
 
     @stage("Let the lease expire", "The lease of {name} on {task} did not expire")
     def trust_falls(self, sim: AuctionRun) -> StoryStop | None:
-        lowered = self.subject.first(notes.TrustLowered)
-        if lowered is None:
-            return None
-        trust = format_trust(lowered.data.trust)
-        return StoryStop(
-            f"The lease expires, and {sim.names[lowered.agent]} takes {self.task} back. "
-            f"A failed award multiplies the trust in {self.name} by {FAILURE_TRUST_FACTOR:g}, to {trust}.",
-            f"The lease on {self.task} expires. The trust in {self.name} falls to {trust}.",
-            self.subject.first(notes.LeaseLost),
-        )
+        return sentences.failed_award(sim, self.subject)
 
     @stage("Wait until its bid loses", "No lowest bid of {name} lost")
     def bid_loses(self, sim: AuctionRun) -> StoryStop | None:
@@ -148,27 +134,25 @@ class Cheat(TaskStory):
         )
 
     def _can_be_outbid(self, sim: AuctionRun) -> bool:
-        """Return whether the cheat has a rival, and a further round of bidding can take place."""
+        """Return whether the cheat has a rival, and a further round of bidding can take place soon enough."""
         has_rival = any(contractor.id != self.cheat for contractor in sim.alive(Contractor))
-        return has_rival and not sim.over
-
-    def _early_ending(self, sim: AuctionRun) -> StoryStop | None:
-        """Return the ending for a cheat that has lost its task before that became overdue."""
-        lowered = self.subject.first(notes.TrustLowered)
-        if lowered is None:
-            return None
-        lost, trust = f"{self.name} loses {self.task} before it is overdue", format_trust(lowered.data.trust)
-        cause = "no report renewed its lease in time" if self.subject.leases[0].has_expired else "it returned the task"
-        return StoryStop(
-            f"{lost}: {cause}. Its trust falls to {trust}.", f"{lost}. Its trust is {trust}.", is_ending=True
-        )
+        is_recent = sim.now - self.subject.leases[0].end < screen_time(sim, LOST_BID_WAIT_S)
+        return has_rival and is_recent and not sim.over
 
     def _describe_lost_bid(self, sim: AuctionRun, award: Noted[notes.Awarded]) -> StoryStop | None:
-        """Return the stop about `award` if the cheat's bid was the lowest, and has lost because of its trust."""
+        """Return the stop about `award` if the cheat's bid was the lowest, and has lost because of its trust.
+
+        With several markets, the cheat can instead win at a manager that has yet to see it fail.
+        """
         manager = one_of(Manager, sim, award.agent)
         record = manager.tasks[award.data.task]
         bid, reasons = record.bids.get(self.cheat), RoundReasons(record, sim.params, sim.name_of)
         ranking = sim.params.ranking
+        if award.data.to == self.cheat and manager.market != self.subject.market and not record.trust.get(self.cheat):
+            brief = f"{self.name} wins {record.task.id} from {manager.name}, which still trusts it fully."
+            return StoryStop(
+                f"{brief} Managers do not share their trust, so each must see the cheat fail.", brief, award
+            )
         if bid is None or not reasons.has_winner or record.winner == self.cheat:
             return None
         if ranking.prefers(award.data.best, bid.amount):
@@ -195,20 +179,3 @@ class Cheat(TaskStory):
             f"{winner} wins {task}.",
             award,
         )
-
-
-class CheatStops(Story):
-    """A defaulter becomes honest. The manager's trust in it does not change."""
-
-    def __init__(self, sim: AuctionRun, contractor: int) -> None:
-        super().__init__(sim)
-        self.contractor = contractor
-
-    def open(self, sim: AuctionRun) -> StoryStop:
-        manager = min(cluster.acting_managers(sim), key=lambda one: cluster.next_trust(one, self.contractor))
-        text, brief = sentences.trust_effect(sim, manager, self.contractor)
-        name = sim.names[self.contractor]
-        return StoryStop(f"{name} is honest again, but no manager is told. {text}", f"{name} is honest again. {brief}")
-
-    def restate(self, sim: AuctionRun) -> StoryStop:
-        return self.open(sim)

@@ -1,116 +1,190 @@
-"""The stories of a contractor that crashes or restarts."""
+"""The stories of a contractor that is absent, loses a task, or returns."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from typing import ClassVar
 
 from engine.base.duration import format_span
-from engine.declarations.stories import Stage, Story, StoryStop, stage
+from engine.base.plural import plural
+from engine.declarations.notes import Note
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, screen_time, stage
+from engine.runtime.stories.change import Change
+from engine.runtime.trace.trace import Noted
 from scenarios.auction.commentary.stories import sentences
-from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory
+from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory, unfinished_award
 from scenarios.auction.protocol import notes
-from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR
+from scenarios.auction.protocol.contractor import Contractor
+from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.manager.reputation import MIN_TRUST
 from scenarios.auction.protocol.ranking import format_trust
-from scenarios.auction.queries import cluster
+from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
+from scenarios.common.silence import can_exchange, describe_absence
+
+BAR_WAIT_S = 20  # on the screen, from the first failed award
+MIN_BACKLOG = 4  # tasks without a contractor, from which a conclusion warns of them
+
+
+def _separated(sim: AuctionRun, change: Change) -> list[tuple[int, Manager]]:
+    """Return each contractor that `change` separates from a leader, with that leader."""
+    pairs = [(one.id, leader) for leader in waiting.leaders(sim) for one in cluster.workers(sim)]
+    return [(contractor, leader) for contractor, leader in pairs if change.separates(contractor, leader.id)]
+
+
+def _describe_loss(sim: AuctionRun, change: Change, contractor: int, manager: int, holding: str) -> str:
+    """Say what `change` has done, and that `contractor` holds `holding`."""
+    if len(lost := [one for one, leader in _separated(sim, change) if leader.id == manager]) > 1:
+        return f"{describe_absence(sim, lost, manager)}. {sim.names[contractor]} holds {holding}"
+    return f"{sentences.absence(sim, contractor, manager)} while it holds {holding}"
 
 
 class LostTask(TaskStory):
-    """The way of a task from a contractor that has lost it to the next one."""
+    """A contractor loses its lease, and another completes its task. If awards keep failing, a contractor is barred."""
+
+    cues: ClassVar[tuple[type[Note], ...]] = (notes.TrustLowered, notes.Awarded)
+    hears = (notes.TrustLowered, notes.Barred)
+    usual_plan = ("lease_ends", "new_award", "result")
 
     def __init__(self, sim: AuctionRun, followed: FollowedTask) -> None:
         super().__init__(sim, followed)
         self.contractor = followed.leases[0].holder
         self.name = sim.names[self.contractor]
+        self.lease_offer = "Watch the lease" if sim.lifecycle.is_up(self.contractor) else "Let the lease expire"
 
-    @stage("Let the lease expire", "The lease of {name} on {task} did not expire")
+    @classmethod
+    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+        followed = next(filter(None, (unfinished_award(sim, one) for one, _ in _separated(sim, change))), None)
+        return followed and cls(sim, followed)
+
+    @classmethod
+    def at_cue(cls, sim: AuctionRun, change: Change, cue: Noted[notes.TrustLowered | notes.Awarded]) -> Story | None:
+        holder = cue.data.to if isinstance(cue.data, notes.Awarded) else cue.data.contractor
+        is_failure = isinstance(cue.data, notes.TrustLowered) or sim.agents[holder].mode == "silent"
+        if not (is_failure and change.concerns(holder, cue.agent)) or sim.agents[cue.agent] not in waiting.leaders(sim):
+            return None
+        followed = FollowedTask.from_award(sim, cue.data.task, holder, before=cue.index)
+        story = followed and cls(sim, followed)
+        if story and can_exchange(sim, holder, cue.agent) and not change.is_repair:
+            story.plan.append("bar")
+        return story
+
+    def open(self, sim: AuctionRun) -> StoryStop:
+        manager = self.subject.manager(sim)
+        lease = format_span(manager.contract_net.leases.length)
+        absence = sentences.absence(sim, self.contractor, manager.id)
+        return StoryStop(
+            f"{_describe_loss(sim, self.change, self.contractor, manager.id, self.task)}, and {manager.name} is not "
+            f"told. But an award is only a lease, which each progress report renews for {lease}.",
+            fitting_brief(f"{absence}. It holds {self.task} under a lease that reports must renew.", f"{absence}."),
+        )
+
+    @stage("{lease_offer}", "The lease of {name} on {task} did not end")
     def lease_ends(self, sim: AuctionRun) -> StoryStop | None:
-        lowered = self.subject.first(notes.TrustLowered)
-        if lowered is None:
-            return sentences.failed_task(sim, self.subject)
-        manager, trust = sim.names[lowered.agent], format_trust(lowered.data.trust)
-        fall = f"A failed award multiplies the trust in {self.name} by {FAILURE_TRUST_FACTOR:g}, to {trust}."
-        if self.subject.leases[0].has_expired:
-            return StoryStop(
-                f"No report has renewed the lease, so it expires, and {manager} takes {self.task} back. {fall}",
-                f"With no report, the lease on {self.task} expires. {self.name}'s trust falls to {trust}.",
-                self.subject.first(notes.LeaseLost),
-            )
-        returned = f"{self.name} returns {self.task}, for which it has no valid bid."
-        brief = f"{self.name} returns {self.task}. Its trust falls to {trust}."
-        return StoryStop(f"{returned} {fall}", brief, self.subject.first(notes.GivenBack))
+        return sentences.failed_award(sim, self.subject) or self._early_ending(sim, "within its lease")
+
+    def _early_ending(self, sim: AuctionRun, when: str) -> StoryStop | None:
+        """Return the ending for a task that has ended without a new award. Its holder's result may have come `when`."""
+        paid, failure = self.subject.first(notes.Paid), sentences.failed_task(sim, self.subject)
+        if failure or paid is None:
+            return failure
+        result = f"The result of {self.name} for {self.task} arrives {when}"
+        text = f"{result}, so {sim.names[paid.agent]} pays for it. No work is repeated."
+        return StoryStop(text, f"{result}.", paid, is_ending=True)
 
     @stage("Wait for the new auction", "No contractor won {task}")
     def new_award(self, sim: AuctionRun) -> StoryStop | None:
         award, record = self.subject.latest(notes.Awarded), self.subject.record(sim)
         if award is None or record is None:
-            return sentences.failed_task(sim, self.subject)
+            return self._early_ending(sim, "late, but before a new award")
         if record.state not in ("awarded", "done") or self.subject.is_award_pending(sim):
             return sentences.failed_task(sim, self.subject)
         manager, winner = sim.names[award.agent], sim.names[record.winner]
+        has_begun = bool(self.subject.leases[0].renewals) or self.name in sentences.doers(sim, self.task)
+        again = f"{manager} auctions {self.task} again"
         return StoryStop(
-            f"{manager} auctions {self.task} again, and the work starts over. {sentences.how_won(sim, record)}",
-            f"{manager} auctions {self.task} again. {winner} wins, and starts it over.",
+            f"{again}{', and the work starts over' * has_begun}. {sentences.how_won(sim, record)}",
+            f"{again}. {winner} wins{', and starts it over' * has_begun}.",
             award,
-        )
-
-
-class WinnerCrash(LostTask):
-    """A contractor crashes while it has a lease, and another completes its task."""
-
-    def open(self, sim: AuctionRun) -> StoryStop:
-        manager = self.subject.manager(sim)
-        lease = format_span(manager.contract_net.leases.length)
-        return StoryStop(
-            f"{self.name} crashes while it holds {self.task}, and {manager.name} is not told. "
-            f"But an award is only a lease, which each progress report renews for {lease}.",
-            f"{self.name} crashes. It holds {self.task} under a lease that reports must renew.",
         )
 
     @stage("Let the winner finish", "No contractor completed {task}")
     def result(self, sim: AuctionRun) -> StoryStop | None:
         subject = self.subject
-        paid, delivered = subject.first(notes.Paid), subject.first(notes.Delivered)
+        paid, delivered = subject.first(notes.Paid), subject.latest(notes.Delivered)
         if (failure := sentences.failed_task(sim, subject)) or paid is None or delivered is None:
-            return failure
-        done = f"{sim.names[paid.data.to]} completes {self.task}"
+            return failure and failure._replace(is_ending="bar" not in self.plan)
+        winner = sim.names[paid.data.to]
+        done = f"{winner} completes {self.task}"
         delay = format_span(subject.leases[-1].start - subject.leases[0].start)
         cost = f"The successful attempt began {delay} after the lost one."
         if sentences.is_broken(sim, "one-award"):
             broken = "Two contractors have held one task at once."
-            return StoryStop(f"{done}. {broken} {cost}", f"{done}. {broken}", delivered, "bad")
-        return StoryStop(
-            f"{done}, and is paid {paid.data.amount:.2f}. No task ever had two holders at once. {cost}",
-            f"{done}, started {delay} late. It never had two holders.",
-            delivered,
-            "good",
-        )
+            return StoryStop(f"{done}. {broken} {cost}", f"{done}. {broken}", delivered, "bad", is_ending=True)
+        if unpaid := [name for name in sentences.doers(sim, self.task) if name != winner]:
+            cost = f"{unpaid[0]} did the same work unpaid, because its result did not arrive in time."
+        text = f"{done}, and is paid {paid.data.amount:.2f}."
+        if "bar" in self.plan:
+            return StoryStop(f"{text} {cost}", f"{done}, started {delay} late.", delivered)
+        backlog = subject.manager(sim).contract_net.count("waiting")
+        if backlog >= MIN_BACKLOG:
+            queue = f"But {backlog} tasks wait for a contractor."
+            return StoryStop(f"{text} {sentences.ONE_HOLDER} {queue}", f"{done}. {queue}", delivered, "warn")
+        brief = f"{done}, started {delay} late. It never had two holders."
+        return StoryStop(f"{text} {sentences.ONE_HOLDER} {cost}", brief, delivered, "good")
+
+    @stage("See if a contractor is barred", "No contractor was barred")
+    def bar(self, sim: AuctionRun) -> StoryStop | None:
+        barred, failures = self.first(notes.Barred), self.notes(notes.TrustLowered)
+        cost = f"{plural(len(failures), 'award')} failed in {format_span(sim.now - self.start)}"
+        held = "" if sentences.is_broken(sim, "one-award") else f" {sentences.ONE_HOLDER}"
+        if barred is None:
+            rule = f"A bar needs a trust below {MIN_TRUST:.0%}, and each result raises the trust again."
+            brief = f"{cost}, but no contractor was barred."
+            is_due = sim.now - self.start >= screen_time(sim, BAR_WAIT_S)
+            return StoryStop(f"{brief} {rule}{held}", brief) if is_due else None
+        agent = sim.agents[barred.data.contractor]
+        task = next(one.data.task for one in failures if (one.index, one.data.contractor) == (barred.index, agent.id))
+        self.adopt(FollowedTask.from_award(sim, task, agent.id, before=barred.index) or self.subject)
+        bar = f"{sim.names[barred.agent]} has barred {agent.name} for {format_span(barred.data.lasts)}"
+        brief = f"{bar}: its trust fell to {format_trust(barred.data.trust)}, below {MIN_TRUST:.0%}."
+        harm = f"{agent.name} is honest, but a manager sees only that awards fail" if agent.mode == "honest" else cost
+        return StoryStop(f"{brief} {harm}.{held}", brief, barred, "warn")
 
 
-class WinnerRestart(LostTask):
-    """The contractor of a `WinnerCrash` restarts. If that is early, its task has yet to go to another."""
+class HolderRestart(LostTask):
+    """The contractor of a `LostTask` restarts. If that is early, its task has yet to go to another."""
 
-    def __init__(self, sim: AuctionRun, crash: WinnerCrash) -> None:
-        super().__init__(sim, crash.subject)
+    cues = ()
+    usual_plan = ("lease_ends", "new_award", "outcome")
+
+    def __init__(self, sim: AuctionRun, loss: LostTask) -> None:
+        super().__init__(sim, loss.subject)
         self.follow(sim)
-        self._lost_work = crash.start - self.subject.leases[0].start
-        self._has_lease = self.subject.first(notes.TrustLowered) is None
-        self._needs_award = self.subject.first(notes.Awarded) is None
+        self._lost_work = loss.start - self.subject.leases[0].start
+        if self.subject.first(notes.TrustLowered):
+            self.omit("lease_ends")
+        if self.subject.first(notes.Awarded):
+            self.omit("new_award")
 
-    def stages(self) -> Sequence[Stage]:
-        return [*[self.lease_ends] * self._has_lease, *[self.new_award] * self._needs_award, self.outcome]
+    @classmethod
+    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+        """A contractor that returns without a restart still has its work, so an unfinished `LostTask` continues."""
+        loss = change.previous
+        if type(loss) is not LostTask or loss.start != loss.change.time or not loss.subject.record(sim):
+            return None
+        if change.has_restarted(sim, loss.contractor):
+            return cls(sim, loss)
+        return loss if change.is_repair and not loss.is_over else None
 
     def open(self, sim: AuctionRun) -> StoryStop:
-        if self._has_lease:
+        forgets = f"{self.name} restarts with no memory of {self.task}"
+        if "lease_ends" in self.plan:
             return StoryStop(
-                f"{self.name} restarts with no memory of {self.task}. It sends no report, so the restart does not "
-                "save its lease.",
-                f"{self.name} restarts with no memory of {self.task}, so it cannot renew the lease.",
+                f"{forgets}. It sends no report, so the restart does not save its lease.",
+                f"{forgets}, so it cannot renew the lease.",
             )
         text, brief = sentences.trust_effect(sim, self.subject.manager(sim), self.contractor)
-        return StoryStop(
-            f"{self.name} restarts with no memory of {self.task}. {text}", f"{self.name} restarts. {brief}"
-        )
+        return StoryStop(f"{forgets}. {text}", f"{self.name} restarts. {brief}")
 
     @stage("Check the payment", "No contractor was paid for {task}")
     def outcome(self, sim: AuctionRun) -> StoryStop | None:
@@ -126,21 +200,27 @@ class WinnerRestart(LostTask):
         )
 
 
-class IdleCrash(Story):
-    """A contractor crashes while it has no lease. Each round then lasts until the time for bids is over."""
+class MissingReply(TaskStory):
+    """A contractor without a lease is absent. Each round then lasts until the time for bids is over."""
 
     hears = (notes.Announced, notes.Awarded)
 
-    def __init__(self, sim: AuctionRun, contractor: int) -> None:
+    def __init__(self, sim: AuctionRun, contractor: int, manager: Manager) -> None:
         super().__init__(sim)
         self.contractor = contractor
+        self.manager = manager.id
         self.name = sim.names[contractor]
 
+    @classmethod
+    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+        return next((cls(sim, *pair) for pair in _separated(sim, change)), None)
+
     def open(self, sim: AuctionRun) -> StoryStop:
+        loss = _describe_loss(sim, self.change, self.contractor, self.manager, "no unfinished task")
+        absence = sentences.absence(sim, self.contractor, self.manager)
         return StoryStop(
-            f"{self.name} crashes while it holds no unfinished task. "
-            "The manager is not told, and still asks it for bids.",
-            f"{self.name} crashes with no unfinished task. The manager is not told.",
+            f"{loss}. The manager is not told, and still asks it for bids.",
+            fitting_brief(f"{absence} with no unfinished task. The manager is not told.", f"{absence}."),
         )
 
     @stage("Wait for the next award", "No task was announced and awarded")
@@ -148,10 +228,10 @@ class IdleCrash(Story):
         for award in self.notes(notes.Awarded):
             task, manager = award.data.task, sim.names[award.agent]
             if award.data.to == self.contractor:
-                brief = f"{self.name} bid before it crashed, and wins {task}. Its lease must expire."
-                return StoryStop(f"{brief} Only then does {manager} auction the task again.", brief, award, "warn")
+                return None  # it bid before the fault, so `LostTask` takes over
             calls = [one for one in self.notes(notes.Announced) if one.data.task == task and one.index < award.index]
-            if calls:
+            if calls and award.agent == self.manager:
+                self.adopt(FollowedTask(sim, award))
                 wait = format_span(award.time - calls[-1].time)
                 return StoryStop(
                     f"{manager} awards {task} to {sim.names[award.data.to]} without a reply from {self.name}. "
@@ -162,18 +242,38 @@ class IdleCrash(Story):
         return None
 
 
-class ContractorRestart(Story):
-    """A contractor restarts, and no story follows a task that it has lost."""
+class ContractorReturn(Story):
+    """A fault of some contractors has ended, and no story follows a task that they have lost. Their trust remains."""
 
-    def __init__(self, sim: AuctionRun, contractor: int) -> None:
+    def __init__(self, sim: AuctionRun, contractor: int, manager: Manager) -> None:
         super().__init__(sim)
         self.contractor = contractor
+        self.market = manager.market
+
+    @classmethod
+    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+        own = change.agents if all(isinstance(sim.agents[one], Contractor) for one in change.agents) else ()
+        pairs = [
+            (one.id, leader)
+            for leader in waiting.leaders(sim)
+            for one in cluster.workers(sim)
+            if (one.id in own or change.reconnects(one.id, leader.id)) and can_exchange(sim, one.id, leader.id)
+        ]
+        if not (change.is_repair and pairs):
+            return None
+        return cls(sim, *min(pairs, key=lambda pair: cluster.next_trust(pair[1], pair[0])))
 
     def open(self, sim: AuctionRun) -> StoryStop:
-        manager = min(cluster.acting_managers(sim), key=lambda one: cluster.next_trust(one, self.contractor))
+        manager, name, change = cluster.acting_manager(sim, self.market), sim.names[self.contractor], self.change
         text, brief = sentences.trust_effect(sim, manager, self.contractor)
-        name = sim.names[self.contractor]
-        return StoryStop(f"{name} restarts, and answers calls for bids again. {text}", f"{name} restarts. {brief}")
+        if change.has_restarted(sim, self.contractor):
+            event, whole = f"{name} restarts", f"{name} restarts, and answers calls for bids again"
+        elif change.reconnects(self.contractor, manager.id):
+            event, whole = change.cause, f"{change.cause}, so the bids of {name} can arrive again"
+        else:
+            event, whole = change.cause, f"{change.cause}, but no manager is told"
+        text = fitting_text(f"{whole}. {text}", f"{whole}. {brief}")
+        return StoryStop(text, fitting_brief(f"{event}. {brief}", change.brief))
 
     def restate(self, sim: AuctionRun) -> StoryStop:
         return self.open(sim)

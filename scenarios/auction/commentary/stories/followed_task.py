@@ -9,17 +9,20 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from engine.base.duration import NEVER
+from engine.declarations.decorators import one_of
 from engine.declarations.stories import NoteT, Story
-from engine.runtime.events import MESSAGE, SENT, TIME
+from engine.runtime.events import KIND, MESSAGE, SENT, Kind
 from engine.runtime.trace.trace import Noted
 from scenarios.auction.protocol import messages, notes
+from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.records import TaskRecord
-from scenarios.auction.queries import cluster
+from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
 
 _LEASE_ENDINGS = (notes.Awarded, notes.GivenBack, notes.Paid)
-_KEPT_NOTES = (notes.Delivered, notes.LeaseLost, notes.TrustLowered, *_LEASE_ENDINGS)
+_KEPT_NOTES = (notes.Delivered, notes.GaveUp, notes.LeaseLost, notes.TrustLowered, *_LEASE_ENDINGS)
+_LEASE_MESSAGES = (messages.Award, messages.Progress, messages.Renewed, messages.Result)
 
 
 class HeldLease(Struct):
@@ -31,23 +34,30 @@ class HeldLease(Struct):
     end: int = NEVER
     has_expired: bool = False
     renewals: tuple[int, ...] = ()
+    lost_messages: int = 0  # awards, reports, renewals and results
 
 
 class FollowedTask:
-    """The history of one task, from the award that it has when the story first looks at it."""
+    """The history of one task, from an `award` on."""
 
-    def __init__(self, sim: AuctionRun, record: TaskRecord) -> None:
-        self.name = record.task.id
-        self.market = record.task.market
-        awarded = sim.now - (self.manager(sim).ctx.steady - record.awarded)
-        self.leases = [HeldLease(record.winner, record.round, awarded)]
-        bid = record.bids.get(record.winner)
+    def __init__(self, sim: AuctionRun, award: Noted[notes.Awarded]) -> None:
+        self.name = award.data.task
+        self.market = one_of(Manager, sim, award.agent).market
+        self.leases = [HeldLease(award.data.to, award.data.round, award.time)]
+        record = self.record(sim)
+        bid = record.bids.get(award.data.to) if record and record.round == award.data.round else None
         self.promised = bid.lasts if bid else 0
-        """The µs of work that the first holder promised; 0 if an earlier manager had its bid."""
+        """The µs of work that the first holder promised; 0 if the manager no longer has its bid."""
         self._notes: list[Noted[Any]] = []
-        self._serial = sim.trace.notes.total
-        self._event = next((index for index, event in sim.trace.ring.newest() if event[TIME] < awarded), 0)
+        self._serial, self._event = award.serial, award.index
         self.update(sim)
+
+    @classmethod
+    def from_award(cls, sim: AuctionRun, task: str, holder: int, before: int = NEVER) -> FollowedTask | None:
+        """Return the history since `holder` last won `task`, up to the event `before`. None if the trace lacks that."""
+        awards = (note for note in reversed(sim.trace.notes) if note.kind == "awarded" and note.index <= before)
+        award = next((note for note in awards if (note.data.task, note.data.to) == (task, holder)), None)
+        return award and cls(sim, award)
 
     def manager(self, sim: AuctionRun) -> Manager:
         """Return the acting manager of the task's market."""
@@ -81,15 +91,16 @@ class FollowedTask:
         return next((note for note in reversed(self._notes) if isinstance(note.data, kind)), None)
 
     def update(self, sim: AuctionRun) -> None:
-        """Read the notes and the renewals since the last call."""
+        """Read the notes and the messages since the last call."""
         for note in sim.trace.notes.after_serial(self._serial, unless=lambda kind: kind not in _KEPT_NOTES):
             if note.data.task == self.name:
                 self._add_note(note)
         for event in sim.trace.ring.after(self._event):
-            if isinstance(renewal := event[MESSAGE], messages.Renewed) and renewal.task == self.name:
-                for lease in self.leases:
-                    if lease.round == renewal.round:
-                        lease.renewals += (event[SENT],)
+            message = event[MESSAGE]
+            if isinstance(message, _LEASE_MESSAGES) and message.task == self.name:
+                for lease in [lease for lease in self.leases if lease.round == message.round]:
+                    lease.renewals += (event[SENT],) if isinstance(message, messages.Renewed) else ()
+                    lease.lost_messages += event[KIND] == Kind.LOST
         self._serial, self._event = sim.trace.notes.total, sim.trace.ring.total
 
     def _add_note(self, note: Noted[Any]) -> None:
@@ -132,11 +143,11 @@ class TaskStory(Story):
             self.followed.update(sim)
 
 
-def unfinished_award(sim: AuctionRun, contractor: int) -> TaskRecord | None:
-    """Return the record of a task on which `contractor` has a lease and no result yet, or None."""
-    delivered = next(one.delivered for one in cluster.workers(sim) if one.id == contractor)
-    for manager in cluster.acting_managers(sim):
+def unfinished_award(sim: AuctionRun, contractor: int) -> FollowedTask | None:
+    """Return a task on which `contractor` has a lease and no result yet, or None."""
+    delivered = one_of(Contractor, sim, contractor).delivered
+    for manager in waiting.leaders(sim):
         for name, lease in manager.contract_net.leases.held.items():
             if lease.holder == contractor and name not in delivered:
-                return manager.tasks[name]
+                return FollowedTask.from_award(sim, name, contractor)
     return None

@@ -1,20 +1,40 @@
-"""Sentences that several stories use: about an award, a contractor's trust, and a checked guarantee."""
+"""Sentences that several stories use: about an absence, an award, a contractor's trust, and a checked guarantee."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.base.plural import join_with_and
-from engine.declarations.stories import StoryStop
+from engine.base.plural import join_with_and, plural
+from engine.declarations.stories import StoryStop, fitting_text
 from scenarios.auction.commentary.stories.followed_task import FollowedTask
+from scenarios.auction.protocol import notes
+from scenarios.auction.protocol.contractor import CANCEL_REASON, EXPIRED_LEASE_REASON
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.records import TaskRecord
-from scenarios.auction.protocol.manager.reputation import MIN_TRUST
+from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR, MIN_TRUST
 from scenarios.auction.protocol.pricing import PRICE_RULES
 from scenarios.auction.protocol.ranking import format_trust
+from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
 from scenarios.auction.queries.tally import TaskTally
+from scenarios.common.silence import absence_of, can_exchange
+
+ONE_HOLDER = "No task ever had two holders at once."
+
+
+def role_of(sim: AuctionRun, agent: int) -> str:
+    """Return `manager`, `standby` or `witness` for a voter, and otherwise ""."""
+    voter = sim.agents[agent]
+    if isinstance(voter, Manager):
+        return "manager" if voter.leadership.acting else "standby"
+    return "witness" if isinstance(voter, Witness) else ""
+
+
+def absence(sim: AuctionRun, agent: int, observer: int) -> str:
+    """Return a clause in the present tense, such as `c-01 crashes` or `c-01 is cut off`."""
+    has_crashed = sim.lifecycle.is_down(agent) and agent not in sim.lifecycle.left
+    return f"{sim.names[agent]} {'crashes' if has_crashed else absence_of(sim, agent, observer)}"
 
 
 def is_broken(sim: AuctionRun, invariant: str) -> bool:
@@ -41,10 +61,8 @@ def trust_effect(sim: AuctionRun, manager: Manager, contractor: int) -> tuple[st
     """Say how `manager` treats the next bid of `contractor`, in full and briefly."""
     trust, name = cluster.next_trust(manager, contractor), manager.name
     percent, bidder = format_trust(trust), sim.names[contractor]
-    if manager.reputation.barred.get(contractor, 0) > manager.ctx.steady:
-        text = (
-            f"The trust in {bidder} fell to {percent}, below {MIN_TRUST:.0%}, so {name} ignores its bids for a while."
-        )
+    if cluster.is_barred(manager, contractor):
+        text = f"The trust in {bidder} fell below {MIN_TRUST:.0%}, so {name} ignores its bids for a while."
         return text, f"{name} ignores its bids: its trust is {percent}."
     if trust >= 1:
         return f"{name} trusts it fully, so its bids count in full.", "Its bids count in full."
@@ -55,6 +73,40 @@ def trust_effect(sim: AuctionRun, manager: Manager, contractor: int) -> tuple[st
         f"{name}'s trust in {bidder} is {percent}, so {counted}. Each completed task raises the trust, up to 100%.",
         f"At {percent} trust, {counted}.",
     )
+
+
+def failed_award(sim: AuctionRun, followed: FollowedTask) -> StoryStop | None:
+    """Return the stop about the end of the task's first lease and the fall in trust, once that award has failed."""
+    lowered, returned = followed.first(notes.TrustLowered), followed.first(notes.GivenBack)
+    if lowered is None:
+        return None
+    task, name, trust = followed.name, sim.names[lowered.data.contractor], format_trust(lowered.data.trust)
+    fall = f"A failed award multiplies the trust in {name} by {FAILURE_TRUST_FACTOR:g}, to {trust}."
+    if returned and returned.index == lowered.index:
+        brief = f"{name} returns {task}. Its trust falls to {trust}."
+        return StoryStop(f"{name} returns {task}, because {returned.data.why}. {fall}", brief, returned)
+    expiry = _describe_expiry(sim, followed, lowered.agent)
+    return StoryStop(
+        fitting_text(f"{expiry}, and {sim.names[lowered.agent]} takes {task} back. {fall}", f"{expiry}. {fall}"),
+        f"The lease on {task} expires unrenewed. {name}'s trust falls to {trust}.",
+        followed.first(notes.LeaseLost),
+    )
+
+
+def _describe_expiry(sim: AuctionRun, followed: FollowedTask, manager: int) -> str:
+    """Return a clause on why the task's first lease has expired."""
+    lease, gave_up = followed.leases[0], followed.first(notes.GaveUp)
+    holder, why = sim.agents[lease.holder], gave_up.data.why if gave_up and gave_up.agent == lease.holder else ""
+    if why == CANCEL_REASON:
+        return f"The work of {holder.name} is overdue, so its lease expires"
+    if holder.mode == "silent" and not lease.renewals:
+        return f"{holder.name} ignores its award and sends no report, so the lease expires"
+    if lease.lost_messages and can_exchange(sim, holder.id, manager):
+        lost = plural(lease.lost_messages, "message")
+        return f"The network loses {lost} about {followed.name}, so no report renews the lease"
+    if why == EXPIRED_LEASE_REASON:
+        return f"No renewal reached {holder.name} in time, so it stopped work. The lease expires"
+    return "No report has renewed the lease, so it expires"
 
 
 def doers(sim: AuctionRun, task: str) -> list[str]:

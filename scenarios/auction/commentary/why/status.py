@@ -20,13 +20,14 @@ if TYPE_CHECKING:
     from scenarios.auction.protocol.manager.records import TaskRecord
     from scenarios.auction.queries.run import AuctionEvidence
 
+NO_CONTRACTOR_RULE = "A task needs a bid, but a leader needs only the acks of its standby or the witness."
+
 
 def no_contractor(evidence: AuctionEvidence, leader: Manager) -> Points:
     """Yield why a `leader` that reaches no contractor keeps its role, and what becomes of its rounds."""
     spans = evidence.sim.fault_log.spans.active(FaultKind.PARTITION, *STOP_KINDS)
     since = max([span.start.time for span in spans], default=0)
-    rule = "A task needs a bid, but a leader needs only the acks of its standby or the witness."
-    yield by_rule(rule, f"So {leader.name} keeps leading, and its tasks stay open.")
+    yield by_rule(NO_CONTRACTOR_RULE, f"So {leader.name} keeps leading, and its tasks stay open.")
     calls = evidence.fates(messages.Call, since=since, senders=[leader.id])
     yield calls if is_disturbed(calls) else evidence.fates(rounds.REPLIES, since=since, to=leader.id)
 
