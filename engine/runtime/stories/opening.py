@@ -75,7 +75,11 @@ class Opening(Story):
     def _violation(self, sim: Simulation) -> StoryStop | None:
         """Return the last stop if an invariant was violated since the change, or if the time for a response is over."""
         is_new = any(one.index >= self.start_event for one in sim.invariant_checker.broken.values())
-        return violation_stop(sim) if is_new or sim.now - self.start >= self._response_time else None
+        if not (sim.invariant_checker.broken and (is_new or sim.now - self.start >= self._response_time)):
+            return None
+        stories = commentary_of(type(sim.scenario)).stories
+        rule = stories.rules[Effect.LIES](sim, self.change) if stories and self.change.effect is Effect.LIES else None
+        return violation_stop(sim, rule.text if rule and rule.tone == "bad" else "")
 
     def _describe_cost(self, sim: Simulation, work: Work, before: Work) -> tuple[str, bool]:
         """Return a sentence on the worst that has happened to the work since the change, and whether that is a harm."""
