@@ -88,7 +88,7 @@ class LostTask(TaskStory):
         if failure or paid is None:
             return failure
         result = f"The result of {self.name} for {self.task} arrives {when}"
-        text = f"{result}, so {sim.names[paid.agent]} pays for it. No work is repeated."
+        text = f"{result}, so {sim.names[paid.agent]} accepts it. No work is repeated."
         return StoryStop(text, f"{result}.", paid, is_ending=True)
 
     @stage("Wait for the new auction", "No contractor won {task}")

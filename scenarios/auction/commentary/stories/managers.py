@@ -121,7 +121,8 @@ class Failover(TaskStory):
                 fitting_brief(f"{stops}. Its heartbeats stop, and nobody awards {tasks}.", f"{stops}."),
             )
         wait = f"Nobody awards {tasks} until a standby wins an election."
-        rule = "A manager always restarts as a standby. " * change.has_restarted(sim, old.id)
+        has_restarted = any(change.has_restarted(sim, one) for one in (old.id, old.leadership.partner))
+        rule = "A manager always restarts as a standby. " * has_restarted
         return StoryStop(fitting_text(f"{change.cause}, and no manager leads. {rule}{wait}", wait), wait)
 
     @stage("Let its lease expire", "The leadership lease of {old} did not expire")
@@ -217,7 +218,7 @@ class Failover(TaskStory):
         if manager.ctx.steady < manager.handover.old_leases_expiry:
             return None
         gap = format_span(self._first_award_time - self.start)
-        noun = "restart" if self.change.has_restarted(sim, self.voter) else self.change.noun
+        noun = "restart" if any(self.change.has_restarted(sim, one) for one in self.change.agents) else self.change.noun
         since = noun if self.start == self.change.time else "takeover"
         return _with_guarantee(
             sim,

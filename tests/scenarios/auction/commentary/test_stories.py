@@ -5,13 +5,19 @@ import re
 import pytest
 
 from engine.base.duration import SECOND, format_span
-from scenarios.auction.commentary.stories import cheat, contractors, managers
+from engine.runtime.events import KIND, MESSAGE, Kind
+from engine.runtime.stories.harm import has_obstacle
+from engine.runtime.stories.opening import Opening
+from engine.views.framing import Framer
+from scenarios.auction.commentary.stories import contractors, managers, sentences
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.leases import OVERDUE_FACTOR
 from scenarios.auction.protocol.manager import reputation
-from scenarios.auction.protocol.messages import Grant
+from scenarios.auction.protocol.messages import Award, Grant, Progress, Renewed, Result
+from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster
 from scenarios.auction.screen.activities import activities
+from tests.support.fault_coverage import fault_and_repair
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 
 pytestmark = pytest.mark.integration
@@ -28,6 +34,9 @@ FAULTS = [
     "byzantine 1 of contractor defaulter",
     "byzantine contractor honest",
     "loss 20%",
+    "freeze 1 of contractor",
+    "partition leader | *",
+    "heal",
 ]
 
 
@@ -133,8 +142,8 @@ def check_cheat(seed):
     bid, awarded = record.bids[cheater.id], noted(sim, notes.Awarded, task=task)[-1].time
     assert f"would cost c-01 {2 * bid.amount:.2f}" in text and task in cheater.jobs
 
-    assert f"in {format_span(bid.lasts)}" in next(stops) and sim.now > awarded + bid.lasts and not record.overdue
-    assert "stops renewing" in next(stops) and record.overdue
+    text = next(stops)
+    assert f"the promised {format_span(bid.lasts)}" in text and "stops renewing" in text and record.overdue
     assert sim.now - awarded > OVERDUE_FACTOR * bid.lasts + sim.params.lease * SECOND
 
     text = next(stops)
@@ -143,7 +152,7 @@ def check_cheat(seed):
 
     text = next(stops)
     if "bids lowest" not in text:
-        assert text.startswith("No lowest bid of c-01 lost")
+        assert "paid nothing" in text
         return False
     other = leader(sim).tasks[find(TASK, text)]
     assert min(other.bids, key=lambda one: other.bids[one].amount) == cheater.id != other.winner
@@ -185,13 +194,24 @@ def told(script, seconds, **params):
 @pytest.mark.parametrize(
     ("script", "story", "ending"),
     [
-        ("at 5s crash 1 of state:idle", contractors.IdleCrash, "so this one took 0.85 s."),
-        ("at 5s crash s-1", managers.VoterCrash, "without s-1, "),
-        ("at 5s crash w-1", managers.VoterCrash, "m-1 and s-1 are still 2 of the 3 voters"),
-        ("at 5s crash m-1; at 6s crash w-1", managers.NoMajority, "Only 1 of 3 voters runs."),
+        ("at 5s crash 1 of state:idle", contractors.MissingReply, "so this one took 0.85 s."),
+        ("at 5s crash s-1", managers.VoterLoss, "without s-1, "),
+        ("at 5s crash w-1", managers.VoterLoss, "m-1 and s-1 are still 2 of the 3 voters"),
+        ("at 5s crash m-1; at 6s crash w-1", managers.Outage, "Only 1 of 3 voters runs."),
         ("at 5s crash m-1; at 5s restart m-1", managers.Failover, "after the restart."),
-        ("at 5s crash 1 of state:working; at 5s restart *", contractors.WinnerRestart, "done once, and paid once"),
-        ("at 5s byzantine c-01 defaulter; at 6s byzantine c-01 honest", cheat.CheatStops, "trusts it fully"),
+        ("at 5s crash 1 of state:working; at 5s restart *", contractors.HolderRestart, "done once, and paid once"),
+        (
+            "at 5s byzantine c-01 defaulter; at 6s byzantine c-01 honest",
+            contractors.ContractorReturn,
+            "trusts it fully",
+        ),
+        ("at 5s freeze m-1", managers.Failover, "after the freeze."),
+        ("at 5s loss 100% m-1 - s-1", managers.VoterLoss, "without s-1, "),
+        ("at 5s loss 100% m-1 - w-1", managers.VoterLoss, "s-1 hears m-1, so it supports no takeover."),
+        ("at 5s crash contractor", managers.Outage, "A task needs a bid"),
+        ("at 5s partition s-1,w-1 | *", managers.Failover, "s-1 leads, but gets no bid."),
+        ("at 5s partition m-1 | *; at 15s heal", managers.VoterReturn, "m-1 follows the heartbeats of s-1 in term 2"),
+        ("at 5s freeze 1 of state:working; at 5.3s thaw *", contractors.LostTask, "arrives within its lease"),
     ],
 )
 def test_other_faults_and_early_repairs_have_their_own_endings(script, story, ending):
@@ -199,14 +219,127 @@ def test_other_faults_and_early_repairs_have_their_own_endings(script, story, en
     assert type(last.story) is story and last.told.is_last and ending in last.told.stop.text
 
 
-@pytest.mark.parametrize("fault", ["partition m-1 | *", "freeze m-1", "crash contractor"])
-def test_a_fault_without_a_story_ends_the_present_one(fault):
-    assert [one.told.number for one in told(f"at 5s crash 1 of state:working; at 5.5s {fault}", 15)] == [1]
+def status(sim):
+    return Framer(sim).headline()
+
+
+def test_a_dead_link_and_a_crash_leave_no_majority():
+    driver = start_demo("auction", 101, "at 8s loss 100% m-1 - w-1; at 10s crash s-1")
+    for second in 10.1, 15, 40:
+        driver.go_to_time(round(second * SECOND))
+        line = status(driver.sim)
+        assert "no manager can get 2 of the 3 votes" in line.texts[0] and line.tone == "warn"
+        assert "acks of w-1" not in line.texts[0]
+    assert noted(driver.sim, notes.Awarded)[-1].time < 12 * SECOND
+
+
+def test_the_crash_of_one_manager_does_not_stop_another_market():
+    driver = start_demo("auction", 101, "at 11.9s crash m-1", managers=2)
+    driver.go_to_time(12_500_000)
+    assert driver.sim.names[noted(driver.sim, notes.Awarded)[-1].agent] == "m-2"
+    assert "Nobody awards its tasks" in status(driver.sim).texts[0]
+
+
+@pytest.mark.parametrize(
+    ("fault", "is_obstacle"),
+    [
+        ("crash m-1", False),
+        ("partition m-1 | s-1 | *", True),
+        ("partition * > m-1,s-1", True),
+        ("crash contractor", True),
+    ],
+)
+def test_only_a_state_that_needs_a_repair_is_an_obstacle(fault, is_obstacle):
+    driver = start_demo("auction", 5, f"at 5s {fault}")
+    driver.go_to_time(5_100_000)
+    assert has_obstacle(driver.sim) == is_obstacle
+
+
+@pytest.mark.parametrize(
+    ("cut", "rule"), [("m-1 | *", "m-1 still runs"), ("m-1 > *", "m-1 still runs"), ("* > m-1", "stops renewing")]
+)
+def test_a_cut_off_manager_loses_its_lease_before_the_takeover(cut, rule):
+    driver = start_demo("auction", 5, f"at 5s partition {cut}")
+    sim, stops = driver.sim, play_through(driver, 30)
+    assert "cannot renew its leadership lease" in next(stops).told.stop.text and agent(sim, "m-1").is_leader
+    assert rule in next(stops).told.stop.text and not agent(sim, "m-1").is_leader and not noted(sim, notes.TookOver)
+    lapse, rest = sim.now, list(stops)
+    assert [(type(one.story), one.told.number) for one in rest] == [(managers.Failover, n) for n in range(3, 7)]
+    assert {sim.names[note.agent] for note in noted(sim, notes.Awarded) if note.time > lapse} == {"s-1"}
+
+
+def test_a_failover_under_heavy_loss_is_told_from_the_takeover():
+    driver = start_demo("auction", 5, "at 5s loss 90% m-1 - *")
+    stops = [one.told.stop for one in play_through(driver, 40) if type(one.story) is managers.Failover]
+    takeover = noted(driver.sim, notes.TookOver)[0]
+    award = next(note for note in noted(driver.sim, notes.Awarded) if note.agent == takeover.agent)
+    assert stops[0].note == takeover
+    assert stops[-1].text.endswith(f"{format_span(award.time - takeover.time)} after the takeover.")
+
+
+def test_lost_messages_end_a_lease_and_bar_an_honest_contractor():
+    driver = start_demo("auction", 2, "at 10s loss 30%")
+    sim, stops = driver.sim, play_through(driver, 45)
+    next(stops)
+    text = next(stops).told.stop.text
+    task = find(TASK, text)
+    messages = [event[MESSAGE] for event in sim.trace.ring if event[KIND] == Kind.LOST]
+    lost = [one for one in messages if isinstance(one, Award | Progress | Renewed | Result) and one.task == task]
+    assert noted(sim, notes.LeaseLost, task=task) and text.startswith(f"The network loses {len(lost)} message")
+
+    last = next(one for one in stops if one.told.is_last)
+    barred = noted(sim, notes.Barred)[0].data
+    name = sim.names[barred.contractor]
+    assert f"has barred {name} for 30 s: its trust fell to {format_trust(barred.trust)}" in last.told.stop.text
+    assert f"{name} is honest" in last.told.stop.text and last.story.subject.leases[0].holder == barred.contractor
+
+
+def test_work_that_a_cut_off_contractor_has_done_is_repeated():
+    driver = start_demo("auction", 1, "at 13.9s partition c-06 > *")
+    text = list(play_through(driver, 25))[-1].told.stop.text
+    task = find(TASK, text)
+    assert "c-06 did the same work unpaid" in text and len(noted(driver.sim, notes.Delivered, task=task)) == 2
+    assert [driver.sim.names[note.data.to] for note in noted(driver.sim, notes.Paid, task=task)] == [text[:4]]
+
+
+@pytest.mark.parametrize(
+    ("fault", "phrase", "evidence"),
+    [
+        ("duplicate 30%", "only a contractor's first reply counts", notes.Duplicate),
+        ("latency 500ms", "for bids, instead of 0.85 s", notes.Late),
+        ("skew m-1 +1s", "An offset does not matter", notes.Paid),
+        ("loss 100% s-1 - w-1", "m-1 has lost none of its links", notes.Paid),
+        ("byzantine c-01 silent", "c-01 ignores its award", notes.Barred),
+        ("byzantine c-01 overbidder", "because it has no free slot", notes.GivenBack),
+        ("byzantine c-01 late", "rejects a bid that arrives after its round", notes.Late),
+        ("byzantine c-01 doubler", "counts only the reply that arrives first", notes.Duplicate),
+        ("byzantine c-01 pretender", "paid-for-results. A manager does not check a result", notes.Paid),
+        ("byzantine c-01 greedy", "within-capacity. Only the contractor enforces", notes.Began),
+        ("byzantine m-1 shill", "a winner cannot check the second price", notes.Awarded),
+    ],
+)
+def test_a_lasting_fault_gets_its_rule(fault, phrase, evidence):
+    driver = start_demo("auction", 1, f"at 10s {fault}")
+    stops = [one.told for one in play_through(driver, 24)]
+    assert phrase in stops[1].stop.text and any(note.time > 10 * SECOND for note in noted(driver.sim, evidence))
+
+
+def test_a_cheat_wins_at_a_manager_that_has_not_seen_it_fail():
+    driver = start_demo("auction", 1, managers=4)
+    stop = next(one.told.stop for one in press_through(driver) if "still trusts it" in one.told.stop.text)
+    cheat, manager = driver.sim.ids["c-01"], driver.sim.agents[stop.note.agent]
+    assert stop.note.data.to == cheat and manager.reputation.trust_in(cheat) == 1
+
+
+@pytest.mark.parametrize("fault", ["partition 50% | *", "freeze s-1", "partition * > 1 of contractor"])
+def test_a_fault_and_its_repair_each_reach_a_conclusion(fault):
+    assert [one.is_concluded for one in fault_and_repair("auction", 7, fault)] == [True, True]
 
 
 @pytest.mark.parametrize("mode", ["single-item", "neighbours"])
-def test_a_market_without_leases_on_work_has_no_stories(mode):
-    assert not told("at 2s crash c-01; at 3s byzantine c-02 defaulter", 6, mode=mode)
+def test_a_market_without_leases_on_work_has_no_responses(mode):
+    stops = told("at 2s crash c-01; at 3s byzantine c-02 defaulter", 6, mode=mode)
+    assert {type(one.story) for one in stops} == {Opening}
 
 
 def test_a_failover_reports_the_trust_that_the_standby_lacks():
@@ -240,7 +373,7 @@ def test_a_broken_guarantee_is_told_as_broken():
 
 
 def test_the_stories_follow_another_trust_factor(monkeypatch):
-    for module in reputation, contractors:
+    for module in reputation, sentences:
         monkeypatch.setattr(module, "FAILURE_TRUST_FACTOR", 0.4)
     texts = [one.told.stop.text for one in told("at 5s crash 1 of state:working; at 12s restart *", 13)]
     assert "by 0.4, to 40%." in texts[1] and any("counts as 2.50" in text for text in texts)

@@ -88,3 +88,27 @@ def test_running_and_ended_tasks_differ():
     spans = [(line.id, span) for line in lifelines.task_timeline(sim).lines for span in line.stretches if span.name]
     assert {span.state for _, span in spans} == {lifelines.WORKING, lifelines.FINISHED}
     assert all((span.state == lifelines.WORKING) == (span.name in sim.agents[agent].jobs) for agent, span in spans)
+
+
+def stop_with(phrase, seed, script):
+    """Return the run and its timeline at the first stop that has `phrase`, and the stop's story."""
+    driver = start_demo("auction", seed, script)
+    story = next(one.story for one in play_through(driver, 60) if phrase in one.told.stop.text)
+    return driver.sim, lifelines.task_timeline(driver.sim), story
+
+
+@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize(
+    ("phrase", "mark"),
+    [("messages about", "↯"), ("has barred", "barred"), ("without a reply", "no reply")],
+)
+def test_a_response_to_a_faulty_network_shows_its_contractor(phrase, mark, size):
+    script = "at 2s partition * > c-01" if mark == "no reply" else "at 10s loss 30%"
+    _, part, story = stop_with(phrase, 5, script)
+    contractor = story.subject.leases[0].holder if mark == "barred" else story.contractor
+    assert part.task == story.task != "" and mark in row(part, size, contractor)
+
+
+def test_a_cut_off_manager_is_shown_without_its_lease():
+    sim, part, _ = stop_with("still runs", 5, "at 5s partition m-1 | *")
+    assert "no lease, so no awards" in row(part, SIZES[1], sim.ids["m-1"])

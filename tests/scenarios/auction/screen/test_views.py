@@ -17,6 +17,7 @@ from scenarios.auction.protocol.contractor import Job, OpenBid
 from scenarios.auction.protocol.trader import HeldTask
 from scenarios.auction.scenario import Auction
 from scenarios.auction.screen.board import SHOWN_BIDS, SHOWN_ENDED, SHOWN_TASKS
+from scenarios.auction.screen.current_round import current_round, round_notes
 from scenarios.auction.screen.lifelines import SpanBuilder
 from scenarios.launch import launch
 from swarmscope import simulate
@@ -350,7 +351,7 @@ def test_a_contractor_that_refuses_because_of_an_open_bid_had_no_free_slot() -> 
     sim = play(16, "at 8s loss 25%", seed=33, **DEMO)
     contractor = sim.agent(sim.ids["c-01"])
     assert sim.scenario.agent_row(sim, contractor).state == "bidding" and "t-11" in contractor.open_bids
-    assert next(line.note for line in task_timeline(sim).lines if line.name == "c-01") == "refused, had no free slot"
+    assert round_notes(sim, current_round(sim))[contractor.id].text == "refused, had no free slot"
 
 
 @pytest.mark.integration
