@@ -327,6 +327,8 @@ class CatchUp(SpikeStory):
 
     @classmethod
     def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+        if change.is_repair and isinstance(change.previous, CatchUp) and not change.previous.is_over:
+            return change.previous
         clients, has_backlog = cluster.clients(sim), cluster.count_unfinished(sim) > cluster.pool_size(sim)
         is_behind = has_backlog or (clients.load.next_at or sim.now) < sim.now or change.has_restarted(sim, COORDINATOR)
         was_held_up = is_behind and change.reconnects(COORDINATOR, clients.id)

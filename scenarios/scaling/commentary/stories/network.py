@@ -7,12 +7,13 @@ from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_text, stage
 from engine.runtime.stories.change import Change
 from engine.runtime.stories.harm import has_obstacle
+from scenarios.common.silence import can_exchange
 from scenarios.scaling.commentary.stories.load import MIN_BACKLOG
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool, tell_decision
 from scenarios.scaling.commentary.stories.workers import NO_TASK
 from scenarios.scaling.commentary.why.status import delay_rule
 from scenarios.scaling.commentary.why.tasks import resend_rule
-from scenarios.scaling.protocol.messages import NO_WORKER
+from scenarios.scaling.protocol.messages import COORDINATOR, NO_WORKER
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
@@ -53,8 +54,10 @@ class IdleWorkers(PoolStory):
     @stage("Wait for a queue", "No worker had to wait")
     def wait(self, sim: ScalingRun) -> StoryStop | None:
         coordinator, queued = cluster.coordinator(sim), cluster.count_queued(sim)
-        plans = [coordinator.plans[record.id] for record in cluster.ready_workers(sim)]
-        plan = next((plan for plan in plans if plan.tasks and vars(sim.agents[plan.id])["task"] is None), None)
+        overdue = [
+            plan for plan in cluster.overdue_plans(sim) if plan.tasks and can_exchange(sim, plan.id, COORDINATOR)
+        ]
+        plan = next((plan for plan in overdue if vars(sim.agents[plan.id])["task"] is None), None)
         can_grow = coordinator.sizer.desired < coordinator.sizer.max_size
         if not (plan and can_grow and coordinator.dispatcher.waiting >= MIN_BACKLOG and self._has_waited(sim, 1)):
             cost = f"The pool has {describe_pool(sim)}, and {plural(queued, 'task')} queued."

@@ -27,6 +27,11 @@ class PoolStory(Story):
         """Return whether this is the last test of the present stage."""
         return sim.now + 1 - sim.fault_log.stories.stops[-1].time >= self.stage_timeout(sim)
 
+    def restate(self, sim: ScalingRun) -> StoryStop | None:
+        """Keep the stop about the autoscaler in step with the caption of the main view."""
+        is_latest = not self.is_over and self.stops > 1 and self.plan[self.stops - 2] == "decision"
+        return tell_decision(sim) if is_latest and cluster.coordinator(sim).sizer.calculation else None
+
     def conclude(self, sim: ScalingRun, cost: str, brief_cost: str, event: str = "") -> StoryStop:
         """Return the last stop: the sentence `event`, the guarantee as checked in this run, and the `cost`."""
         if violation := violation_stop(sim, cost):
@@ -40,7 +45,7 @@ class PoolStory(Story):
         text = f"{event} {guarantee} {cost}".strip()
         load = describe_periodic_spike(sim, self.earliest)
         return StoryStop(
-            fitting_text(f"{text} {load}".strip(), text, f"{guarantee} {cost}"),
+            fitting_text(f"{text} {load}".strip(), text, f"{event} {guarantee} {brief_cost}".strip(), brief),
             fitting_brief(f"{brief} {brief_cost}", brief),
             tone="warn" if dead_letters else "good",
             is_ending=True,
@@ -56,11 +61,9 @@ def tell_decision(sim: ScalingRun) -> StoryStop:
     """Return the stop that compares the queue with what the autoscaler used for its last decision."""
     sizer, queued = cluster.coordinator(sim).sizer, cluster.count_queued(sim)
     queue = f"the {plural(queued, 'queued task')}" if queued else "the queue"
-    brief = f"The autoscaler sees heartbeats, not {queue}, and wants {plural(sizer.desired, 'worker')}"
-    return StoryStop(
-        fitting_text(f"{brief}: {sizer.calculation[0]}.", f"{brief}."),
-        fitting_brief(f"{brief}.", f"The autoscaler sees heartbeats, not {queue}."),
-    )
+    brief, calculation = f"The autoscaler sees heartbeats, not {queue}", sizer.calculation[0]
+    full = f"{brief}, and wants {plural(sizer.desired, 'worker')}: {calculation}."
+    return StoryStop(fitting_text(full, f"{brief}: {calculation}.", f"{brief}."), f"{brief}.")
 
 
 def describe_pool(sim: ScalingRun) -> str:

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from math import inf
+
+from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Rule, StoryStop
 from engine.runtime.behaviours import count_during_attack
@@ -20,10 +23,15 @@ from scenarios.scaling.queries.run import ScalingRun
 def _silence(sim: ScalingRun, change: Change) -> StoryStop:
     if obstacle := coordinator_obstacle(sim) or client_obstacle(sim):
         harm = f"{obstacle.headline.texts[-1].capitalize()}."
-        return StoryStop(f"{harm} {_describe_outage(sim)}", harm, tone="warn", names_harm=True)
+        return StoryStop(
+            f"{harm} {_describe_outage(sim)}", f"{harm} No new task can run.", tone="warn", names_harm=True
+        )
     if change.separates(COORDINATOR, cluster.clients(sim).id):
         brief = "The clients get no acks and resend, but a task is admitted only once."
         return StoryStop(f"{brief} Their tasks still reach the coordinator.", brief)
+    started_after = change.time - sim.params.startup * SECOND
+    if change.agents and all(sim.lifecycle.joined.get(agent, -inf) > started_after for agent in change.agents):
+        return StoryStop(SilenceRule.FAILED_START, "A worker that is still starting has no task to lose.")
     links = [(one.id, one.manager) for one in cluster.workers(sim)]
     links += [(lead.id, COORDINATOR) for lead in cluster.managers(sim)]
     if any(change.separates(*link) for link in links):
@@ -35,8 +43,13 @@ def _describe_outage(sim: ScalingRun) -> str:
     """Say why the pool cannot overcome its obstacle, and where the tasks wait."""
     if not coordinator_obstacle(sim):
         return f"The autoscaler cannot see their load, and the pool has {describe_pool(sim)}."
-    rule = "New workers cannot help." if sim.lifecycle.is_up(COORDINATOR) else status.COORDINATOR_RULE
-    return f"{rule} It and the clients keep {plural(cluster.count_unfinished(sim), 'task')} for the repair."
+    rule = (
+        "New workers cannot help."
+        if sim.lifecycle.is_up(COORDINATOR)
+        else "It has no standby, and only it assigns tasks."
+    )
+    waiting = plural(cluster.count_unfinished(sim), "task")
+    return f"{rule} The clients and the coordinator still have {waiting}."
 
 
 def _loss(sim: ScalingRun, change: Change) -> StoryStop:
@@ -93,7 +106,7 @@ def _lies(sim: ScalingRun, change: Change) -> StoryStop | None:
 def _repair(sim: ScalingRun, change: Change) -> StoryStop:
     health, queued = cluster.coordinator(sim).health, cluster.count_queued(sim)
     brief = f"The pool has {describe_pool(sim)}, and {plural(queued, 'task')} queued."
-    final = " An ejection is final." if any(agent in health.ejected for agent in change.agents) else ""
+    final = " An ejected worker cannot rejoin." if any(agent in health.ejected for agent in change.agents) else ""
     return StoryStop(brief + final, brief, tone="warn" if has_backlog(sim) else "plain")
 
 

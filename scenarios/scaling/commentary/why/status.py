@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     from scenarios.scaling.protocol.records import WorkerPlan, WorkerRecord
     from scenarios.scaling.queries.run import ScalingEvidence
 
-COORDINATOR_RULE = "Only the coordinator assigns tasks and accepts results, and it has no standby."
 WorkerReason: TypeAlias = Callable[["ScalingEvidence", "Manager", "WorkerRecord"], "Points"]
 
 
@@ -34,7 +33,8 @@ def stopped_manager(evidence: ScalingEvidence, manager: Manager) -> Points:
     """Yield what waits for a `manager` that is down or frozen."""
     sim, coordinator = evidence.sim, cluster.coordinator(evidence.sim)
     if manager.id == COORDINATOR:
-        yield by_rule(COORDINATOR_RULE, f"It holds {plural(len(manager.open), 'open task')}.")
+        rule = "Only the coordinator assigns tasks and accepts results, and it has no standby."
+        yield by_rule(rule, f"It holds {plural(len(manager.open), 'open task')}.")
         if unaccepted := cluster.count_unaccepted(sim):
             yield by_rule(
                 tasks.client_resend_rule(evidence.sim.params), f"It has yet to accept {plural(unaccepted, 'task')}."

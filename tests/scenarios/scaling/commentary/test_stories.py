@@ -87,7 +87,7 @@ def check_claims(sim, text):
         assert int(found[1]) in sim.agents[sim.ids[found[2]]].finished
     if found := claim(r"Task (\d+) should take .* but (w-\d+) has not received it"):
         assert int(found[1]) not in sim.agents[sim.ids[found[2]]].held
-    if found := claim(r"the clients keep (\d+) tasks"):
+    if found := claim(r"the coordinator still have (\d+) tasks"):
         assert int(found[1]) == len({*coordinator.open, *cluster.clients(sim).pending})
     if claim("the queue has drained"):
         assert not coordinator.dispatcher.waiting and sim.now >= cluster.clients(sim).load.boost_until
@@ -270,6 +270,7 @@ def test_a_pool_sheds_tasks_only_at_its_maximum_and_not_at_the_rate_limit(seed, 
         ("at 10s loss 30%", ["is idle while", "sees heartbeats", "hides load from the autoscaler"]),
         ("at 30s latency 500ms", ["is idle while", "sees heartbeats", "hides load from the autoscaler"]),
         ("at 10s crash coordinator; at 20s restart *", ["no standby", "are on disk", "waited up to"]),
+        ("at 10s loss 5%; at 10s partition clients | *; at 20s heal; at 20s loss 0%", ["clients have caught up"]),
         ("at 10s freeze w-2; at 12.5s thaw *", ["renewed the lease of w-2 in time"]),
     ],
 )
@@ -288,6 +289,10 @@ def test_no_stop_reassures_during_an_outage(fault):
     assert len(lines) == 4
     for line in lines:
         assert line.tone == "warn" and re.search("The (coordinator|clients) (is|are|can|cannot) ", line.texts[0])
+
+
+def test_a_burst_ends_with_the_scale_down_that_its_offer_names():
+    assert "stabilization window ends, and the pool shrinks" in stops_of("at 36s spike x3 for 10s", 71)[-1]
 
 
 def test_a_conclusion_counts_the_dead_letters_of_the_whole_run():
