@@ -68,10 +68,12 @@ def describe_fault(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[[
     return cause, cause + detail
 
 
-def describe_repair(sim: Simulation, spans: Sequence[FaultSpan]) -> tuple[str, str]:
+def describe_repair(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[[Any, int], str]) -> tuple[str, str]:
     """Describe the end of faults of one kind."""
     span, agents = spans[-1], agents_of(spans)
     who, be, detail = _list(sim, agents), "is" if len(agents) == 1 else "are", ""
+    if len(agents) == 1 and role(sim, agents[0]) == who:  # its name is a common noun
+        who = f"The {who}"
     if span.kind is FaultKind.PARTITION:
         cause = "A partition has healed" if sim.network.cuts else "The network has healed"
     elif span.kind in DOWN_KINDS:

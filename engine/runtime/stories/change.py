@@ -52,7 +52,7 @@ class Change(NamedTuple):
         latest = (started or ended)[-1]
         spans = [span for span in started or ended if span.kind is latest.kind]
         effect = latest.effect if started and latest.effect else Effect.REPAIR
-        cause, full_cause = describe_fault(sim, spans, role) if started else describe_repair(sim, spans)
+        cause, full_cause = (describe_fault if started else describe_repair)(sim, spans, role)
         return cls(sim.now, sim.events, effect, agents_of(spans), cause, full_cause, previous, started, ended)
 
     @property
