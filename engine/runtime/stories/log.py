@@ -135,7 +135,8 @@ class StoryLog:
         recent = spans.between(self._noticed, NEVER)
         started = [span for span in recent if span.number > self._changes and span.effect and not span.is_setup]
         active = frozenset([span.number for span in spans.active()])
-        ended = [span for span in recent if span.number in self._active - active]
+        unseen_setup = {span.number for span in recent if span.is_setup and span.number > self._changes}
+        ended = [span for span in recent if span.number in (self._active | unseen_setup) - active]
         self._changes, self._noticed, self._active = spans.changes, sim.now, active
         has_reached_crash_point = any(span.effect is None for span in ended)
         ended = [span for span in ended if span.effect]
