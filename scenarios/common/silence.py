@@ -42,6 +42,16 @@ def can_exchange(sim: Simulation, agent: int, other: int) -> bool:
     return not is_silent(sim, agent, other) and not is_silent(sim, other, agent)
 
 
+def side_of(sim: Simulation, agent: int, peers: Collection[int]) -> set[int]:
+    """Return `agent`, and the `peers` that can exchange messages with it, directly or through each other."""
+    side, others = [agent], set(peers) - {agent}
+    for one in side:
+        reached = [other for other in others if can_exchange(sim, one, other)]
+        side += reached
+        others.difference_update(reached)
+    return set(side)
+
+
 def describe_absence(sim: Simulation, agents: Collection[int], observer: int) -> str:
     """Return why the `agents` cannot exchange messages with `observer`, as in `s1 and s2 are frozen`."""
     predicates = {absence_of(sim, agent, observer, is_plural=len(agents) > 1) for agent in agents}
