@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.streams.commentary.stories import ConsumerCrash, has_lag
+from scenarios.streams.commentary.stories import Takeover, has_lag
 from scenarios.streams.queries.run import StreamsRun
 
 LEAD_IN_TIMEOUT_S = 10
@@ -51,7 +51,7 @@ def faults_to_try(sim: StreamsRun) -> Iterator[FaultToTry]:
                 "Others resume its partitions at the committed offsets."
             ),
             causes=f"evicted about {consumer} and rebalanced and partitions_moved > {{start.partitions_moved}}",
-            story=ConsumerCrash,
+            story=Takeover,
             lead_in=LeadIn(has_lag, LEAD_IN_TIMEOUT_S, f"uncommitted records at {consumer}"),
         )
     if len(brokers) > 1 and sim.params.replication > 1:

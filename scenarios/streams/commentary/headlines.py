@@ -8,6 +8,7 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import Obstacle
 from engine.views.parts.countdowns import status_texts
 from engine.views.stopped import stopped_label
 from scenarios.common.silence import silence_countdown
@@ -28,24 +29,23 @@ def headlines(sim: StreamsRun) -> Iterator[Headline]:
     """Yield the status lines about the brokers, the consumer group and the other agents."""
     yield from _broker_headlines(sim)
     yield from _group_headlines(sim)
-    for agent, effect in (
-        (cluster.coordinator(sim), "consumers cannot commit offsets or rebalance"),
-        (cluster.controller(sim), "no partition can get a new leader"),
-        (cluster.orchestrator(sim), "no new records are produced"),
+    for agent, kind, effect in (
+        (cluster.coordinator(sim), Obstacle, "consumers cannot commit offsets or rebalance"),
+        (cluster.controller(sim), Headline, "no partition can get a new leader"),
+        (cluster.orchestrator(sim), Obstacle, "no new records are produced"),
     ):
         if not sim.lifecycle.is_up(agent.id):
             brief = f"the {agent.name} is not running"
-            yield Headline((f"{brief}: {effect}", brief), "warn", OUTAGE_RANK)
+            yield kind((f"{brief}: {effect}", brief), "warn", OUTAGE_RANK)
 
 
 def _broker_headlines(sim: StreamsRun) -> Iterator[Headline]:
     controller = cluster.controller(sim)
     states = controller.metadata.partitions
     if offline := [partition for partition, state in states.items() if state.leader == NO_LEADER]:
-        brief = f"{plural(len(offline), 'partition')} offline"
-        yield Headline(
-            (f"{brief}: no in-sync replica is available for {abbreviate_list(offline)}", brief), "bad", OFFLINE_RANK
-        )
+        brief = f"{plural(len(offline), 'partition')} {'is' if len(offline) == 1 else 'are'} offline"
+        cause = f"no in-sync replica is available for {abbreviate_list(offline)}"
+        yield Obstacle((f"{brief}: {cause}", brief), "bad", OFFLINE_RANK)
     for leader in sorted({state.leader for state in states.values()} - {NO_LEADER}):
         ticks = controller.silent_ticks.get(leader, 0)
         if problem := _silence(sim, leader, ticks):

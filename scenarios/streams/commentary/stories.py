@@ -1,28 +1,31 @@
-"""The story of a consumer's crash: another consumer resumes one of its partitions at the committed offset."""
+"""The story of an evicted consumer: the group resumes one of its partitions at the committed offset."""
 
 from __future__ import annotations
+
+from itertools import takewhile
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, stage, violation_stop
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import (
+    Stories,
+    Story,
+    StoryStop,
+    fitting_text,
+    stage,
+    violation_stop,
+)
+from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.stories.change import Change
+from engine.runtime.trace.trace import Noted
 from scenarios.common.agent_names import names_of
-from scenarios.common.sole_fault import sole_fault
+from scenarios.common.silence import can_exchange, describe_absence
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.consumer import Consumer
+from scenarios.streams.protocol.coordinator import ASSIGNMENT_SESSIONS, SESSION_TIMED_OUT
 from scenarios.streams.queries import cluster
+from scenarios.streams.queries.accounting import has_reached
 from scenarios.streams.queries.run import StreamsRun
-
-
-def choose(sim: StreamsRun, trigger: Change) -> Story | None:
-    """Return the story of the crash of a consumer that has partitions, if no other fault is active."""
-    crash, group = sole_fault(sim, trigger, FaultKind.CRASH), cluster.coordinator(sim).group
-    member = group.members.get(crash.target) if crash else None
-    if crash is None or member is None or not member.assigned or len(group.members) < 2 or group.is_rebalancing:
-        return None
-    return ConsumerCrash(sim, crash.target, member.assigned) if sim.params.rate else None
 
 
 def has_lag(sim: StreamsRun) -> bool:
@@ -32,27 +35,77 @@ def has_lag(sim: StreamsRun) -> bool:
     return is_stable and any(cluster.lag_of(sim, partition) > 1 for partition in consumer.partitions)
 
 
-class ConsumerCrash(Story):
-    """Follows the crashed consumer's `partition` with the largest lag."""
+def _partitions_of(sim: StreamsRun, consumer: int) -> list[str]:
+    target = cluster.coordinator(sim).group.target
+    return [one for one in cluster.config_of(sim).input_partitions if target.get(one) == sim.names[consumer]]
 
+
+class Takeover(Story):
+    """Follows the `partition` with the largest lag of a consumer that loses its session."""
+
+    cues = (notes.Evicted,)
     hears = (notes.Evicted, notes.Assigned, notes.Skipped, notes.OffsetReset)
 
-    def __init__(self, sim: StreamsRun, consumer: int, partitions: tuple[str, ...]) -> None:
+    def __init__(self, sim: StreamsRun, consumer: int) -> None:
         super().__init__(sim)
-        self.consumer, self.name, self.partitions = consumer, sim.names[consumer], partitions
-        self.partition = max(partitions, key=lambda partition: cluster.lag_of(sim, partition))
+        self.consumer, self.name = consumer, sim.names[consumer]
+        self.partition = max(_partitions_of(sim, consumer), key=lambda partition: cluster.lag_of(sim, partition))
         self.offset = 0  # the committed offset from which the new owner reads
+        self.repeated = 0  # the records after it that were processed before the takeover
         self.backlog = 0  # the records after it at the takeover
-        self.pause = 0  # µs from the crash to the takeover
+        self.pause = 0  # µs from the start to the takeover
+        self.follow(sim)
+
+    @classmethod
+    def at_change(cls, sim: StreamsRun, change: Change) -> Story | None:
+        coordinator, previous = cluster.coordinator(sim), change.previous
+        absent = [one for one in coordinator.group.members if not can_exchange(sim, one, coordinator.id)]
+        if len(absent) == len(coordinator.group.members):
+            return None
+        if isinstance(previous, cls) and not previous.is_over and (previous.stops > 1 or previous.consumer in absent):
+            return previous
+        return next((cls(sim, one) for one in absent if _partitions_of(sim, one)), None)
+
+    @classmethod
+    def at_cue(cls, sim: StreamsRun, change: Change, cue: Noted[notes.Evicted]) -> Story | None:
+        consumer = cue.data.consumer
+        return cls(sim, consumer) if cluster.coordinator(sim).group.members and _partitions_of(sim, consumer) else None
+
+    def stage_timeout(self, sim: StreamsRun) -> int:
+        return super().stage_timeout(sim) + round((1 + ASSIGNMENT_SESSIONS) * sim.params.session_timeout * SECOND)
+
+    def follow(self, sim: StreamsRun) -> None:
+        if not self._assignment():
+            self.offset, log = self._committed(sim), cluster.leader_log(sim, self.partition)
+            records = log.records(max(self.offset, log.start.offset), log.end.offset)
+            self.repeated = len(list(takewhile(lambda one: has_reached(sim, one[1].id, "consumed"), records)))
 
     def _committed(self, sim: StreamsRun) -> int:
-        return cluster.first_uncommitted(sim, self.partition, cluster.leader_log(sim, self.partition))
+        return cluster.coordinator(sim).offsets.positions[self.partition].offset
+
+    def _assignment(self) -> Noted[notes.Assigned] | None:
+        return self.first(notes.Assigned, lambda one: self.partition in one.data.partitions)
+
+    def _stalled(self, sim: StreamsRun) -> StoryStop | None:
+        """Return the last stop if the whole group has stopped for longer than an eviction explains."""
+        stall = stall_of(sim)
+        if stall is None or stall.duration < (2 + ASSIGNMENT_SESSIONS) * sim.params.session_timeout * SECOND:
+            return None
+        return StoryStop(f"The records of {self.partition} still wait.", tone="warn", is_ending=True)
 
     def open(self, sim: StreamsRun) -> StoryStop:
+        absence = describe_absence(sim, [self.consumer], cluster.coordinator(sim).id)
+        owned, is_down = plural(len(_partitions_of(sim, self.consumer)), "partition"), sim.lifecycle.is_down
+        fact = f"{absence} while it {'owned' if is_down(self.consumer) else 'owns'} {owned}. A partition has one reader"
+        if sim.lifecycle.is_up(self.consumer):
+            return StoryStop(
+                f"{fact}, so no other consumer reads {self.partition} until the coordinator evicts {self.name}.",
+                f"{absence}, but still owns {self.partition}.",
+            )
         return StoryStop(
-            f"{self.name} crashed while it owned {plural(len(self.partitions), 'partition')}. A partition has one "
-            f"reader, so the records of {self.partition} wait until the coordinator notices the crash.",
-            f"{self.name} crashed; records of {self.partition} wait for their one reader.",
+            f"{fact}, so the records of {self.partition} wait until the coordinator notices the "
+            f"{'crash' if is_down(self.consumer) else 'silence'}.",
+            f"{absence}; records of {self.partition} wait for their one reader.",
         )
 
     @stage("Wait for the timeout", "The coordinator did not evict {name}")
@@ -60,49 +113,62 @@ class ConsumerCrash(Story):
         noted = self.first(notes.Evicted, lambda one: one.data.consumer == self.consumer)
         if noted is None:
             return None
-        self.offset, timeout = self._committed(sim), format_span(round(sim.params.session_timeout * SECOND))
-        return StoryStop(
-            f"The coordinator had no heartbeat from {self.name} for the session timeout of {timeout}, so it evicted "
-            f"{self.name}. A rebalance finds a new reader for {self.partition}.",
-            f"No heartbeat for {timeout}: {self.name} is evicted and loses {self.partition}.",
-            noted,
-            "warn",
-        )
+        timeout, brief = format_span(round(sim.params.session_timeout * SECOND)), f"{self.name} is evicted and loses"
+        cause = f"evicted {self.name}, because {noted.data.reason}"
+        if noted.data.reason == SESSION_TIMED_OUT:
+            cause = f"had no heartbeat from {self.name} for the session timeout of {timeout}, so it evicted {self.name}"
+            brief = f"No heartbeat for {timeout}: {brief}"
+        text = f"The coordinator {cause}. A rebalance finds a new reader for {self.partition}."
+        return StoryStop(text, f"{brief} {self.partition}.", noted, "warn")
 
     @stage("Wait for the takeover", "No consumer took over {partition}")
     def takeover(self, sim: StreamsRun) -> StoryStop | None:
-        noted = self.first(
-            notes.Assigned, lambda one: self.partition in one.data.partitions and one.agent != self.consumer
+        if (noted := self._assignment()) is None:
+            return self._stalled(sim)
+        log, offset = cluster.leader_log(sim, self.partition), f"the committed offset {self.offset:,}"
+        self.backlog, self.pause = max(0, log.end.offset - self.offset), noted.time - self.start
+        fact = (
+            f"{sim.names[noted.agent]} {'got back' if noted.agent == self.consumer else 'took over'} {self.partition}"
         )
-        if noted is None:
-            return None
-        self.backlog = cluster.leader_log(sim, self.partition).end.offset - self.offset
-        self.pause, owner = noted.time - self.start, sim.names[noted.agent]
+        if log.start.offset > self.offset:
+            brief = f"{fact}, but its offset {self.offset:,} is deleted."
+            return StoryStop(f"{fact} at {offset}, but retention has deleted that record.", brief, noted, "warn")
+        again = f" It processes {plural(self.repeated, 'uncommitted record')} again." if self.repeated else ""
         return StoryStop(
-            f"{owner} took over {self.partition} with a lag of {plural(self.backlog, 'record')}. It resumed at the "
-            f"committed offset {self.offset:,}, the group's record of its progress.",
-            f"{owner} took over {self.partition} at the committed offset {self.offset:,}; lag {self.backlog:,}.",
+            f"{fact} with a lag of {plural(self.backlog, 'record')}. It resumed at {offset}, the group's record of "
+            f"its progress.{again}",
+            f"{fact} at {offset}; lag {self.backlog:,}.",
             noted,
+            is_ending=not self.backlog,
         )
 
     @stage("Wait for the commit", "The group did not commit the waiting records of {partition}")
     def catch_up(self, sim: StreamsRun) -> StoryStop | None:
-        skipped = [noted.data.partition for noted in self.notes(notes.Skipped)]
-        if self.partition in skipped or self.first(notes.OffsetReset, lambda one: one.data.partition == self.partition):
-            return StoryStop(f"Retention or a seek has moved the offset of {self.partition}.", tone="warn")
+        if skip := self.first(notes.Skipped, lambda one: one.data.partition == self.partition):
+            fact = f"{sim.names[skip.agent]} skipped from offset {skip.data.old:,} to {skip.data.new:,}"
+            rule = "so it resumed at the earliest one left (Kafka's auto.offset.reset=earliest)"
+            text = f"{fact} in {self.partition}. Retention had deleted those records, {rule}."
+            return StoryStop(fitting_text(text, f"{fact}."), f"{fact}, because of retention.", skip, "warn")
+        if self.first(notes.OffsetReset, lambda one: one.data.partition == self.partition):
+            return StoryStop(f"A seek has moved the offset of {self.partition}.", tone="warn")
         if self._committed(sim) < self.offset + self.backlog:
-            return None
+            return self._stalled(sim)
         records, pause = plural(self.backlog, "record"), format_span(self.pause)
-        cost = f"The crash left {self.partition} unread for {pause}."
+        cost, brief = f"The takeover took {pause}.", f"takeover in {pause}"
+        if self.change.agents == (self.consumer,) and sim.lifecycle.is_down(self.consumer):
+            cost, brief = f"The crash left {self.partition} unread for {pause}.", f"unread for {pause}"
         return violation_stop(sim, cost) or StoryStop(
             f"The group has processed and committed the {records} that waited in {self.partition}, and skipped none. "
             f"Any lag there is from newer records. {cost}",
-            f"{self.partition}: {records} committed, none skipped; unread for {pause}.",
+            f"{self.partition}: {records} committed, none skipped; {brief}.",
             tone="good",
         )
+
+
+STORIES = Stories(responses=(Takeover,), role=lambda sim, agent: sim.agents[agent].role)
 
 
 def followed_partition(sim: StreamsRun) -> str:
     """Return the partition that the present story follows, or an empty string."""
     story = sim.fault_log.stories.current
-    return story.partition if isinstance(story, ConsumerCrash) else ""
+    return story.partition if isinstance(story, Takeover) else ""

@@ -26,6 +26,7 @@ from scenarios.streams.protocol.node import TICK, Node
 from scenarios.streams.protocol.records import Position
 
 INITIAL_DELAY = "initial rebalance delay"
+SESSION_TIMED_OUT = "its session timed out"
 ASSIGNMENT_SESSIONS = 2  # session timeouts in which a member must confirm its assignment
 
 
@@ -117,7 +118,7 @@ class Coordinator(Node):
             member.silent_ticks += 1
             member.unconfirmed_ticks += 1
             if member.silent_ticks > config.session_ticks:
-                self.evict(consumer, "its session timed out")
+                self.evict(consumer, SESSION_TIMED_OUT)
             elif is_overdue and not member.has_joined:
                 self.evict(consumer, "it did not join the rebalance in time")
         self.try_to_complete_rebalance()

@@ -1,4 +1,4 @@
-"""The story of a consumer's crash agrees with the offsets and the trace."""
+"""The story of an evicted consumer agrees with the offsets and the trace."""
 
 import re
 
@@ -6,8 +6,9 @@ import pytest
 
 from engine.runtime.events import MESSAGE
 from scenarios.streams.protocol.messages import Assignment
-from scenarios.streams.queries import accounting, cluster
-from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
+from scenarios.streams.queries import accounting, cluster, counters
+from tests.support.first_story import SEEDS, drawn, first_story, notes_of
+from tests.support.responses import responses_to, stop_with
 from tests.support.told_stories import check_rewinds_and_replay
 
 
@@ -36,16 +37,56 @@ def test_another_consumer_resumes_at_the_committed_offset(seed):
     assert cluster.coordinator(sim).offsets.positions[partition].offset >= offset + lag
     assert stop.brief.startswith(f"{partition}: {lag} record") and stop.tone == "good"
     assert sim.lifecycle.is_down(crashed)
-    assert not list(stops)
+    assert [stop.brief for stop in stops] == ["c-01 restarted."]
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("script", "params"),
-    [("at 2s crash b-1", {}), ("at 1s crash b-1;at 2s crash c-01", {}), ("at 2s crash c-01", {"consumers": 1})],
+    [("at 2s crash b-1", {}), ("at 1s crash coordinator;at 2s crash c-01", {}), ("at 2s crash c-01", {"consumers": 1})],
 )
-def test_other_faults_have_no_story(script, params):
-    assert told_by("streams", script, 3, **params) == []
+def test_no_takeover_is_told_if_none_can_come(script, params):
+    assert not list(responses_to("streams", script, 3, **params)[1])
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    "fault",
+    [
+        "freeze c-01",
+        "partition c-01 | *",
+        "partition * > c-01",
+        "loss 90% c-01 - coordinator",
+        "crash c-01; at 4s crash c-02",
+    ],
+)
+def test_any_fault_that_ends_a_session_leads_to_a_takeover(fault):
+    sim, stops = responses_to("streams", f"at 3s {fault}", 30)
+    assert stop_with(stops, "evicted c-0").note in notes_of(sim, "evicted")
+    stop = stop_with(stops, "with a lag of")
+    owner, partition, offset = re.match(r"(\S+) \w+ \w+ (\S+) at the committed offset (\d+)", stop.brief).groups()
+    assert cluster.owners(sim)[partition].name == owner
+    assert cluster.coordinator(sim).offsets.positions[partition].offset == int(offset)
+
+
+@pytest.mark.integration
+def test_the_takeover_counts_the_records_that_are_processed_again():
+    sim, stops = responses_to("streams", "at 3s partition c-01 > coordinator", 30, partitions=3)
+    repeated = int(re.search(r"processes (\d+) uncommitted", stop_with(stops, "took over").text)[1])
+    before = counters.DUPLICATES.value(sim)
+    stop_with(stops, "skipped none")
+    assert counters.DUPLICATES.value(sim) - before == repeated > 1
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("timeout", [20, 45])
+def test_retention_deletes_the_committed_offset_during_a_long_session_timeout(timeout):
+    sim, stops = responses_to("streams", "at 10s crash c-01", 70, seed=0, retention=20, session_timeout=timeout)
+    takeover, last = stop_with(stops, "took over"), next(stops)
+    skip = last.note.data
+    assert skip in [note.data for note in notes_of(sim, "skipped")]
+    assert f"committed offset {skip.old}, but retention has deleted" in takeover.text
+    assert f"skipped from offset {skip.old} to {skip.new} in {skip.partition}." in last.text
 
 
 @pytest.mark.integration
