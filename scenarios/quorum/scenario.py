@@ -89,7 +89,7 @@ class QuorumStore(QuorumInvariants):
     # commentary/
     guide = GUIDE
     experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose, summary=SCOREBOARD)
+    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES, summary=SCOREBOARD)
 
     # screen/
     stage = staticmethod(views.main_view)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND
 from engine.views.memoize import memoize
+from scenarios.common.silence import can_exchange
 from scenarios.quorum.protocol.client import Client
 from scenarios.quorum.protocol.node import Node
 from scenarios.quorum.protocol.ring import Ring, current_membership, ring_of
@@ -70,6 +71,15 @@ def lagging_keys(sim: QuorumRun) -> list[str]:
     """Return the divergent keys, except those whose latest write is so recent that it may still be in flight."""
     cutoff = sim.now - round(sim.params.timeout * SECOND)
     return [key for key in divergent_keys(sim) if all(one.written_at < cutoff for one in latest_versions(sim, key))]
+
+
+@memoize(lambda sim: (sim.restores, sim.fault_log.spans.changes, len(sim.commands), len(sim.agents)))
+def fewest_replicas(sim: QuorumRun) -> int:
+    """Return the lowest number of replicas of one key with which a running client can exchange messages."""
+    groups = {tuple(current_ring(sim).replicas(key)) for key in known_keys(sim)}
+    clients = [client.id for client in sim.alive(Client) if sim.lifecycle.is_up(client.id)]
+    counts = [sum([can_exchange(sim, client, node) for node in group]) for client in clients for group in groups]
+    return min(counts, default=sim.params.n)
 
 
 def open_arrivals(sim: QuorumRun) -> list[int]:

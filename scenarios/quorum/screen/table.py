@@ -9,7 +9,7 @@ from engine.base.duration import seconds
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import HashRing, KeyCopy, TableCell, TextTable
 from engine.views.stopped import stopped_label
-from scenarios.quorum.commentary.stories import MissedWrite, StaleReplica
+from scenarios.quorum.commentary.stories import StaleReplica
 from scenarios.quorum.protocol import notes
 from scenarios.quorum.protocol.client import Client
 from scenarios.quorum.protocol.versions import format_versions
@@ -40,7 +40,7 @@ def answer_table(sim: QuorumRun, ring: HashRing) -> TextTable:
     rows = [_client_row(sim, client, answers.get(client.id, {})) for client in clients]
     rows += [(), (_text("key", "dim"), TableCell(), _text("value at each replica", "dim"))]
     story = sim.fault_log.stories.current
-    followed = story.key if isinstance(story, MissedWrite | StaleReplica) else ""
+    followed = story.key if isinstance(story, StaleReplica) else ""
     hidden, placement = ring.other_keys, current_ring(sim)
     for column, key in enumerate(ring.keys):
         copies = [(node.id, copy) for node in ring.nodes if (copy := node.copies[column])]
@@ -84,7 +84,7 @@ def _result_time(sim: QuorumRun, client: Client) -> str:
 
 
 def _former_value(sim: QuorumRun, node: int, key: str) -> str:
-    """Return the stale value with which `node` restarted, if the story follows that copy."""
+    """Return the stale value with which `node` came back, if the story follows that copy."""
     story = sim.fault_log.stories.current
     return story.old if isinstance(story, StaleReplica) and (story.node, story.key) == (node, key) else ""
 

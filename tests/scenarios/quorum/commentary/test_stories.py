@@ -5,11 +5,13 @@ import re
 import pytest
 
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
+from engine.views.framing import Framer
 from scenarios.quorum.protocol import notes
 from scenarios.quorum.protocol.messages import ReadReply
 from scenarios.quorum.protocol.versions import format_versions, is_stale
 from scenarios.quorum.queries.cluster import latest_versions
 from scenarios.quorum.screen.views import main_view
+from tests.support.responses import responses_to, stop_with
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 
 MARK = (("◀", "accent"),)
@@ -57,7 +59,40 @@ def test_a_get_meets_a_stale_replica_returns_the_new_value_and_repairs_it(seed, 
 def test_the_story_says_so_if_no_get_repairs_the_replica():
     driver = start_demo("quorum", 1, "at 1s crash n3; at 5s restart n3", write_share=1.0, anti_entropy=0.0)
     texts = [arrival.told.stop.text for arrival in play_through(driver, 15)]
-    assert re.fullmatch(r"A new write updated k\d on n3 before any read repair\.", texts[3])
+    assert re.fullmatch(r"A write updated k\d on n3 before any read repair\.", texts[3])
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("fault", "repair"),
+    [
+        ("freeze n3", "at 9s thaw n3"),
+        ("partition n3 | *", "at 9s heal"),
+        ("partition * > n3", "at 9s heal"),
+        ("loss 15%", ""),
+    ],
+)
+def test_any_fault_that_keeps_a_put_from_a_replica_is_told(fault, repair):
+    sim, stops = responses_to("quorum", f"at 2s {fault}; {repair}", 30)
+    stop = stop_with(stops, "The write succeeded")
+    node, put = sim.agents[sim.ids[re.search(r"without (n\d)", stop.brief)[1]]], stop.note.data
+    held = node.data.get(put.key, ())
+    assert put.version not in held and stop.text.endswith(f"still has {describe(held)}.")
+    assert f"{put.key} was stale on {node.name}" in stop_with(stops, "No get has missed").text
+    assert node.data[put.key] != held
+
+
+@pytest.mark.integration
+def test_a_get_can_find_a_newer_deletion():
+    _, stops = responses_to("quorum", "at 5s crash n3; at 5.6s restart n3", 7, seed=16)
+    stop = stop_with(stops, "another replica had")
+    assert "had the newer deletion." in stop.text and "the newer deletion and" in stop.brief
+
+
+@pytest.mark.integration
+def test_a_client_without_a_quorum_is_an_obstacle():
+    sim, stops = responses_to("quorum", "at 1s partition n1,c1 | *", 1.1)
+    assert not list(stops) and "of a key's 3 replicas, and a quorum needs 2" in Framer(sim).headline().texts[0]
 
 
 @pytest.mark.integration
