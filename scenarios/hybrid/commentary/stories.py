@@ -1,14 +1,23 @@
-"""The stories of silent validators, which stall finality while the chain grows, and of their return."""
+"""The stories of missing votes, which stall finality while the chain grows, and of their return."""
 
 from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import list_names, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, stage, violation_stop
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import (
+    Effect,
+    Stories,
+    Story,
+    StoryStop,
+    fitting_brief,
+    fitting_text,
+    stage,
+    violation_stop,
+)
 from engine.runtime.stories.change import Change
 from engine.simulation import Simulation
+from scenarios.common.silence import can_exchange
 from scenarios.hybrid.protocol import notes
 from scenarios.hybrid.protocol.casper import is_supermajority
 from scenarios.hybrid.protocol.gadget import GadgetNode
@@ -18,24 +27,23 @@ STALLED_EPOCHS = 2  # by which the chain grows after the first checkpoint withou
 TIMEOUT_EPOCHS = 20
 
 
-def choose(sim: Simulation, trigger: Change) -> Story | None:
-    """Return a story if the only faults are silent validators that stall finality, or if those have all ended."""
-    stakes, active = sim.params.stakes, sim.fault_log.spans.active()
-    if not stakes or not stakes.keys() <= set(sim.present()):
-        return None
-    if not active:
-        stall = trigger.previous
-        return Resumption(sim, stall) if isinstance(stall, Stall) and not trigger.started else None
-    silent = [span.target for span in active if span.kind is FaultKind.BYZANTINE and span.value == "silent"]
-    if len(silent) < len(active) or is_supermajority(len(stakes) - len(silent), len(stakes)):
-        return None
-    return Stall(sim, silent) if trigger.started and canonical_node(sim).final.height else None
-
-
 def is_finality_current(sim: Simulation) -> bool:
     """Return whether every node has a finalized block, and has justified the newest checkpoint."""
     epoch = max([node.epoch_of(node.tree.tip) for node in nodes(sim)])
     return all(node.final.height and node.epoch_of(node.justified) == epoch for node in nodes(sim))
+
+
+def _count_voters(sim: Simulation, node: int) -> int:
+    """Return the number of validators that get the blocks of `node`, and send it their votes."""
+    return sum([sim.agents[one].mode != "silent" and can_exchange(sim, one, node) for one in sim.params.stakes])
+
+
+def _most_voters(sim: Simulation) -> int:
+    return max([_count_voters(sim, node.id) for node in nodes(sim)])
+
+
+def _is_mining(sim: Simulation) -> bool:
+    return any(node.power and sim.lifecycle.is_up(node.id) for node in nodes(sim))
 
 
 class FinalityStory(Story):
@@ -51,34 +59,43 @@ class Stall(FinalityStory):
 
     usual_plan = ("vote", "growth")
 
-    def __init__(self, sim: Simulation, silent: list[int]) -> None:
+    def __init__(self, sim: Simulation, since: int) -> None:
         super().__init__(sim)
-        self.validators = len(sim.params.stakes)
-        self.voters = self.validators - len(silent)
+        self.since, self.validators = since, len(sim.params.stakes)
         self.epoch = 1 + max([one_of(GadgetNode, sim, agent).last_voted_epoch for agent in sim.params.stakes])
-        """The first epoch in which no silent validator has voted."""
+        """The first epoch in which no validator has voted."""
         self.tip = canonical_node(sim).tree.tip.height
-        self.silent = list_names([sim.names[agent] for agent in sorted(silent)])
+
+    @classmethod
+    def at_change(cls, sim: Simulation, change: Change) -> Story | None:
+        if is_supermajority(_most_voters(sim), len(sim.params.stakes)) or not _is_mining(sim):
+            return None
+        return cls(sim, change.previous.since if isinstance(change.previous, cls) else sim.now)
 
     def open(self, sim: Simulation) -> StoryStop:
-        final, voters = canonical_node(sim).final.height, f"{self.voters:,} of {self.validators:,}"
-        return StoryStop(
-            f"The chain is final up to height {final}. With {self.silent} silent, only {voters} validators "
-            "vote, but a checkpoint needs two thirds of the stake.",
-            f"Height {final} is final. Now only {voters} validators vote.",
-        )
+        final, count = canonical_node(sim).final.height, _most_voters(sim)
+        silent = [sim.names[one] for one in sim.params.stakes if sim.agents[one].mode == "silent"]
+        voters, rule = f"{count:,} of {self.validators:,} validators", "a checkpoint needs two thirds of the stake"
+        if count + len(silent) == self.validators and self.change.effect is Effect.LIES:
+            text = f"The chain is final up to height {final}. With {list_names(silent)} silent, only {voters} vote"
+            return StoryStop(f"{text}, but {rule}.", f"Height {final} is final. Now only {voters} vote.")
+        fact = f"A block gets votes from at most {voters}"
+        text = fitting_text(f"{self.change.cause}. {fact}, but {rule}.", f"{fact}, but {rule}.")
+        return StoryStop(text, fitting_brief(f"{self.change.cause}. {fact}.", f"{fact}."))
 
     @stage("Wait for a checkpoint", "The validators voted on no further checkpoint")
     def vote(self, sim: Simulation) -> StoryStop | None:
         node = canonical_node(sim)
-        votes = node.statements.from_epoch(self.epoch)
-        for epoch in range(self.epoch, node.epoch_of(node.tree.tip) + 1):
-            if len({vote.signer for vote in votes if vote.epoch == epoch}) == self.voters:
+        votes, newest = node.statements.from_epoch(self.epoch), node.epoch_of(node.tree.tip)
+        for epoch in range(self.epoch, newest + 1):
+            count = len({vote.signer for vote in votes if vote.epoch == epoch})
+            is_complete = count >= _count_voters(sim, node.id) or epoch + STALLED_EPOCHS <= newest
+            if is_complete and not is_supermajority(count, self.validators):
                 self.epoch = epoch
-                height, share = epoch * sim.params.checkpoint_every, f"{self.voters:,} of {self.validators:,} votes"
+                height, share = epoch * sim.params.checkpoint_every, f"{count:,} of {self.validators:,} votes"
                 return StoryStop(
-                    f"The checkpoint at height {height} got {share}. That is less than two thirds, so it is not "
-                    f"justified, and finality stays at height {node.final.height}.",
+                    f"The checkpoint at height {height} got {share}. It needs two thirds to be justified, which is "
+                    f"the step before final, so finality stays at height {node.final.height}.",
                     f"Checkpoint {height} got {share}, under two thirds.",
                 )
         return None
@@ -94,26 +111,36 @@ class Stall(FinalityStory):
             f"Mining needs no votes, so the chain grew from height {self.tip} to {tip}. "
             f"Finality stays at height {final}, which no node has reverted. {cost}",
             f"The chain grew to height {tip}; finality stays at {final}.",
+            names_harm=True,
         )
 
 
 class Resumption(FinalityStory):
-    """All validators vote again, and two adjacent checkpoints are justified."""
+    """Enough validators vote again, and link a justified checkpoint to its direct child (§2)."""
 
     hears = (notes.Justified, notes.Finalised)
     usual_plan = ("justification", "finalization")
 
     def __init__(self, sim: Simulation, stall: Stall) -> None:
         super().__init__(sim)
-        self.stalled_since = stall.start
+        self.stalled_since = stall.since
         self.final = max([node.final.height for node in nodes(sim)])
+
+    @classmethod
+    def at_change(cls, sim: Simulation, change: Change) -> Story | None:
+        previous = change.previous if _is_mining(sim) else None
+        if isinstance(previous, Stall):
+            return cls(sim, previous)
+        return previous if isinstance(previous, cls) and not previous.is_over else None
 
     def open(self, sim: Simulation) -> StoryStop:
         lag = plural(canonical_node(sim).tree.tip.height - self.final, "block")
+        count, total = _most_voters(sim), len(sim.params.stakes)
+        fact = f"{'All' if count == total else f'{count:,} of'} {total:,} validators can vote again."
         return StoryStop(
-            f"All {len(sim.params.stakes):,} validators can vote again. "
-            f"Finality is at height {self.final}, {lag} behind the tip.",
-            f"All validators can vote again. Height {self.final} is final.",
+            f"{fact} Finality is at height {self.final}, {lag} behind the tip.",
+            f"{fact} Height {self.final} is final.",
+            names_harm=True,
         )
 
     @stage("Wait for the votes", "No checkpoint was justified")
@@ -125,10 +152,11 @@ class Resumption(FinalityStory):
             return None
         height = justified.data.height
         return StoryStop(
-            f"Two thirds of the stake justified the checkpoint at height {height}. Finality stays at height "
-            f"{self.final} until two checkpoints in a row are justified.",
-            f"Checkpoint {height} is justified; finality needs two in a row.",
+            f"Two thirds of the stake voted for the checkpoint at height {height}, which justifies it. Finality stays "
+            f"at {self.final} until they link a justified checkpoint to the very next one.",
+            f"Checkpoint {height} is justified; only a link to the next one finalizes.",
             justified,
+            names_harm=True,
         )
 
     @stage("Wait for finality", "No checkpoint was finalized")
@@ -139,9 +167,12 @@ class Resumption(FinalityStory):
         stalled = format_span(finalized.time - self.stalled_since)
         cost = f"Finality resumed {stalled} after the fault."
         return violation_stop(sim, cost) or StoryStop(
-            f"Two checkpoints in a row are justified, so finality moves from height {self.final} to {final}. "
-            f"No final block was reverted. {cost}",
+            f"Two thirds linked checkpoint {final} to the next one, so finality moves from height "
+            f"{self.final} to {final}. No final block was reverted. {cost}",
             f"Final up to {final} after {stalled}; no final block was reverted.",
             finalized,
             "good",
         )
+
+
+STORIES = Stories(responses=(Stall, Resumption))

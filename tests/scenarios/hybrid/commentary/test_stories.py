@@ -1,9 +1,10 @@
-"""The stories of silent validators, checked against the run."""
+"""The stories of missing votes, checked against the run."""
 
 import pytest
 
 from scenarios.hybrid.queries import canonical_node
 from scenarios.hybrid.screen.views import main_view
+from tests.support.responses import responses_to, stop_with
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 
 RUNS = [
@@ -34,7 +35,7 @@ def test_the_chain_grows_while_finality_stalls_and_then_resumes(seed, start_s):
     assert f"Finality is at height {final.height}," in next(stops).told.stop.text
 
     text, node = next(stops).told.stop.text, canonical_node(sim)
-    assert f"justified the checkpoint at height {node.justified.height}." in text and node.final.id == final.id
+    assert f"at height {node.justified.height}, which justifies it." in text and node.final.id == final.id
 
     last, node = next(stops).told, canonical_node(sim)
     assert last.is_last and f"from height {final.height} to {node.final.height}." in last.stop.text
@@ -51,12 +52,41 @@ def test_an_early_repair_finalizes_with_the_first_link():
 
 
 @pytest.mark.integration
+@pytest.mark.parametrize("fault", ["byzantine v1 silent", "crash v1", "loss 100% v1,v2 - miner-1"])
+def test_no_stall_is_told_while_two_thirds_can_vote(fault):
+    assert not list(responses_to("hybrid", f"at 50s {fault}", 55)[1])
+
+
+@pytest.mark.integration
 @pytest.mark.parametrize(
-    "script",
-    ["at 50s byzantine v1 silent", "at 49s crash v3; at 50s byzantine v1,v2 silent", "at 1s byzantine v1,v2 silent"],
+    ("fault", "repair"),
+    [
+        ("crash v1,v2", "restart v1"),
+        ("freeze v1,v2", "thaw v1,v2"),
+        ("partition v1,v2 > *", "heal"),
+        ("crash v1; at 51s byzantine v2 silent", "restart v1"),
+    ],
 )
-def test_there_is_no_story_with_a_quorum_with_another_fault_or_without_a_final_block(script):
-    assert not list(play_through(start_demo("hybrid", 1, script), 55))
+def test_any_fault_that_takes_away_half_of_the_votes_stalls_finality(fault, repair):
+    sim, stops = responses_to("hybrid", f"at 50s {fault}; at 130s {repair}", 250)
+    stop_with(stops, "2 of 4 validators")
+    height = int(stop_with(stops, "got 2 of 4 votes").brief.split()[1])
+    assert canonical_node(sim).justified.height < height
+    final = canonical_node(sim).final.height
+    stop_with(stops, f"Finality stays at height {final}, which no node")
+    assert f"from height {final} to" in stop_with(stops, "No final block was reverted").text
+    assert canonical_node(sim).final.height > final
+
+
+@pytest.mark.integration
+def test_two_adjacent_justified_checkpoints_are_not_enough_without_their_link():
+    script = "at 50s byzantine v1,v2 silent; at 98.5s byzantine v1,v2 honest"
+    sim, stops = responses_to("hybrid", script, 150, seed=4)
+    assert "until they link a justified checkpoint to the very next one" in stop_with(stops, "justifies it").text
+    text, node = next(stops).text, canonical_node(sim)
+    assert {5, 6} <= set(node.tally.justified.values()) and node.final.height > 15
+    assert text.startswith(f"Two thirds linked checkpoint {node.final.height} to the next one")
+    assert any(link.source == node.final.id and link.finalizes_source for link in node.tally.backing)
 
 
 @pytest.mark.integration
