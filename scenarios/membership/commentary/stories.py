@@ -1,40 +1,38 @@
-"""The stories of a crashed member: SWIM probes it, suspects it and declares it dead, and a restart revives it."""
+"""The stories of a silent member: SWIM probes it, suspects it and declares it dead, and its return revives it."""
 
 from __future__ import annotations
+
+from collections.abc import Iterable
 
 from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, fitting_text, stage, violation_stop
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import (
+    Effect,
+    Stories,
+    Story,
+    StoryStop,
+    fitting_brief,
+    fitting_text,
+    stage,
+    violation_stop,
+)
 from engine.runtime.stories.change import Change
+from engine.runtime.trace.trace import Noted
+from scenarios.common.silence import describe_absence, side_of
 from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.peer import suspicion_timeout
 from scenarios.membership.protocol.swim import SwimMember
-from scenarios.membership.queries.cluster import ALIVE, DEAD, SUSPECT, census, opinion
+from scenarios.membership.queries.cluster import ALIVE, DEAD, SUSPECT, census, census_without_frozen, opinion
 from scenarios.membership.queries.run import MembershipRun
 
 EXTRA_PERIODS = 10  # besides the timeout, for a probe or for gossip
 
 
-def choose(sim: MembershipRun, trigger: Change) -> Story | None:
-    """Return a story if the only fault is the crash of a member that seemed alive, or if that has just ended."""
-    active, previous, params = sim.fault_log.spans.active(), trigger.previous, sim.params
-    if isinstance(previous, Detection) and not active and not trigger.started:
-        return Rejoin(sim, previous) if previous.is_removed and sim.lifecycle.is_up(previous.member) else None
-    if len(active) != 1 or trigger.started_of(FaultKind.CRASH) != active:
-        return None
-    member = sim.agents[active[0].target]
-    has_every_step = params.detector == "swim" and params.suspicion and params.indirect and len(census(sim).running) > 1
-    if has_every_step and isinstance(member, Member) and _all_views_say(sim, member.id, ALIVE):
-        return Detection(sim, member)
-    return None
-
-
 def is_undisputed(sim: MembershipRun, member: int) -> bool:
     """Return whether `member` is alive in every view, and no member waits for its ack."""
-    return _all_views_say(sim, member, ALIVE) and not probers_of(sim, member)
+    return set(_opinions(sim, member, _running(sim))) <= {ALIVE} and not probers_of(sim, member)
 
 
 def probers_of(sim: MembershipRun, member: int) -> list[SwimMember]:
@@ -44,8 +42,21 @@ def probers_of(sim: MembershipRun, member: int) -> list[SwimMember]:
     ]
 
 
-def _all_views_say(sim: MembershipRun, member: int, state: int) -> bool:
-    return all(opinion(holder.view, member) == state for holder, *_ in census(sim).holders)
+def _opinions(sim: MembershipRun, member: int, holders: Iterable[int]) -> list[int]:
+    return [opinion(one_of(Member, sim, holder).view, member) for holder in holders]
+
+
+def _running(sim: MembershipRun) -> list[int]:
+    return [member.id for member in census_without_frozen(sim).running]
+
+
+def _unreached(sim: MembershipRun, member: int) -> list[int]:
+    """Return the running members that can get no ack from `member`, even through others."""
+    return sorted(set(_running(sim)) - side_of(sim, member, _running(sim)))
+
+
+def _has_every_step(sim: MembershipRun) -> bool:
+    return bool(sim.params.detector == "swim" and sim.params.suspicion and sim.params.indirect)
 
 
 def running_suspects(sim: MembershipRun) -> list[str]:
@@ -67,16 +78,40 @@ def _with_other_suspects(sim: MembershipRun, text: str) -> str:
 
 
 class Detection(Story):
-    """Follows a crashed member from the first unanswered ping until it is dead in every view."""
+    """Follows a member from the first unanswered ping until its `judges` have it as dead, or it refutes them."""
 
+    cues = (notes.Suspected,)
     hears = (notes.Suspected, notes.DeclaredDead)
     usual_plan = ("probe", "suspicion", "removal")
 
-    def __init__(self, sim: MembershipRun, member: Member) -> None:
+    def __init__(self, sim: MembershipRun, member: int, judges: list[int]) -> None:
         super().__init__(sim)
-        self.member, self.name = member.id, member.name
-        self.timeout = suspicion_timeout(sim.params, member.view.size)
-        self.is_removed = False
+        self.member, self.name, self.judges = member, sim.names[member], judges
+        self.timeout = suspicion_timeout(sim.params, one_of(Member, sim, member).view.size)
+
+    @classmethod
+    def at_change(cls, sim: MembershipRun, change: Change) -> Story | None:
+        members = [member.id for member in census(sim).members] if _has_every_step(sim) else []
+        for member in [one for one in members if one in change.agents or not change.agents][:1]:
+            judges = _unreached(sim, member)
+            if any(change.separates(member, one) for one in judges) and DEAD not in _opinions(sim, member, judges):
+                return cls(sim, member, judges)
+        previous = change.previous
+        if isinstance(previous, cls) and not previous.is_over:
+            previous.judges = _unreached(sim, previous.member)
+            return previous if previous.judges else None
+        return None
+
+    @classmethod
+    def at_cue(cls, sim: MembershipRun, change: Change, cue: Noted[notes.Suspected]) -> Story | None:
+        """Begin at a suspicion of a running member, if the fault can have kept its ack from the accuser."""
+        member, accuser = cue.data.member, cue.agent
+        is_affected = not change.agents or not {member, accuser}.isdisjoint(change.agents)
+        is_slowed = is_affected and change.effect in (Effect.LOSS, Effect.DELAY, Effect.PACE, Effect.LIES)
+        is_told = (
+            _has_every_step(sim) and sim.lifecycle.is_up(member) and (is_slowed or change.separates(member, accuser))
+        )
+        return cls(sim, member, [one for one in _running(sim) if one != member]) if is_told else None
 
     def stage_timeout(self, sim: MembershipRun) -> int:
         period: int = sim.params.period_us
@@ -88,14 +123,22 @@ class Detection(Story):
             heard[:] = [note for note in heard if note.data.member == self.member]
 
     def open(self, sim: MembershipRun) -> StoryStop:
-        fact = f"{self.name} crashed, but every view still says that it is alive."
-        return StoryStop(f"{fact} Each member pings one other member every {format_span(sim.params.period_us)}.", fact)
+        is_trusted = SUSPECT not in _opinions(sim, self.member, _running(sim))
+        absence, who = describe_absence(sim, [self.member], self.judges[0]), "it"
+        if sim.lifecycle.is_up(self.member):
+            absence, who = self.change.cause, self.name
+        belief = f"every view still says that {who} is alive" if is_trusted else f"{who} is only a suspect so far"
+        if not is_trusted:
+            self.omit("probe", "suspicion")
+        fact = f"{absence}, but {belief}."
+        rule = f"Each member pings one other member every {format_span(sim.params.period_us)}."
+        return StoryStop(fitting_text(f"{fact} {rule}", fact), fitting_brief(fact, self.change.brief))
 
     @stage("Wait for a probe", "No member probed {name}")
     def probe(self, sim: MembershipRun) -> StoryStop | None:
         if self.notes(notes.Suspected):
             return self.pass_on(sim)
-        prober = next(iter(probers_of(sim, self.member)), None)
+        prober = next((one for one in probers_of(sim, self.member) if one.id in self.judges), None)
         if prober is None or prober.probe is None:
             return None
         helpers = plural(prober.probe.helpers, "other member")
@@ -119,44 +162,69 @@ class Detection(Story):
 
     @stage("Wait for the timeout", "{name} was not dead in every view")
     def removal(self, sim: MembershipRun) -> StoryStop | None:
-        if (note := self.first(notes.DeclaredDead)) is None or not _all_views_say(sim, self.member, DEAD):
+        death, suspicion = self.first(notes.DeclaredDead), self.first(notes.Suspected)
+        delay, is_running = format_span(sim.now + 1 - self.start), sim.lifecycle.is_up(self.member)
+        is_cleared = suspicion and _opinions(sim, self.member, [suspicion.agent])[0] < SUSPECT
+        if suspicion and is_cleared and not _unreached(sim, self.member):
+            fact = f"{self.name} refuted {'its death' if death else 'the suspicion'} with a higher incarnation number"
+            text = f"{fact}, which overrides it. {sim.names[suspicion.agent]} has it as alive again, after {delay}."
+            return StoryStop(text, f"{fact}.", tone="warn" if death else "plain")
+        if death is None or set(_opinions(sim, self.member, self.judges)) != {DEAD}:
             return None
-        self.is_removed = True
-        judge, timeout = sim.names[note.agent], format_span(self.timeout)
-        views, delay = len(census(sim).running), format_span(sim.now + 1 - self.start)
+        judge, timeout, count = sim.names[death.agent], format_span(self.timeout), len(self.judges)
+        if is_running:
+            fact = f"{self.name} is running, but dead in {count:,} of {len(_running(sim)):,} views"
+            rule = f"No refutation reached {judge} within {timeout}, so it declared {self.name} dead"
+            return StoryStop(f"{rule}. {fact}: SWIM cannot tell silence from a crash.", f"{fact}.", tone="warn")
+        fault = "its crash" if sim.lifecycle.is_down(self.member) else "it stopped"
+        views = f"all {count:,} views" if count > 1 else "the only view"
         text = (
             f"{self.name} did not refute the suspicion within {timeout}, so {judge} declared it dead and gossiped "
-            f"that. It is dead in all {views:,} views, {delay} after its crash."
+            f"that. It is dead in {views}, {delay} after {fault}."
         )
         return violation_stop(sim, f"The detection took {delay}.") or StoryStop(
             _with_other_suspects(sim, text),
-            f"No refutation: {self.name} is dead in all {views:,} views after {delay}.",
+            f"No refutation: {self.name} is dead in {views} after {delay}.",
             tone="good",
         )
 
 
 class Rejoin(Story):
-    """Follows the same member from its restart until it is alive in every view."""
+    """Follows a member that was declared dead, from its return until it is alive in every view."""
 
-    def __init__(self, sim: MembershipRun, detection: Detection) -> None:
+    def __init__(self, sim: MembershipRun, member: int) -> None:
         super().__init__(sim)
-        self.member, self.name = detection.member, detection.name
+        self.member, self.name = member, sim.names[member]
+
+    @classmethod
+    def at_change(cls, sim: MembershipRun, change: Change) -> Story | None:
+        running = _running(sim) if change.is_repair and _has_every_step(sim) else []
+        for member in [one for one in running if one in change.agents or not change.agents]:
+            if DEAD in _opinions(sim, member, running):
+                return None if _unreached(sim, member) else cls(sim, member)
+        return None
 
     def open(self, sim: MembershipRun) -> StoryStop:
         number = one_of(Member, sim, self.member).incarnation
+        rule = "A higher incarnation number overrides the record of its death."
+        if not self.change.has_restarted(sim, self.member):
+            fact = f"{self.name} will refute its death when it hears of it."
+            return StoryStop(f"{self.change.cause}. {fact} {rule}", fitting_brief(f"{self.change.cause}. {fact}", fact))
         return StoryStop(
-            f"{self.name} restarted, and announces incarnation {number}. "
-            "A higher incarnation number overrides the record of its death.",
+            f"{self.name} restarted, and announces incarnation {number}. {rule}",
             f"{self.name} restarted; its incarnation {number} overrides its death.",
         )
 
     @stage("Wait for all views", "{name} was not alive in every view")
     def revival(self, sim: MembershipRun) -> StoryStop | None:
-        if not _all_views_say(sim, self.member, ALIVE):
+        if max(_opinions(sim, self.member, _running(sim)), default=DEAD) >= SUSPECT:
             return None
-        fact = f"{self.name} is alive in all {len(census(sim).running):,} views"
+        fact = f"{self.name} is alive in all {len(_running(sim)):,} views"
         delay = format_span(sim.now + 1 - self.start)
         cost = f"Gossip took {delay} to spread its new incarnation."
         return violation_stop(sim, cost) or StoryStop(
-            _with_other_suspects(sim, f"{fact}. {cost}"), f"{fact}, {delay} after its restart.", tone="good"
+            _with_other_suspects(sim, f"{fact}. {cost}"), f"{fact}, {delay} after its return.", tone="good"
         )
+
+
+STORIES = Stories(responses=(Detection, Rejoin))

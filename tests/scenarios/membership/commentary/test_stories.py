@@ -1,4 +1,4 @@
-"""The stories of a crashed member, checked against the run."""
+"""The stories of a silent member, checked against the run."""
 
 import pytest
 
@@ -6,7 +6,8 @@ from engine.base.duration import SECOND, format_span
 from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.screen.views import main_view
-from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+from tests.support.responses import responses_to, stop_with
+from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
 
 RUNS = [
     pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
@@ -55,11 +56,38 @@ def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("second", ["restart m3", "crash m4", "partition m1 | *"])
-def test_an_early_restart_or_a_second_fault_ends_the_story(second):
-    driver = start_demo("membership", 1, f"at 0.5s crash m3; at 3s {second}")
-    times = [arrival.told.time for arrival in play_through(driver, 20)]
-    assert times and max(times) <= 3 * SECOND
+def test_an_early_restart_ends_the_story():
+    _, stops = responses_to("membership", "at 0.5s crash m3; at 3s restart m3", 20)
+    assert not [stop for stop in stops if "dead" in stop.text]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("fault", "repair"),
+    [
+        ("freeze m3", "thaw m3"),
+        ("partition m3 | *", "heal"),
+        ("partition m3 > *", "heal"),
+        ("freeze m3; at 3s crash client-1", "thaw m3"),
+    ],
+)
+def test_any_fault_that_silences_a_member_leads_to_its_death(fault, repair):
+    sim, stops = responses_to("membership", f"at 0.5s {fault}; at 25s {repair}", 45)
+    victim = sim.ids["m3"]
+    text = stop_with(stops, " dead in ").text
+    assert {one.view[victim].status for one in sim.alive(Member) if one.id != victim} == {"dead"}
+    assert ("is running" in text) == sim.lifecycle.is_up(victim) and "its crash" not in text
+    stop_with(stops, "m3 is alive in all 8 views")
+    assert {one.view[victim].status for one in sim.alive(Member)} == {"alive"}
+
+
+@pytest.mark.integration
+def test_a_member_that_is_suspected_under_loss_refutes_that():
+    sim, stops = responses_to("membership", "at 0.5s loss 30%", 30)
+    suspicion = stop_with(stops, "suspects").note
+    stop_with(stops, f"{sim.names[suspicion.data.member]} refuted")
+    record = sim.agents[suspicion.agent].view[suspicion.data.member]
+    assert record.status == "alive" and record.incarnation > 0
 
 
 @pytest.mark.integration
