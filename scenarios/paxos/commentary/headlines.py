@@ -8,6 +8,7 @@ from itertools import islice
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import Obstacle
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from scenarios.common.silence import can_exchange
 from scenarios.paxos.protocol import notes
@@ -27,11 +28,11 @@ def headlines(sim: PaxosRun) -> Iterator[Headline]:
     """Yield a status line while no proposer reaches a quorum, ballots keep failing, or the leader is unreachable."""
     proposers = [proposer for proposer in sim.alive(Proposer) if sim.lifecycle.is_up(proposer.id)]
     failing = [proposer for proposer in proposers if proposer.failed_ballots >= DUEL_FAILED_BALLOTS]
-    if proposers and not any(_reaches_quorum(sim, proposer) for proposer in proposers):
+    if proposers and not any(reaches_quorum(sim, proposer) for proposer in proposers):
         reached = max([_reached_acceptors(sim, proposer) for proposer in proposers])
         quorum = max(sim.params.phase1_quorum, sim.params.phase2_quorum)
         full = f"No quorum: a proposer gets replies from at most {plural(reached, 'acceptor')} and needs {quorum}"
-        yield Headline((full, "No quorum"), "warn", NO_QUORUM_RANK, "heal" if sim.network.cuts else "")
+        yield Obstacle((full, "No quorum"), "warn", NO_QUORUM_RANK, "heal" if sim.network.cuts else "")
     elif len(failing) > 1 or any(proposer.failed_ballots >= LONE_FAILED_BALLOTS for proposer in failing):
         yield _failed_ballots_headline(sim, failing)
     elif stranded := [one for one in proposers if isinstance(one, MultiProposer) and _has_lost_leader(sim, one)]:
@@ -42,7 +43,7 @@ def _reached_acceptors(sim: PaxosRun, proposer: Proposer) -> int:
     return sum([can_exchange(sim, proposer.id, acceptor.id) for acceptor in sim.alive(Acceptor)])
 
 
-def _reaches_quorum(sim: PaxosRun, proposer: Proposer) -> bool:
+def reaches_quorum(sim: PaxosRun, proposer: Proposer) -> bool:
     """Return whether `proposer` reaches the quorums that it needs. A leader has completed phase 1."""
     phase1 = 0 if proposer.phase == LEADING else sim.params.phase1_quorum
     return bool(_reached_acceptors(sim, proposer) >= max(phase1, sim.params.phase2_quorum))

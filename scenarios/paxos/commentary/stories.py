@@ -1,33 +1,30 @@
-"""The stories of a proposer that misses a choice while it is down, and then must adopt the chosen value (P2c)."""
+"""The stories of a proposer that misses a choice, and then must adopt the chosen value (P2c)."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
+from engine.declarations.stories import (
+    Stories,
+    Story,
+    StoryStop,
+    fitting_brief,
+    fitting_text,
+    stage,
+    violation_stop,
+)
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
-from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.stories.change import Change
+from engine.runtime.trace.trace import Noted
+from scenarios.common.silence import is_silent
+from scenarios.paxos.commentary.headlines import reaches_quorum
 from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.acceptor import Acceptor
-from scenarios.paxos.protocol.messages import Accept, Accepted
+from scenarios.paxos.protocol.learner import Learner
+from scenarios.paxos.protocol.messages import NO_BALLOT, Accept, Accepted, Ballot
 from scenarios.paxos.protocol.proposer import PREPARING, Proposer
 from scenarios.paxos.queries.run import PaxosRun
-
-
-def choose(sim: PaxosRun, trigger: Change) -> Story | None:
-    """Return a story if the only fault is the crash of a proposer that has a value, or if that has just ended."""
-    active, previous = sim.fault_log.spans.active(), trigger.previous
-    if isinstance(previous, MissedChoice) and not active and not trigger.started:
-        is_back = sim.lifecycle.is_up(previous.proposer)
-        return Adoption(sim, previous) if is_back and previous.chosen else None
-    if len(active) != 1 or trigger.started_of(FaultKind.CRASH) != active or sim.params.variant != "basic":
-        return None
-    proposer, rivals = sim.agents[active[0].target], sim.alive(Proposer)
-    if not isinstance(proposer, Proposer) or not proposer.waiting or not any(rival.has_work for rival in rivals):
-        return None
-    return MissedChoice(sim, proposer) if _is_slot_empty(sim, proposer.first_unchosen) else None
 
 
 def is_first_proposer_preparing(sim: PaxosRun) -> bool:
@@ -52,70 +49,109 @@ def _is_vote_in_flight(sim: PaxosRun, slot: int) -> bool:
     return any(isinstance(message, Accept | Accepted) and message.slot == slot for message in messages)
 
 
-class MissedChoice(Story):
-    """Follows the slot that a crashed proposer wanted for its own value, until another value is chosen there."""
+def _chosen_in(sim: PaxosRun, slot: int) -> str:
+    """Return the value that any agent has learned in `slot`, or ""."""
+    return next((one.chosen[slot].text for one in sim.alive(Learner) if slot in one.chosen), "")
 
-    hears = (notes.Decided,)
+
+class ProposerStory(Story):
+    """Follows the first `slot` whose value a proposer does not know. `own` is its next value, if it has one."""
 
     def __init__(self, sim: PaxosRun, proposer: Proposer) -> None:
         super().__init__(sim)
         self.proposer, self.name, self.slot = proposer.id, proposer.name, proposer.first_unchosen
-        self.own = next(iter(proposer.waiting.values())).text
-        self.chosen = ""
+        self.own = next((value.text for value in proposer.waiting.values()), "")
+        self.chosen = _chosen_in(sim, self.slot)
+
+
+class MissedChoice(ProposerStory):
+    """The proposer hears too few acceptors, and a value is chosen without it."""
+
+    hears = (notes.Decided,)
+
+    @classmethod
+    def at_change(cls, sim: PaxosRun, change: Change) -> Story | None:
+        rivals = [one for one in sim.alive(Proposer) if one.has_work and reaches_quorum(sim, one)]
+        acceptors = [acceptor.id for acceptor in sim.alive(Acceptor)]
+        for one in sim.agents if rivals and sim.params.variant == "basic" else ():
+            if isinstance(one, Proposer) and any(change.separates(one.id, acceptor) for acceptor in acceptors):
+                heard = sum([not is_silent(sim, acceptor, one.id) for acceptor in acceptors])
+                if heard < sim.params.phase2_quorum or not sim.lifecycle.is_up(one.id):
+                    return cls(sim, one)
+        return None
 
     def open(self, sim: PaxosRun) -> StoryStop:
+        cause, brief = self.change.cause, self.change.brief
+        if not (self.own and _is_slot_empty(sim, self.slot)):
+            return StoryStop(
+                f"{cause}. Any proposer can start a ballot, so the others continue without {self.name}.", brief
+            )
+        who = "it" if cause.startswith(f"{self.name} ") else self.name
+        wish = f"{cause} before {who} could propose its value “{self.own}” for slot {self.slot}."
         return StoryStop(
-            f"{self.name} crashed before it could propose its value “{self.own}” for slot {self.slot}. "
-            "The slot is still open to other proposers.",
-            fitting_brief(
-                f"{self.name} crashed; it wanted slot {self.slot} for “{self.own}”.", f"{self.name} crashed."
-            ),
+            fitting_text(f"{wish} The slot is still open to other proposers.", wish, brief),
+            fitting_brief(f"{cause}; {who} wanted slot {self.slot} for “{self.own}”.", brief),
         )
 
     @stage("Wait for the choice", "No value was chosen in slot {slot}")
     def choice(self, sim: PaxosRun) -> StoryStop | None:
-        decided = self.first(notes.Decided, lambda note: note.data.slot == self.slot)
-        if decided is None or _is_vote_in_flight(sim, self.slot):
+        self.slot = one_of(Proposer, sim, self.proposer).first_unchosen
+        self.chosen = _chosen_in(sim, self.slot)
+        if not self.chosen or _is_vote_in_flight(sim, self.slot):
             return None
-        self.chosen = decided.data.value
-        unaware = f"{self.name} does not know."
+        unaware, state = f"{self.name} does not know.", "is down" if sim.lifecycle.is_down(self.proposer) else ""
         return StoryStop(
             f"A quorum ({sim.params.phase2_quorum:,} of {plural(sim.params.acceptors, 'acceptor')}) accepted "
-            f"“{self.chosen}”, so it is chosen in slot {self.slot}. {self.name} is down, and does not know.",
+            f"“{self.chosen}”, so it is chosen in slot {self.slot}. "
+            f"{self.name} {state or 'has not heard their votes'}, and does not know.",
             fitting_brief(f"“{self.chosen}” is chosen in slot {self.slot}; {unaware}", f"A value is chosen; {unaware}"),
-            decided,
+            self.first(notes.Decided, lambda note: note.data.slot == self.slot),
         )
 
 
-class Adoption(Story):
-    """Follows the same slot after the restart, until the proposer's higher ballot has chosen the same value."""
+class Adoption(ProposerStory):
+    """The proposer is back, and its higher ballot chooses the same value."""
 
     hears = (notes.Proposes, notes.Learnt)
 
-    def __init__(self, sim: PaxosRun, missed: MissedChoice) -> None:
-        super().__init__(sim)
-        self.proposer, self.name, self.slot = missed.proposer, missed.name, missed.slot
-        self.own, self.chosen = missed.own, missed.chosen
+    def __init__(self, sim: PaxosRun, proposer: Proposer) -> None:
+        super().__init__(sim, proposer)
+        accepted = [one.accepted[self.slot][0] for one in sim.alive(Acceptor) if self.slot in one.accepted]
+        self.accepted = max(accepted, default=NO_BALLOT)
         self.round = 0
         """The round of the ballot that adopts the chosen value, or 0."""
 
+    @classmethod
+    def at_change(cls, sim: PaxosRun, change: Change) -> Story | None:
+        for one in sim.alive(Proposer) if sim.params.variant == "basic" else ():
+            is_back = any(change.reconnects(one.id, acceptor.id) for acceptor in sim.alive(Acceptor))
+            if is_back and _chosen_in(sim, one.first_unchosen) and reaches_quorum(sim, one):
+                return cls(sim, one)
+        return None
+
     def open(self, sim: PaxosRun) -> StoryStop:
-        wish = f"{self.name} restarted, and still wants slot {self.slot}"
+        cause = self.change.cause
+        lead = f"{cause}, and" if cause.startswith(f"{self.name} ") else f"{cause}, and {self.name}"
+        if self.own in ("", self.chosen):
+            fact = f"{lead} does not know that “{self.chosen}” is chosen in slot {self.slot}."
+            return StoryStop(fitting_text(fact, self.change.brief), fitting_brief(fact, self.change.brief))
+        wish = f"{lead} still wants slot {self.slot}"
         return StoryStop(
             fitting_text(
                 f"{wish} for “{self.own}”, although “{self.chosen}” is chosen there. "
                 f"It first needs promises from {plural(sim.params.phase1_quorum, 'acceptor')}.",
                 f"{wish} for its own value.",
             ),
-            fitting_brief(f"{wish} for “{self.own}”.", f"{wish}."),
+            fitting_brief(f"{wish} for “{self.own}”.", f"{wish}.", self.change.brief),
         )
 
     @stage("Wait for the promises", "{name} got no quorum of promises for slot {slot}")
     def adoption(self, sim: PaxosRun) -> StoryStop | None:
-        proposed = self.first(notes.Proposes, lambda note: (note.agent, note.data.slot) == (self.proposer, self.slot))
+        proposed = self.first(notes.Proposes, self._is_new_proposal)
         if proposed is None:
-            text = f"{self.name} caught up on slot {self.slot} before it could propose a value."
-            return StoryStop(text, is_ending=True) if self._has_learned(sim) else None
+            text = f"{self.name} caught up on slot {self.slot} before a new ballot could propose a value."
+            brief = f"{self.name} caught up on slot {self.slot} without a new proposal."
+            return StoryStop(text, brief, is_ending=True) if self._has_learned(sim) else None
         if proposed.data.value != self.chosen:
             text = f"The promises missed the chosen value of slot {self.slot}."
             return StoryStop(text, note=proposed, tone="bad", is_ending=True)
@@ -123,7 +159,7 @@ class Adoption(Story):
         rule = f"so {self.name} must propose it"
         return StoryStop(
             f"The promises for the higher ballot {self.round}:{self.name} report that “{self.chosen}” was accepted "
-            f"in slot {self.slot}, {rule} instead of its own value.",
+            f"in slot {self.slot}, {rule}{'' if self.own in ('', self.chosen) else ' instead of its own value'}.",
             fitting_brief(f"Promises report “{self.chosen}”, {rule}.", f"Promises report a value, {rule}."),
             proposed,
         )
@@ -134,12 +170,21 @@ class Adoption(Story):
         if learned is None:
             return None
         delay, held = format_span(learned.time - self.start), f"Slot {self.slot} still has one value"
-        cost = f"{self.name} took {delay} to learn that, and its own value needs a later slot."
+        later = "" if self.own in ("", self.chosen) else ", and its own value needs a later slot"
+        cost = f"{self.name} took {delay} to learn that{later}."
         return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{held}, “{self.chosen}”, so agreement holds. {cost}", f"{held}. {cost}"),
             fitting_brief(f"{held}; {self.name} learned it in {delay}.", f"{held}."),
             tone="good",
         )
 
+    def _is_new_proposal(self, note: Noted[notes.Proposes]) -> bool:
+        """Return whether `note` is the proposer's, and of a higher ballot. After a thaw, it may finish an old one."""
+        is_own = (note.agent, note.data.slot) == (self.proposer, self.slot)
+        return is_own and Ballot(note.data.ballot, self.proposer) > self.accepted
+
     def _has_learned(self, sim: PaxosRun) -> bool:
         return one_of(Proposer, sim, self.proposer).has_learned(self.slot)
+
+
+STORIES = Stories(responses=(MissedChoice, Adoption))

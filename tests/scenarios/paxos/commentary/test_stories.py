@@ -1,11 +1,12 @@
-"""The stories of a crashed proposer, checked against the run."""
+"""The stories of a proposer that misses a choice, checked against the run."""
 
 import pytest
 
 from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.acceptor import Acceptor
 from scenarios.paxos.screen import ballot_table
-from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+from tests.support.responses import responses_to, stop_with
+from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
 
 RUNS = [
     pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
@@ -49,10 +50,30 @@ def test_a_restarted_proposer_adopts_the_value_that_was_chosen_without_it(seed, 
 @pytest.mark.integration
 def test_the_table_marks_the_agents_that_are_down():
     driver = start_demo("paxos", 1, "at 2s crash a-2,p-1")
-    assert not list(play_through(driver, 2.1))
+    driver.go_to_time(2_100_000)
     table = ballot_table(driver.sim)
     assert table.voters == ("a-1", "a-2✕", "a-3", "a-4", "a-5")
     assert {poll.name.partition(":")[2] for poll in table.polls} == {"p-1✕", "p-2"}
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("fault", "repair"),
+    [
+        ("crash p-1", "restart p-1"),
+        ("freeze p-1", "thaw p-1"),
+        ("partition * > p-1", "heal"),
+        ("crash a-1; at 2.1s partition p-1 | *", "heal"),
+    ],
+)
+def test_any_fault_that_keeps_the_votes_from_a_proposer_is_told(fault, repair):
+    sim, stops = responses_to("paxos", f"at 2s {fault}; at 4s {repair}", 10)
+    text, slot = stop_with(stops, "so it is chosen").text, sim.agents[0].first_unchosen
+    chosen = sim.agents[1].chosen[slot].text
+    assert f"“{chosen}”, so it is chosen in slot {slot}." in text
+    assert ("is down" in text) == sim.lifecycle.is_down(0)
+    *_, last = stops
+    assert f"slot {slot} " in last.text.lower() and last.tone != "bad" and sim.agents[0].chosen[slot].text == chosen
 
 
 @pytest.mark.integration
