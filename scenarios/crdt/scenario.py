@@ -65,7 +65,7 @@ class Crdt(CrdtMetrics, CrdtInvariants):
     # commentary/
     guide = GUIDE
     experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES)
 
     # screen.py
     stage = staticmethod(screen.main_view)

@@ -1,12 +1,22 @@
-"""The stories of an element that one side of a partition adds and the other removes, and of the merge after it."""
+"""The stories of an element that one side of a split adds and the other removes, and of the merge after it."""
 
 from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Story, StoryStop, fitting_text, stage, violation_stop
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import (
+    Stories,
+    Story,
+    StoryStop,
+    fitting_brief,
+    fitting_text,
+    stage,
+    violation_stop,
+)
 from engine.runtime.stories.change import Change
+from scenarios.common.silence import side_of
+from scenarios.crdt.protocol.clocks import Clock
+from scenarios.crdt.protocol.replica import Replica
 from scenarios.crdt.queries.cluster import replica_of, replicas_of
 from scenarios.crdt.queries.conflicts import Update
 from scenarios.crdt.queries.history import history_of
@@ -16,56 +26,59 @@ MAX_ELEMENT_LENGTH = 10  # in a sentence
 CONFLICT_TIMEOUT_FACTOR = 3  # times the usual one, because a conflict needs a coincidence
 
 
-def choose(sim: CrdtRun, trigger: Change) -> Story | None:
-    """Return a story if the only fault cuts off one replica of an observed-remove set, or if that has just ended."""
-    active, previous = sim.fault_log.spans.active(), trigger.previous
-    if isinstance(previous, Divergence) and not active and not trigger.started:
-        return Merging(sim, previous, *previous.pair) if previous.pair else None
-    if len(active) != 1 or trigger.started_of(FaultKind.PARTITION) != active or sim.params.type != "or-set":
-        return None
-    ids, cut = [replica.id for replica in replicas_of(sim)], active[0].target
-    for one in ids:
-        if all(cut.blocks(one, other) and cut.blocks(other, one) for other in ids if other != one):
-            return Divergence(sim, one)
-    return None
-
-
 def has_element(sim: CrdtRun, replica: int, update: Update) -> bool:
     """Return whether the set of `replica` has the element that `update` adds or removes."""
     return update.request.text in replica_of(sim, replica).payload.values()
 
 
-class Divergence(Story):
-    """Waits until the two sides have made opposite updates of one element."""
+def _running(sim: CrdtRun) -> list[Replica]:
+    return [replica for replica in replicas_of(sim) if sim.lifecycle.is_up(replica.id)]
 
-    def __init__(self, sim: CrdtRun, isolated: int) -> None:
+
+class Divergence(Story):
+    """Waits until a replica on one `side` and one of the others have made opposite updates of one element."""
+
+    def __init__(self, sim: CrdtRun, side: set[int], earlier: Divergence | None) -> None:
         super().__init__(sim)
-        self.isolated, self.name = isolated, sim.names[isolated]
-        self.clock = history_of(sim).clock.copy()
+        self.side, self.is_continued = side, earlier is not None
+        self.clock: Clock = earlier.clock if earlier else history_of(sim).clock.copy()
         self.pair: tuple[Update, Update] | None = None
         """The add and the concurrent remove."""
-        self.element = ""
+        self.element, self.conflict_time = "", 0
+
+    @classmethod
+    def at_change(cls, sim: CrdtRun, change: Change) -> Story | None:
+        ids = [replica.id for replica in _running(sim)] if sim.params.type == "or-set" else []
+        if not ids or len(side := side_of(sim, ids[0], ids)) == len(ids):
+            return None
+        return cls(sim, side, change.previous if isinstance(change.previous, cls) else None)
 
     def stage_timeout(self, sim: CrdtRun) -> int:
         return CONFLICT_TIMEOUT_FACTOR * super().stage_timeout(sim)
 
     def open(self, sim: CrdtRun) -> StoryStop:
+        cause = f"{self.change.cause}{', and the replicas are still split' if self.is_continued else ''}"
+        rule = (
+            "A replica applies each update at once and tells the others later, so both sides can still change the set."
+        )
         return StoryStop(
-            f"{self.name} is cut off. A replica applies each update at once and tells the others later, "
-            "so both sides can still change the set.",
-            f"{self.name} is cut off, but both sides still accept updates.",
+            fitting_text(f"{cause}. {rule}", f"{cause}."),
+            fitting_brief(f"{cause}, but both sides still accept updates.", self.change.brief),
         )
 
     @stage("Wait for a conflict", "The two sides made no opposite updates")
     def conflict(self, sim: CrdtRun) -> StoryStop | None:
         updates = [update for update in history_of(sim).updates.values() if not update.is_in(self.clock)]
-        latest = {(update.request.text, update.origin == self.isolated): update for update in updates}
-        for (element, is_isolated), add in latest.items():
-            remove = latest.get((element, not is_isolated))
+        latest = {(update.request.text, update.origin in self.side): update for update in updates}
+        for (element, is_on_side), add in latest.items():
+            remove = latest.get((element, not is_on_side))
             if remove is None or (add.request.verb, remove.request.verb) != ("add", "remove"):
+                continue
+            if add.is_in(replica_of(sim, remove.origin).clock) or remove.is_in(replica_of(sim, add.origin).clock):
                 continue
             if has_element(sim, add.origin, add) and not has_element(sim, remove.origin, remove):
                 self.pair, self.element = (add, remove), abbreviate(element, MAX_ELEMENT_LENGTH)
+                self.conflict_time = sim.now + 1
                 fact = f"{sim.names[add.origin]} added {self.element} and {sim.names[remove.origin]} removed it"
                 return StoryStop(
                     f"{fact}. Neither has seen the other's update, so their sets have diverged.",
@@ -75,25 +88,33 @@ class Divergence(Story):
 
 
 class Merging(Story):
-    """Follows the same element after the heal, until all replicas have the same updates."""
+    """Follows the same element after the repair, until all running replicas have the same updates."""
 
     def __init__(self, sim: CrdtRun, divergence: Divergence, add: Update, remove: Update) -> None:
         super().__init__(sim)
         self.pair, self.element = (add, remove), divergence.element
         self.adder, self.remover = sim.names[add.origin], sim.names[remove.origin]
-        self.conflict_time = sim.fault_log.stories.stops[-1].time
+        self.conflict_time = divergence.conflict_time
         self.merge_time = 0
         """When every replica first had both updates (µs), or 0."""
 
+    @classmethod
+    def at_change(cls, sim: CrdtRun, change: Change) -> Story | None:
+        previous = change.previous
+        if isinstance(previous, Divergence) and previous.pair and change.is_repair:
+            is_running = all(sim.lifecycle.is_up(update.origin) for update in previous.pair)
+            return cls(sim, previous, *previous.pair) if is_running else None
+        return None
+
     def follow(self, sim: CrdtRun) -> None:
-        if not self.merge_time and len(self._holders(sim)) == len(replicas_of(sim)):
+        if not self.merge_time and len(self._holders(sim)) == len(_running(sim)):
             self.merge_time = sim.now + 1
 
     def open(self, sim: CrdtRun) -> StoryStop:
         return StoryStop(
-            f"The partition has healed. Each replica will merge {self.adder}'s add and {self.remover}'s remove of "
+            f"{self.change.cause}. Each replica will merge {self.adder}'s add and {self.remover}'s remove of "
             f"{self.element} by the same rule, without a vote or a leader.",
-            f"Healed. Each replica will merge both updates of {self.element}.",
+            f"Reconnected. Each replica will merge both updates of {self.element}.",
         )
 
     @stage("Wait for the merge", "No replica received both updates of {element}")
@@ -112,12 +133,13 @@ class Merging(Story):
 
     @stage("Wait for convergence", "New updates kept the replicas apart")
     def convergence(self, sim: CrdtRun) -> StoryStop | None:
-        first, *others = replicas_of(sim)
+        first, *others = _running(sim)
         if not self.merge_time or any(other.clock != first.clock for other in others):
             return None
         delay, count = format_span(self.merge_time - self.conflict_time), 1 + len(others)
         cost = f"The conflict over {self.element} took {delay} to resolve everywhere."
-        fact = f"All {count} replicas have the same updates, and so the same set"
+        running = "running " if count < len(replicas_of(sim)) else ""
+        fact = f"All {count} {running}replicas have the same updates, and so the same set"
         return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{fact}, {first.value}. {cost}", f"{fact}. {cost}"),
             f"All {count} sets are equal; resolving {self.element} took {delay}.",
@@ -125,5 +147,8 @@ class Merging(Story):
         )
 
     def _holders(self, sim: CrdtRun) -> list[int]:
-        """Return the replicas that have both updates."""
-        return [one.id for one in replicas_of(sim) if all(update.is_in(one.clock) for update in self.pair)]
+        """Return the running replicas that have both updates."""
+        return [one.id for one in _running(sim) if all(update.is_in(one.clock) for update in self.pair)]
+
+
+STORIES = Stories(responses=(Divergence, Merging))

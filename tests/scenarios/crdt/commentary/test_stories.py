@@ -6,7 +6,8 @@ import pytest
 
 from scenarios.crdt.protocol import notes
 from scenarios.crdt.screen import main_view
-from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+from tests.support.responses import responses_to, stop_with
+from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
 
 RUNS = [
     pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
@@ -46,9 +47,23 @@ def test_opposite_updates_diverge_and_then_merge_to_one_value(seed, start_s):
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize(("script", "params"), [("at 0.5s crash r2", {}), ("", {"type": "lww-register"})])
-def test_no_story_is_told_with_another_fault_or_data_type(script, params):
-    assert not list(play_through(start_demo("crdt", 1, f"{script}; at 1s partition r1 | *", **params), 5))
+@pytest.mark.parametrize(("script", "params"), [("at 0.5s crash r2,r3", {}), ("", {"type": "lww-register"})])
+def test_no_conflict_is_awaited_with_one_running_replica_or_another_data_type(script, params):
+    assert not list(responses_to("crdt", f"{script}; at 1s partition r1 | *", 5, **params)[1])
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("fault", "repair"),
+    [("partition r1 > *", "heal"), ("loss 100%", "loss 0%"), ("crash r2; at 2s loss 100% r1 - r3", "loss 0% r1 - r3")],
+)
+def test_any_fault_that_splits_the_replicas_leads_to_a_merge(fault, repair):
+    sim, stops = responses_to("crdt", f"at 1s {fault}; at 40s {repair}", 70)
+    adder, element, remover = re.match(r"(\w+) added (\w+) and (\w+)", stop_with(stops, "diverged").text).groups()
+    assert element in sim.agents[sim.ids[adder]].payload and element not in sim.agents[sim.ids[remover]].payload
+    text = stop_with(stops, "have the same updates").text
+    (value,) = {replica.value for replica in sim.agents if sim.lifecycle.is_up(replica.id)}
+    assert f"the same set, {value}." in text
 
 
 @pytest.mark.integration
