@@ -1,27 +1,22 @@
-"""The story of a poll that misses its quorum, because too many voters have crashed."""
+"""The story of a poll that misses its quorum, because too few ballots reach the chair."""
 
 from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Story, StoryStop, stage, violation_stop
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import (
+    Stories,
+    Story,
+    StoryStop,
+    stage,
+    violation_stop,
+)
 from engine.runtime.stories.change import Change
+from engine.runtime.trace.trace import Noted
+from scenarios.common.silence import absence_of, can_exchange, is_silent
 from scenarios.voting.protocol import notes
 from scenarios.voting.protocol.roles import CHAIR, Voter
-from scenarios.voting.queries import VotingRun, chair_of
-
-
-def choose(sim: VotingRun, trigger: Change) -> Story | None:
-    """Return the story if the only faults are crashed voters, and the others are too few for a quorum."""
-    poll, active = chair_of(sim).poll, sim.fault_log.spans.active()
-    if not trigger.started or any(span.kind is not FaultKind.CRASH or span.target == CHAIR for span in active):
-        return None
-    if sim.params.loss or len(sim.present()) != len(poll.roll) + 1 or not 0 < _running_votes(sim) < poll.quorum:
-        return None
-    if poll.counted is None and not _has_crashed_voter_voted(sim):
-        return NoQuorum(sim, poll.proposal.poll)
-    return NoQuorum(sim, poll.proposal.poll + 1) if sim.params.poll_gap else None
+from scenarios.voting.queries import VotingRun, chair_of, current_tally
 
 
 def has_poll_just_opened(sim: VotingRun) -> bool:
@@ -29,68 +24,109 @@ def has_poll_just_opened(sim: VotingRun) -> bool:
     return chair_of(sim).poll.counted is None and not any(_has_voted(sim, voter) for voter in sim.alive(Voter))
 
 
-def _has_crashed_voter_voted(sim: VotingRun) -> bool:
-    """Return whether a voter that is down has cast a ballot in the current poll. That ballot still counts."""
-    voters = [agent for agent in sim.agents if isinstance(agent, Voter)]
-    return any(sim.lifecycle.is_down(voter.id) and _has_voted(sim, voter) for voter in voters)
-
-
 def _has_voted(sim: VotingRun, voter: Voter) -> bool:
     return voter.ballot is not None and voter.ballot.poll == chair_of(sim).poll.proposal.poll
 
 
-def _running_votes(sim: VotingRun) -> int:
-    return sum([weight for voter, weight in chair_of(sim).poll.roll.items() if sim.lifecycle.is_up(voter)])
+def _absent_voters(sim: VotingRun) -> list[Voter]:
+    return [one for one in sim.agents if isinstance(one, Voter) and not can_exchange(sim, one.id, CHAIR)]
+
+
+def _present_votes(sim: VotingRun) -> int:
+    return sum([weight for voter, weight in chair_of(sim).poll.roll.items() if can_exchange(sim, voter, CHAIR)])
 
 
 class NoQuorum(Story):
-    """Follows the first poll in which none of the crashed voters takes part."""
+    """Follows the first poll in which none of the absent voters takes part, or one that has just lapsed."""
 
-    hears = (notes.Lapsed,)
+    cues = hears = (notes.Lapsed,)
 
     def __init__(self, sim: VotingRun, number: int) -> None:
         super().__init__(sim)
         self.poll = number
         self.quorum = chair_of(sim).poll.quorum
-        self.votes = _running_votes(sim)
+        self.votes = 0
+
+    @classmethod
+    def at_change(cls, sim: VotingRun, change: Change) -> Story | None:
+        poll = chair_of(sim).poll
+        if (
+            not sim.lifecycle.is_up(CHAIR)
+            or set(sim.present()) != {CHAIR, *poll.roll}
+            or _present_votes(sim) >= poll.quorum
+        ):
+            return None
+        may_count = any(_has_voted(sim, one) or not is_silent(sim, one.id, CHAIR) for one in _absent_voters(sim))
+        if poll.counted is None and not may_count:
+            return cls(sim, poll.proposal.poll)
+        return cls(sim, poll.proposal.poll + 1) if sim.params.poll_gap else None
+
+    @classmethod
+    def at_cue(cls, sim: VotingRun, change: Change, cue: Noted[notes.Lapsed]) -> Story | None:
+        poll = chair_of(sim).poll
+        is_short = poll.counted and poll.counted.weight_present < poll.quorum and len(poll.box) < len(poll.roll)
+        return cls(sim, cue.data.poll) if is_short and not change.is_repair else None
+
+    def follow(self, sim: VotingRun) -> None:
+        if chair_of(sim).poll.proposal.poll == self.poll:
+            self.votes = current_tally(sim).weight_present  # a vote that is delegated to an absent voter is lost
 
     def stage_timeout(self, sim: VotingRun) -> int:
         polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
         return max(super().stage_timeout(sim), polls)
 
     def open(self, sim: VotingRun) -> StoryStop:
-        voters = len(chair_of(sim).poll.roll)
-        down = f"{voters - len(sim.alive(Voter)):,} of {plural(voters, 'voter')}"
-        return StoryStop(
-            f"{down} crashed. Poll {self.poll} needs a quorum of {plural(self.quorum, 'vote')}, "
-            f"but the running voters have only {self.votes:,}.",
-            f"{down} crashed. Poll {self.poll} needs {plural(self.quorum, 'vote')}.",
-        )
+        absent, votes = _absent_voters(sim), _present_votes(sim)
+        states = {absence_of(sim, one.id, CHAIR, is_plural=len(absent) > 1) for one in absent}
+        state = states.pop() if len(states) == 1 else "take no part"
+        fact = f"{len(absent):,} of {plural(len(chair_of(sim).poll.roll), 'voter')} {state}. Poll {self.poll} needs"
+        others = "other" if any(sim.lifecycle.is_up(one.id) for one in absent) else "running"
+        supply = f"the {others} voters have only {votes:,}" if votes else "the chair can get none"
+        if not votes:
+            self.omit("ballots")
+        quorum = plural(self.quorum, "vote")
+        return StoryStop(f"{fact} a quorum of {quorum}, but {supply}.", f"{fact} {quorum}.", names_harm=True)
 
     @stage("Wait for the ballots", "Not every running voter voted in poll {poll}")
     def ballots(self, sim: VotingRun) -> StoryStop | None:
-        poll = chair_of(sim).poll
-        if poll.proposal.poll != self.poll or any(voter.id not in poll.box for voter in sim.alive(Voter)):
+        poll, absent = chair_of(sim).poll, [one.id for one in _absent_voters(sim)]
+        if self._is_closed(sim):
+            return self.pass_on(sim)
+        if poll.proposal.poll != self.poll or poll.roll.keys() - poll.box.keys() - set(absent):
             return None
-        self.votes = poll.tally(poll.box).weight_present  # a vote that is delegated to a crashed voter is lost
         votes = f"{self.votes:,} of {self.quorum:,} required votes"
+        others, missing = (
+            ("running", "a crashed") if all(map(sim.lifecycle.is_down, absent)) else ("other", "an absent")
+        )
         return StoryStop(
-            f"Every running voter has voted, and poll {self.poll} has {votes}. "
-            "The chair cannot tell a crashed voter from a slow one, so it waits until the deadline.",
+            f"Every {others} voter has voted, and poll {self.poll} has {votes}. "
+            f"The chair cannot tell {missing} voter from a slow one, so it waits until the deadline.",
             f"Poll {self.poll} has {votes}, so the chair waits.",
+            names_harm=True,
         )
 
     @stage("Wait for the deadline", "Poll {poll} did not lapse")
     def deadline(self, sim: VotingRun) -> StoryStop | None:
-        lapsed = self.first(notes.Lapsed, lambda note: note.data.poll == self.poll)
-        if lapsed is None:
+        if not self._is_closed(sim):
             return None
+        if not self.first(notes.Lapsed) and chair_of(sim).poll.proposal.poll > self.poll and self.votes < self.quorum:
+            return StoryStop(f"A new poll has replaced poll {self.poll}.")
+        if self.votes >= self.quorum:
+            return StoryStop(f"Poll {self.poll} reached its quorum with ballots that were in flight.")
         waited = format_span(round(sim.params.deadline * SECOND))
         cost = f"The chair waited for the whole {waited}."
         return violation_stop(sim, cost) or StoryStop(
             f"Poll {self.poll} closed without a winner: with {self.votes:,} of {self.quorum:,} required votes, "
             f"the chair may not declare one. {cost}",
             f"No quorum after {waited}, so poll {self.poll} decides nothing.",
-            lapsed,
-            "good",
+            self.first(notes.Lapsed, lambda note: note.data.poll == self.poll),
+            "warn",
+            names_harm=True,
         )
+
+    def _is_closed(self, sim: VotingRun) -> bool:
+        poll = chair_of(sim).poll
+        return poll.proposal.poll + (poll.counted is not None) > self.poll
+
+
+STORIES = Stories(responses=(NoQuorum,), role=lambda sim, agent: sim.agents[agent].role)

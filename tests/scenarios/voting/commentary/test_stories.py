@@ -4,6 +4,7 @@ import pytest
 
 from scenarios.voting.queries import chair_of
 from scenarios.voting.screen.views import headlines, main_view
+from tests.support.responses import responses_to, stop_with
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 
 RUNS = [
@@ -50,6 +51,24 @@ def test_the_status_line_names_only_the_rules_that_are_drawn():
         assert hidden and not [rule for rule in hidden if rule in text]
         counted += "1 other rule" in text
     assert counted
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    "fault",
+    [
+        "freeze v-1,v-2,v-3,v-4",
+        "partition chair,v-1 | *",
+        "partition * > chair",
+        "latency 2s",
+        "crash v-1,v-2; at 5.5s partition v-3,v-4 > *",
+    ],
+)
+def test_any_fault_that_keeps_ballots_from_the_chair_lets_a_poll_lapse(fault):
+    sim, stops = responses_to("voting", f"at 5s {fault}", 20)
+    stop, poll = stop_with(stops, "closed without a winner"), chair_of(sim).poll
+    assert stop.text.startswith(f"Poll {poll.proposal.poll} closed without a winner: with {len(poll.box)} of 4")
+    assert not poll.winner and stop.tone == "warn"
 
 
 @pytest.mark.integration
