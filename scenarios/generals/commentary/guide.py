@@ -7,7 +7,7 @@ from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, TREE
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.generals.commentary.stories import SplitOrders, is_order_due
+from scenarios.generals.commentary.stories import Majority, is_order_due
 from scenarios.generals.queries.run import GeneralsRun
 
 GUIDE = Guide(
@@ -46,7 +46,7 @@ def faults_to_try(sim: GeneralsRun) -> Iterator[FaultToTry]:
             effect="The commander sends different orders, yet the lieutenants agree. "
             "They relay the orders and take the majority.",
             causes="commander byzantine and verdict 2 times and agreed = 1",
-            story=SplitOrders,
+            story=Majority,
             lead_in=LeadIn(is_order_due, 2 * sim.params.order_interval, "the next order"),
         )
     yield FaultToTry(

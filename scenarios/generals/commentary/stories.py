@@ -1,33 +1,29 @@
-"""The story of a commander that sends different orders, on which the lieutenants agree by majority (§3)."""
+"""The story of false or missing orders, which the lieutenants relay and then decide by majority (§3)."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
 from engine.base.plural import list_names, plural
-from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
-from engine.runtime.observers.fault_kinds import FaultKind
+from engine.declarations.stories import (
+    Effect,
+    Stories,
+    Story,
+    StoryStop,
+    fitting_brief,
+    fitting_text,
+    stage,
+    violation_stop,
+)
 from engine.runtime.stories.change import Change
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.protocol.messages import Order
-from scenarios.generals.protocol.notes import Decides, Verdict
+from scenarios.generals.protocol.notes import Verdict
 from scenarios.generals.queries import counters
-from scenarios.generals.queries.campaigns import messages_sent, participating_generals
+from scenarios.generals.queries.campaigns import is_order_missing, messages_sent, participating_generals
 from scenarios.generals.queries.run import GeneralsRun
 
 MIN_TESTS_PER_ROUND = 4  # with shorter rounds, the next order could replace the one that the story follows
-
-
-def choose(sim: GeneralsRun, trigger: Change) -> Story | None:
-    """Return the story if the only fault is a commander that splits its orders, and oral messages tolerate it."""
-    params, started = sim.params, trigger.started_of(FaultKind.BYZANTINE)
-    if [(span.target, span.value) for span in started] != [(COMMANDER, "split")]:
-        return None
-    if sim.fault_log.spans.active() != started or params.loss or len(sim.present()) != params.generals:
-        return None
-    is_tolerated = params.algorithm == "om" and params.tolerated_traitors > 0
-    is_slow = params.round_length >= MIN_TESTS_PER_ROUND * sim.fault_log.stories.interval
-    return SplitOrders(sim) if is_tolerated and is_slow and (is_order_due(sim) or params.order_interval) else None
 
 
 def is_order_due(sim: GeneralsRun) -> bool:
@@ -35,10 +31,10 @@ def is_order_due(sim: GeneralsRun) -> bool:
     return all(general.campaign.round == 0 for general in participating_generals(sim))
 
 
-class SplitOrders(Story):
-    """Follows the first order that the commander splits, until the lieutenants have decided."""
+class Majority(Story):
+    """Follows the first order after the fault, until the lieutenants have decided."""
 
-    hears = (Decides, Verdict)
+    hears = (Verdict,)
 
     def __init__(self, sim: GeneralsRun) -> None:
         super().__init__(sim)
@@ -46,13 +42,33 @@ class SplitOrders(Story):
         self.ordered_at = 0
         self.messages = 0
 
+    @classmethod
+    def at_change(cls, sim: GeneralsRun, change: Change) -> Story | None:
+        params = sim.params
+        is_provoked = change.effect in (Effect.LIES, Effect.SILENCE, Effect.LOSS, Effect.DELAY)
+        is_tolerant = params.algorithm == "om" and params.tolerated_traitors == params.m > 0
+        is_slow = params.round_length >= MIN_TESTS_PER_ROUND * sim.fault_log.stories.interval
+        has_order = is_order_due(sim) or params.order_interval
+        return cls(sim) if is_provoked and is_tolerant and is_slow and has_order and _lieutenants(sim) else None
+
+    def follow(self, sim: GeneralsRun) -> None:
+        if counters.CAMPAIGNS.value(sim) == self.order:
+            self.ordered_at = participating_generals(sim)[COMMANDER].campaign.start_time
+            self.messages = messages_sent(sim)
+
     def open(self, sim: GeneralsRun) -> StoryStop:
         count, m = sim.params.generals, sim.params.m
+        bound = f"{count:,} generals tolerate {plural(m, 'traitor')}, because {count:,} > 3 × {m:,}."
+        traitors = {one.name: one.mode for one in participating_generals(sim) if one.mode != "honest"}
+        if traitors != {"g0": "split"} or self.change.effect is not Effect.LIES:
+            named = f"{list_names(list(traitors))} {'is a traitor' if len(traitors) == 1 else 'are traitors'}."
+            rule = "" if self.change.effect is Effect.LIES else " A general whose messages are missing counts as one."
+            text = f"{self.change.cause}. {bound}{rule}"
+            return StoryStop(fitting_text(f"{text} {named}" if traitors else text, text, bound), self.change.brief)
         plan = (
             f"The commander g0 is now the only traitor. In order {self.order}, it will tell some lieutenants to "
             "attack and others to retreat."
         )
-        bound = f"{count:,} generals tolerate {plural(m, 'traitor')}, because {count:,} > 3 × {m:,}."
         return StoryStop(
             fitting_text(f"{plan} {bound}", plan),
             f"Only g0 is a traitor now. {count:,} generals tolerate {m:,}: {count:,} > 3 × {m:,}.",
@@ -60,32 +76,40 @@ class SplitOrders(Story):
 
     @stage("Wait for the orders", "Order {order} did not reach every lieutenant")
     def orders(self, sim: GeneralsRun) -> StoryStop | None:
-        if not self._have_received(sim, 1):
+        if not self._have_received(sim, 1, 1):
             return None
-        self.ordered_at = participating_generals(sim)[COMMANDER].campaign.start_time
-        attack, retreat = _told(sim, "attack"), _told(sim, "retreat")
+        attack, retreat, nothing = (_told(sim, order) for order in ("attack", "retreat", None))
+        told = [
+            f"{list_names(names)} to {order}" for names, order in ((attack, "attack"), (retreat, "retreat")) if names
+        ]
+        fact = f"g0 told {', and '.join(told)}." if told else "no lieutenant heard from g0."
+        rule = "No lieutenant can trust g0, so each relays what it heard."
+        if nothing:
+            rule = f"{list_names(nothing)} got no order in time, which counts as {DEFAULT_ORDER}."
         return StoryStop(
-            f"In order {self.order}, g0 told {list_names(attack)} to attack, and {list_names(retreat)} to "
-            "retreat. No lieutenant can trust g0, so each relays what it heard.",
-            fitting_brief(
-                f"g0 told {list_names(attack)} to attack, and {list_names(retreat)} to retreat.",
-                f"g0 told {len(attack):,} lieutenants to attack, and {len(retreat):,} to retreat.",
-            ),
+            f"In order {self.order}, {fact} {rule}",
+            fitting_brief(rule if nothing else fact, f"{len(attack):,} got attack, and {len(retreat):,} got retreat."),
         )
 
     @stage("Wait for the relays", "The relays of order {order} did not all arrive")
     def relays(self, sim: GeneralsRun) -> StoryStop | None:
-        lieutenants = _lieutenants(sim)
-        if not self._have_received(sim, sim.params.message_count // len(lieutenants)):
+        rounds = sim.params.m + 1
+        if counters.CAMPAIGNS.value(sim) > self.order:
+            return self.pass_on(sim)
+        if not self._have_received(sim, sim.params.message_count // (sim.params.generals - 1), rounds):
             return None
-        self.messages = messages_sent(sim)
-        votes = lieutenants[0].votes_for_path((COMMANDER,), sim.params.m + 1)
-        attack, retreat = votes.count("attack"), votes.count("retreat")
+        votes = {one.name: one.votes_for_path((COMMANDER,), rounds) for one in _lieutenants(sim)}
+        counts = {(one.count("attack"), one.count("retreat")): name for name, one in reversed(votes.items())}
+        (attack, retreat), name = counts.popitem()
+        is_common = not counts and len(votes) == sim.params.generals - 1
+        fact = "Each now has the same votes" if is_common else f"{name} now has these votes"
         rule = f"A tie counts as {DEFAULT_ORDER}." if attack == retreat else "Each will follow the majority."
+        if _is_missing_votes(sim):
+            rule = f"A missing vote counts as {DEFAULT_ORDER}."
         return StoryStop(
             f"The lieutenants have relayed order {self.order} to each other. "
-            f"Each now has the same votes: {attack:,} for attack and {retreat:,} for retreat. {rule}",
-            f"After the relays, each counts {attack:,} attack and {retreat:,} retreat.",
+            f"{fact}: {attack:,} for attack and {retreat:,} for retreat. {rule}",
+            f"After the relays, {'each' if is_common else name} counts {attack:,} attack and {retreat:,} retreat.",
         )
 
     @stage("Wait for the decision", "The lieutenants did not decide on order {order}")
@@ -93,27 +117,45 @@ class SplitOrders(Story):
         verdict = self.first(Verdict, lambda note: note.time > self.ordered_at)
         if verdict is None:
             return None
-        decided = self.first(Decides, lambda note: note.time > self.ordered_at and note.agent != COMMANDER)
-        assert decided is not None
-        order, count = decided.data.order, sim.params.generals - 1
-        cost = f"Order {self.order} took {plural(self.messages, 'message')}, instead of {count:,} without relays."
-        return violation_stop(sim, cost) or StoryStop(
-            f"All {count:,} loyal lieutenants {order}, whatever g0 told them: they agree. {cost}",
-            f"All {count:,} loyal lieutenants agree to {order}, after {plural(self.messages, 'message')}.",
-            verdict,
-            "good",
+        count, messages = sim.params.generals - 1, plural(self.messages, "message")
+        cost = f"Order {self.order} took {messages}, instead of {count:,} without relays."
+        orders = [one.campaign.decision for one in participating_generals(sim, "loyal") if one.id != COMMANDER]
+        if verdict.data.is_good and len(orders) == count and all(orders) and not is_order_missing(sim):
+            text = f"All {count:,} loyal lieutenants {orders[0]}, whatever g0 told them: they agree. {cost}"
+            brief = f"All {count:,} loyal lieutenants agree to {orders[0]}, after {messages}."
+            return violation_stop(sim, cost) or StoryStop(text, brief, verdict, "good")
+        faulty = sim.params.generals - len(participating_generals(sim, "loyal"))
+        is_guaranteed = faulty <= sim.params.m and not is_order_missing(sim)
+        fact = "The lieutenants agree" if verdict.data.is_good else f"Order {self.order} failed"
+        text = f"{fact}: {verdict.data.outcome}."
+        rule = (
+            cost if verdict.data.is_good else f"The majority outvotes at most {plural(sim.params.m, 'faulty general')}."
         )
+        tone = "warn" if verdict.data.is_good and not is_guaranteed else verdict.data.get_tone()
+        return StoryStop(fitting_text(f"{text} {rule}", text), fitting_brief(text, f"{fact}."), verdict, tone)
 
-    def _have_received(self, sim: GeneralsRun, count: int) -> bool:
-        """Return whether every lieutenant has at least `count` messages about the order."""
+    def _have_received(self, sim: GeneralsRun, count: int, last_round: int) -> bool:
+        """Return whether every lieutenant has `count` messages about the order, or has passed `last_round`."""
         campaigns = [general.campaign for general in _lieutenants(sim)]
-        return all(campaign.number == self.order and len(campaign.received) >= count for campaign in campaigns)
+        return all(
+            one.number == self.order and (len(one.received) >= count or one.round > last_round) for one in campaigns
+        )
 
 
 def _lieutenants(sim: GeneralsRun) -> Sequence[General]:
-    return participating_generals(sim)[COMMANDER + 1 :]
+    """Return the running lieutenants that are no traitors."""
+    return [one for one in participating_generals(sim)[1:] if one.mode == "honest" and sim.lifecycle.is_up(one.id)]
 
 
-def _told(sim: GeneralsRun, order: Order) -> list[str]:
-    """Return the names of the lieutenants that got `order` from the commander."""
-    return [general.name for general in _lieutenants(sim) if general.received_order((COMMANDER,)) == order]
+def _is_missing_votes(sim: GeneralsRun) -> bool:
+    expected: int = sim.params.message_count // (sim.params.generals - 1)
+    return any(len(general.campaign.received) < expected for general in _lieutenants(sim))
+
+
+def _told(sim: GeneralsRun, order: Order | None) -> list[str]:
+    """Return the names of the lieutenants that got `order` from the commander in time, or with None, no order."""
+    heard = {one.name: one.campaign.received.get((COMMANDER,)) for one in _lieutenants(sim)}
+    return [name for name, messages in heard.items() if (messages[0].order if messages else None) == order]
+
+
+STORIES = Stories(responses=(Majority,))

@@ -1,8 +1,9 @@
-"""The story of a commander that splits its orders, checked against the run."""
+"""The story of false or missing orders, checked against the run."""
 
 import pytest
 
 from scenarios.generals.screen import main_view, sequence_diagram
+from tests.support.responses import responses_to, stop_with
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 
 RUNS = [
@@ -46,9 +47,29 @@ def test_a_split_during_a_campaign_follows_the_next_order_and_reports_a_tie():
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("params", [{}, {"traitors": 0, "generals": 3}, {"traitors": 0, "algorithm": "sm"}])
+@pytest.mark.parametrize("params", [{"traitors": 0, "generals": 3}, {"traitors": 0, "algorithm": "sm"}])
 def test_there_is_no_story_where_the_majority_does_not_decide(params):
-    assert not list(play_through(start_demo("generals", 1, "at 0.5s byzantine g0 split", **params), 1))
+    assert not list(responses_to("generals", "at 0.5s byzantine g0 split", 1, **params)[1])
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("fault", "tone"),
+    [
+        ("crash g0", "warn"),
+        ("freeze g3", "good"),
+        ("partition g0 > g1", "good"),
+        ("byzantine g2 flip", "good"),
+        ("loss 100%", "bad"),
+    ],
+)
+def test_false_or_missing_messages_are_decided_by_majority(fault, tone):
+    sim, stops = responses_to("generals", f"at 0.5s {fault}", 1.04, traitors=0)
+    text = stop_with(stops, "have relayed").text
+    votes = sim.agents[1].votes_for_path((0,), 2)
+    assert f"{votes.count('attack')} for attack and {votes.count('retreat')} for retreat" in text
+    last = next(stops)
+    assert last.tone == tone and sim.agents[1].campaign.decision in last.text
 
 
 @pytest.mark.integration
