@@ -75,7 +75,7 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
-    commentary = Commentary(faults=faults_to_try, stories=stories.choose)
+    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES)
 
     # screen.py
     stage = staticmethod(screen.main_view)

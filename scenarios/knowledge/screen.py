@@ -16,7 +16,7 @@ from engine.declarations.agent import Agent
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
-from scenarios.knowledge.commentary.stories import LostProvider, Recovery
+from scenarios.knowledge.commentary.stories import Absence, Recovery
 from scenarios.knowledge.protocol.beliefs import trust_in
 from scenarios.knowledge.protocol.facts import DEPENDS_ON, Fact, Statement, fact_text
 from scenarios.knowledge.protocol.peer import Peer
@@ -89,7 +89,7 @@ def main_view(sim: KnowledgeRun) -> StageView:
 def _marked_facts(sim: KnowledgeRun) -> tuple[GraphFact, ...]:
     """Return the facts, with marks on those about stopped agents and on the skill that the story follows."""
     facts, stopped, story = _fact_views(sim), set(stopped_agents(sim)), sim.fault_log.stories.current
-    skill = story.skill if isinstance(story, LostProvider | Recovery) else None
+    skill = story.skill if isinstance(story, Absence | Recovery) else None
     if not stopped and skill is None:
         return facts
 

@@ -1,4 +1,4 @@
-"""The stories of a crashed provider, checked against the run."""
+"""The stories of an agent that misses gossip, checked against the run."""
 
 import re
 
@@ -7,7 +7,8 @@ import pytest
 from engine.base.duration import format_span
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.screen import main_view
-from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+from tests.support.responses import responses_to, stop_with
+from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
 from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose
 
@@ -52,8 +53,22 @@ def test_a_task_fails_with_its_provider_and_the_graph_recovers(seed, start_s):
 
 
 @pytest.mark.integration
-def test_no_story_is_told_if_every_task_keeps_a_provider():
-    assert not list(play_through(start_demo("knowledge", 1, "at 3s crash a6"), 5))
+@pytest.mark.parametrize(
+    ("fault", "repair"),
+    [
+        ("crash a6", "restart a6"),
+        ("freeze a6", "thaw a6"),
+        ("partition a6 > *", "heal"),
+        ("crash a3; at 4s partition a6 | *", "heal"),
+    ],
+)
+def test_any_fault_that_stops_an_agents_gossip_is_told(fault, repair):
+    sim, stops = responses_to("knowledge", f"at 3s {fault}; at 30s {repair}", 45)
+    text = stop_with(stops, "a6 has missed").text
+    assert f"missed {len(set(sim.agents[0].replica) - set(sim.agents[5].replica))} new" in text
+    assert "still fails" not in text
+    stop_with(stops, "a6 is up to date")
+    assert len({frozenset(peer.graph.proofs) for peer in sim.alive(Peer)}) == 1
 
 
 @pytest.mark.integration
