@@ -100,7 +100,7 @@ def stop_with(phrase, seed, script):
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize(
     ("phrase", "mark"),
-    [("messages about", "↯"), ("has barred", "barred"), ("without a reply", "no reply")],
+    [("messages about", "trust 50%"), ("has barred", "barred"), ("without a reply", "no reply")],
 )
 def test_a_response_to_a_faulty_network_shows_its_contractor(phrase, mark, size):
     script = "at 2s partition * > c-01" if mark == "no reply" else "at 10s loss 30%"
