@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation
 from engine.declarations.scenario import LazyMetrics
+from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster
 
 if TYPE_CHECKING:
@@ -29,6 +30,6 @@ def recommend(sim: GossipRun, observed: Observations) -> Iterator[Recommendation
             "k",
             params.k + 3,
             "residue",
-            f"The rumour missed {residue:.0%} of agents, because they lose interest with k={params.k}",
+            f"The rumour missed {residue:.0%} of agents, because each stops {stop_rule(params).describe_moment()}",
             {"residue": residue, "k": params.k},
         )

@@ -15,6 +15,11 @@ def rank(version: int, origin: int, deleted_at: int = NOT_DELETED, text: str = "
     return version, deleted_at, origin, text
 
 
+def is_older(version: int, than: int) -> bool:
+    """Return whether the number `version` loses to the number `than`, for entries that are otherwise alike."""
+    return rank(version, origin=0) < rank(than, origin=0)
+
+
 # By version number
 VERSION_RULE = "When two versions meet, the higher one wins."
 FORWARDING_RULE = "An agent keeps the highest version that it sees, and passes that one on."

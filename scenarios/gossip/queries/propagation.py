@@ -15,6 +15,7 @@ from engine.runtime.events import NOBODY, SENT, SOURCE
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.trace.trace import Noted
 from engine.views.partitions import PartitionPeriod, partition_periods
+from scenarios.gossip.protocol import precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.queries import cluster, counters
 from scenarios.gossip.queries.reach import beyond_reach
@@ -205,7 +206,7 @@ def record_receipt(sim: GossipRun, noted: Noted, update: Version) -> None:
     """Record a receipt if `update` is tracked. The sender comes from the delivery event."""
     for tracked in _records(sim):
         if noted.agent not in tracked.receipts and tracked.includes(update):
-            later = update.version if update.version > tracked.version.version else 0
+            later = update.version if precedence.is_older(tracked.version.version, update.version) else 0
             event = sim.trace.ring.at(noted.index)
             if event is not None and event[SOURCE] not in (NOBODY, noted.agent):
                 tracked.receipts[noted.agent] = Receipt(noted.time, event[SOURCE], event[SENT], later)

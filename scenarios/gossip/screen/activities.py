@@ -14,6 +14,7 @@ from engine.base.viewdata.activities import BEHIND, WAITING, Activity, cut_off, 
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.activities import outnumbered_agents, unreached_agents
 from scenarios.gossip.checks.faults import LIE_SEPARATOR
+from scenarios.gossip.protocol import precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.messages import DeathCertificate, Entry
 from scenarios.gossip.queries import cluster, propagation
@@ -105,11 +106,11 @@ def _lack(sim: GossipRun, situation: Situation, update: Tracked) -> Activity:
     """Return the activity of an agent that lacks `update`. That is ordinary while the update spreads undisturbed."""
     key, version, _ = update.version
     name, held = _name(sim, key, version), situation.held
-    has_older = held is not None and held.key == key and held.version < version
+    has_older = held is not None and held.key == key and precedence.is_older(held.version, version)
     older = f", has v{held.version}" if held and has_older else ""
     if situation.is_unreached and not situation.is_cut_off:  # the agents that have it are the ones that are cut off
         return waits(f"lacks {name}, which is out of reach", f"lacks {name}{older}", f"lacks {name}")
-    has_missed_one = held is not None and has_older and held.version < version - 1
+    has_missed_one = held is not None and has_older and precedence.is_older(held.version, version - 1)
     if not (situation.is_cut_off or has_missed_one or _is_delayed(sim, update)):
         return ordinary(WAITING, f"waits for {name}")
     return differs(BEHIND, f"lacks {name}{older}", f"lacks {name}", f"no {name}")

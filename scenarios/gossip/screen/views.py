@@ -34,7 +34,7 @@ from engine.views.rows import row_of
 from engine.views.stopped import stopped_state
 from scenarios.gossip.checks import predictions
 from scenarios.gossip.checks.faults import holders_of_false_text
-from scenarios.gossip.protocol import notes
+from scenarios.gossip.protocol import notes, precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.messages import Answer, DeathCertificate, Entry, Push
 from scenarios.gossip.queries import cluster, counters, propagation
@@ -353,11 +353,11 @@ def _update_state(sim: GossipRun, key: str, version: int) -> tuple[str, Tone]:
     later, deleted, lacking = 0, 0, []
     for agent in agents:
         entry = agent.facts.get(key)
-        if entry is None or entry.version < version:
+        if entry is None or precedence.is_older(entry.version, version):
             lacking.append(agent.name)
         elif isinstance(entry, DeathCertificate):
             deleted += 1
-        elif entry.version > version:
+        elif precedence.is_older(version, entry.version):
             later += 1
         else:
             holders[entry.text] += 1

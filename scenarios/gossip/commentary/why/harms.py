@@ -113,7 +113,7 @@ def _explain_worst_spread(evidence: GossipEvidence, period: HarmPeriod) -> Point
 
     for worst in sorted(spreads, key=waiting_time)[-1:]:
         key, number, origin = worst.version
-        later = [one for one in spreads if one.version.key == key and one.version.version > number]
+        later = [one for one in spreads if one.version.key == key and precedence.is_older(number, one.version.version)]
         label = f"version {number} of update {key}" if later else worst.version.label
         start = f"{sim.names[origin]} published {label} at {format_moment(worst.published)}."
         if len(worst.received) == others > 0:
