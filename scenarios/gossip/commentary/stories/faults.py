@@ -8,6 +8,7 @@ from engine.base.commands.values import MILLION
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Stage, Story, StoryStop, fitting_brief, stage
 from engine.runtime.stories.change import Change
+from scenarios.gossip.commentary.stories.rules import has_detour
 from scenarios.gossip.commentary.stories.spreading import Spreading, can_follow, can_spread, find_update
 from scenarios.gossip.commentary.stories.wording import brief_rule, is_mesh, who
 from scenarios.gossip.commentary.why.exchanges import PULL_RULE, SILENCE_RULE, current_mode
@@ -88,25 +89,6 @@ class Partition(Spreading):
         return "A push needs only one direction." if self.is_one_way and current_mode(sim) != "pull" else ""
 
 
-class Detour(Spreading):
-    """An update goes around the links that are dead or lose messages."""
-
-    @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
-        is_local_loss = change.effect is Effect.LOSS and len(change.agents) == 2 and is_mesh(sim)
-        if not can_follow(sim) or not (
-            change.effect is Effect.SILENCE or (is_local_loss and len(running_ids(sim)) > 2)
-        ):
-            return None
-        return cls.following(sim, None if sim.params.update_interval else find_update(sim, can_spread))
-
-    def open(self, sim: GossipRun) -> StoryStop:
-        return self.opening(sim, self.change.cause, "Exchanges with other peers go on.")
-
-    def lesson(self, sim: GossipRun) -> str:
-        return "An update has no fixed route, so other agents can carry it around a faulty link."
-
-
 class Loss(Spreading):
     """An update spreads although messages are lost."""
 
@@ -118,6 +100,8 @@ class Loss(Spreading):
     @classmethod
     def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
         if change.effect is not Effect.LOSS or not _has_faulty_links(sim) or not can_follow(sim):
+            return None
+        if has_detour(sim, change):
             return None
         update = find_update(sim, can_spread)
         is_nearly_done = update and sim.params.update_interval and 2 * len(update.receipts) >= cluster.live_count(sim)

@@ -75,14 +75,8 @@ class Lie(SubjectStory):
         is_replaced = self.update.is_superseded or self.rival is not None
         if not is_replaced and not honest & within_reach(sim, self.attackers) <= misled:
             return None
-        count = f"{len(misled & honest)} of {plural(len(honest), 'honest agent')}"
         when = "before a higher version came" if is_replaced else f"within {format_span(lies[-1].time - self.start)}"
-        return StoryStop(
-            f"{count} accepted a false text for {version.name} {when}. That violates one-text-per-version: gossip "
-            "does not tolerate a Byzantine agent.",
-            f"Violated: {count} accepted a false text for {version.name}.",
-            tone="bad",
-        )
+        return _violation(sim, misled, f"a false text for {version.name}", when, "one-text-per-version")
 
     def _lies(self, sim: GossipRun) -> list[Noted[notes.Heard]]:
         """Return the false texts of the attackers that honest agents have accepted."""
@@ -116,14 +110,8 @@ class Invention(SubjectStory):
         receipts, honest = self.update.receipts, _honest(sim)
         if not honest & within_reach(sim, receipts) <= receipts.keys():
             return None
-        count = f"{len(honest & receipts.keys())} of {plural(len(honest), 'honest agent')}"
         duration = format_span(max([one.received_at for one in receipts.values()]) - self.start)
-        return StoryStop(
-            f"{count} accepted the invented update within {duration}. That violates nothing-from-nowhere: gossip "
-            "does not tolerate a Byzantine agent.",
-            f"Violated: {count} accepted the invented update.",
-            tone="bad",
-        )
+        return _violation(sim, set(receipts), "the invented update", f"within {duration}", "nothing-from-nowhere")
 
 
 class LieEnded(Spreading):
@@ -161,6 +149,14 @@ class LieEnded(Spreading):
 
     def lesson(self, sim: GossipRun) -> str:
         return "It replaced the false text, but the earlier violation stands."
+
+
+def _violation(sim: GossipRun, misled: set[int], lie: str, when: str, invariant: str) -> StoryStop:
+    """Return the last stop of an attack whose `lie` the `misled` agents have accepted."""
+    honest = _honest(sim)
+    accepted = f"{len(misled & honest)} of {plural(len(honest), 'honest agent')} accepted {lie}"
+    text = f"{accepted} {when}. That violates {invariant}: gossip does not tolerate a Byzantine agent."
+    return StoryStop(text, f"Violated: {accepted}.", tone="bad")
 
 
 def _attackers(sim: GossipRun, change: Change, mode: str) -> list[int]:

@@ -17,6 +17,7 @@ from scenarios.gossip.commentary.stories.spreading import (
     previous_update,
 )
 from scenarios.gossip.commentary.stories.wording import everyone, who
+from scenarios.gossip.protocol import precedence
 from scenarios.gossip.queries import cluster, reach
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked
@@ -142,7 +143,7 @@ class Restart(Repair):
                 return StoryStop(f"{start}, because a freeze loses no state. {progress}.", f"{start}.")
             return StoryStop(f"{start}, because stored updates survive a crash. {progress}.", f"{start} in storage.")
         held, *others = cluster.entries_of(sim, self.behind, version.key)
-        is_older = held and not others and held.version < version.version
+        is_older = held and not others and precedence.is_older(held.version, version.version)
         kept = f"with v{held.version}{' in storage' * self.has_restarted}, and " if held and is_older else ""
         start = f"{who(sim, self.behind)} {verb}"
         then = "Random exchanges resume." if self.has_restarted else "Any messages that waited now arrive."

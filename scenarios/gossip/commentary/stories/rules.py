@@ -1,4 +1,4 @@
-"""The rules for the faults that change no exchange, and for the runs in which no story follows an update."""
+"""The rules for the faults that need no response, and for the runs in which no story follows an update."""
 
 from __future__ import annotations
 
@@ -8,8 +8,20 @@ from scenarios.gossip.commentary.why import exchanges
 from scenarios.gossip.commentary.why.attacks import UNSIGNED_RULE
 from scenarios.gossip.protocol import precedence
 from scenarios.gossip.protocol.stopping import stop_rule
-from scenarios.gossip.queries.reach import helpers, running_ids
+from scenarios.gossip.queries.reach import MAX_AGENTS, helpers, running_ids, within_reach
 from scenarios.gossip.queries.run import GossipRun
+
+
+def has_detour(sim: GossipRun, change: Change) -> bool:
+    """Return whether `change` affects only some links, and each update can reach all agents without them."""
+    agents = running_ids(sim)
+    if change.is_repair or not change.agents or not agents.issuperset(change.agents) or len(agents) > MAX_AGENTS:
+        return False
+
+    def is_faulty(sender: int, receiver: int) -> bool:
+        return change.separates(sender, receiver) or (sender, receiver) in sim.network.links
+
+    return all(within_reach(sim, [agent], is_faulty) == agents for agent in agents)
 
 
 def _spreading(sim: GossipRun, change: Change) -> StoryStop:
@@ -18,6 +30,9 @@ def _spreading(sim: GossipRun, change: Change) -> StoryStop:
     if sim.params.protocol == "rumour":
         brief = "A rumour can die out before it reaches every agent."
         return StoryStop(fitting_text(f"{brief} {exchanges.interest_rule(sim)}", brief), brief, tone="warn")
+    if has_detour(sim, change):
+        brief = "An update has no fixed route, so it can go around a faulty link."
+        return StoryStop(f"{brief} Its ends still exchange updates with other peers.", brief)
     return StoryStop(
         "Every exchange compares all updates, so an agent that has missed one can get it from any peer that has it.",
         "Every exchange compares all updates, so a missed one can come later.",

@@ -9,7 +9,7 @@ from engine.declarations.stories import Stage, Story, StoryStop, fitting_brief, 
 from scenarios.gossip.checks.faults import holders_of_false_text
 from scenarios.gossip.commentary.stories import wording
 from scenarios.gossip.commentary.stories.wording import who
-from scenarios.gossip.commentary.why.exchanges import SOURCE_RULE
+from scenarios.gossip.commentary.why.exchanges import SILENCE_RULE, SOURCE_RULE
 from scenarios.gossip.protocol import precedence
 from scenarios.gossip.protocol.notes import quote
 from scenarios.gossip.queries import cluster, counters, propagation, reach
@@ -209,7 +209,7 @@ class Spreading(SubjectStory):
         version, receipts = self.subject.version, self.subject.receipts
         held = {entry and entry.version for entry in cluster.entries_of(sim, others, version.key)}
         older = held.pop() if len(held) == 1 else None
-        state = f"kept v{older}" if older and older < version.version else "did not get it"
+        state = f"kept v{older}" if older and precedence.is_older(older, version.version) else "did not get it"
         rest = f"{who(sim, others)} {state}."
         if reach.helpers(sim, receipts):
             reached = f"{len(self.holders(sim))} of {cluster.live_count(sim)} agents"
@@ -218,11 +218,9 @@ class Spreading(SubjectStory):
             text = f"{name} reached {reached} and stopped, because {barrier}. {rest}"
             brief = f"{_barrier_name(sim)} stopped {version.name} at {reached}; {len(others)} {state}."
         else:
-            have, be = ("has", "it is") if len(receipts) == 1 else ("have", "they are")
-            stopped = f"{be} {wording.describe_state(sim, receipts)}"
-            brief = f"Only {who(sim, receipts)} {have} update {version.name}, and {stopped}."
-            rule = "A silent agent passes nothing on." if any(map(sim.lifecycle.is_up, receipts)) else SOURCE_RULE
-            text = f"{brief} {rule} {rest}"
+            brief = f"Only {who(sim, receipts)} {'has' if len(receipts) == 1 else 'have'} update {version.name}."
+            rule = SILENCE_RULE if any(map(sim.lifecycle.is_up, receipts)) else SOURCE_RULE
+            text, brief = f"{brief} {rule} {rest}", f"{brief} {who(sim, others)} cannot get it."
         brief = fitting_brief(brief, f"{who(sim, others)} cannot get update {version.name}.")
         return StoryStop(text, brief, tone="warn", is_ending=True, names_harm=True)
 

@@ -6,7 +6,6 @@ from collections.abc import Collection
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
-from scenarios.gossip.commentary.why.exchanges import current_mode
 from scenarios.gossip.queries import cluster
 from scenarios.gossip.queries.reach import helpers, running_ids
 from scenarios.gossip.queries.run import GossipRun
@@ -67,15 +66,4 @@ def describe_barrier(sim: GossipRun, holders: Collection[int], others: Collectio
         return "the partition drops every message between the sides"
     if not any(network.is_open(*link) for link in links):
         return "no message gets through to the others"
-    if current_mode(sim) == "pull" and not any(
-        network.is_open(*link) and network.is_open(*link[::-1]) for link in links
-    ):
-        return "the pull requests of the others do not arrive"
-    return "the others cannot answer a checksum of version 2"
-
-
-def describe_state(sim: GossipRun, agents: Collection[int]) -> str:
-    """Return why the `agents` pass on no updates, as in `down` or `frozen or silent`."""
-    life = sim.lifecycle
-    states = {"silent" if life.is_up(agent) else "frozen" if life.is_alive(agent) else "down" for agent in agents}
-    return "no longer in the run" if life.left.issuperset(agents) else " or ".join(sorted(states))
+    return "an exchange needs a request and a reply"

@@ -8,7 +8,7 @@ import pytest
 from engine.base.duration import SECOND, format_span
 from engine.runtime.stories.harm import has_stopped_work
 from engine.views.framing import Framer
-from scenarios.gossip.commentary.stories.faults import Absence, Delay, Detour, Loss, Partition
+from scenarios.gossip.commentary.stories.faults import Absence, Delay, Loss, Partition
 from scenarios.gossip.commentary.stories.lies import Invention, Lie, LieEnded
 from scenarios.gossip.commentary.stories.repairs import Heal, Repair, Restart
 from scenarios.gossip.protocol import notes
@@ -216,10 +216,10 @@ def stops_of(script, until, seed=101, **params):
         ("crash a-02", {"topology": "star"}, Absence, "All 15 live .* still connect them", "good"),
         ("crash a-01", {"topology": "star"}, Absence, "1 of 15 .* leads through a stopped or silent agent", "warn"),
         ("partition a-02 > *", {}, Partition, "All 16 .* A push needs only one direction", "warn"),
-        ("partition a-02 > *", {"mode": "pull"}, Partition, "15 of 16 .* pull requests", "warn"),
+        ("partition a-02 > *", {"mode": "pull"}, Partition, "15 of 16 .* a request and a reply", "warn"),
         ("partition * > a-02", {}, Partition, "15 of 16 .* no message gets through", "warn"),
         ("loss 100% a-02 - *", {}, Partition, "15 of 16 .* no message gets through", "warn"),
-        ("loss 100% a-01 - a-02", {}, Detour, "All 16 .* around a faulty link", "good"),
+        ("loss 30% a-01 - a-02", {"topology": "star"}, Loss, "All 16 agents had", "good"),
         ("latency 1s", {}, Delay, r"All 16 .* up to \d hops", "good"),
         ("byzantine a-02 fabricator", {}, Invention, "15 of 15 honest agents accepted", "bad"),
     ],
@@ -234,9 +234,16 @@ def test_each_fault_ends_with_what_the_update_has_reached(fault, params, kind, e
     assert is_everywhere or has_stopped_work(sim)
 
 
+@pytest.mark.parametrize("fault", ["loss 100% a-01 - a-02", "loss 30% a-01 - a-02", "partition a-01 | a-02"])
+def test_an_update_goes_around_one_faulty_link(fault):
+    sim, stops = stops_of(f"at 9s {fault}", 17.5)
+    assert len(stops) == 2 and "go around a faulty link" in stops[-1].text and stops[-1].tone == "good"
+    assert len(holders(sim, "f1", 3)) == 16
+
+
 def test_a_crash_follows_the_update_that_only_the_crashed_agent_has():
     sim, stops = stops_of("at 10s rumour a-03 closed; at 10s crash a-03", 40)
-    assert stops[-1].text.startswith("Only a-03 has update f2 v1, and it is down.") and stops[-1].tone == "warn"
+    assert stops[-1].text.startswith("Only a-03 has update f2 v1. Only a running agent") and stops[-1].tone == "warn"
     assert "15 agents cannot get update f2 v1, because no running agent has it" in Framer(sim).headline().texts[0]
 
 
