@@ -38,14 +38,14 @@ class Absence(Spreading):
         if all(map(sim.lifecycle.is_frozen, agents)):
             return self.opening(sim, self.change.cause, "An agent that picks a frozen peer does not wait for it.")
         if not all(map(sim.lifecycle.is_down, agents)) or not sim.lifecycle.left.isdisjoint(agents):
-            return self.opening(sim, self.change.cause, "The others go on with their exchanges.")
+            return self.opening(sim, self.change.cause, "The others continue their exchanges.")
         self.cause = "the crash"
         crashed = [agent for agent in sim.present() if not sim.lifecycle.is_alive(agent)]
         down = f"{who(sim, crashed)} {'is' if len(crashed) == 1 else 'are'} down"
         effect = "An agent that picks a crashed peer loses only that exchange."
         return self.opening(sim, down, effect, f"{down}. The others try {brief_rule(sim)}.")
 
-    def lesson(self, sim: GossipRun) -> str:
+    def takeaway(self, sim: GossipRun) -> str:
         if not is_mesh(sim):
             return "The links between the other agents still connect them."
         is_missing = len(self.holders(sim)) < cluster.live_count(sim)
@@ -85,7 +85,7 @@ class Partition(Spreading):
             sim, f"A partition splits the agents into {sides}", "A peer on another side gets nothing.", brief
         )
 
-    def lesson(self, sim: GossipRun) -> str:
+    def takeaway(self, sim: GossipRun) -> str:
         return "A push needs only one direction." if self.is_one_way and current_mode(sim) != "pull" else ""
 
 
@@ -113,7 +113,7 @@ class Loss(Spreading):
         share = "Some" if self.change.agents else f"{100 * (sim.network.default_link.loss or 0) / MILLION:g}% of"
         return self.opening(sim, self.change.cause, effect, f"{share} messages are lost. Agents try {brief_rule(sim)}.")
 
-    def lesson(self, sim: GossipRun) -> str:
+    def takeaway(self, sim: GossipRun) -> str:
         has_lost = sim.network.dropped > self.dropped_before
         return "Later exchanges made up for the lost messages." if has_lost else "No message was lost in that time."
 
@@ -147,7 +147,7 @@ class Delay(Spreading):
     def open(self, sim: GossipRun) -> StoryStop:
         return self.opening(sim, self.change.cause, "No agent waits for a reply before its next exchange.")
 
-    def lesson(self, sim: GossipRun) -> str:
+    def takeaway(self, sim: GossipRun) -> str:
         hops = max([len(propagation.path_to(sim, agent)) - 1 for agent in self.holders(sim)])
         return f"It took up to {plural(hops, 'hop')}: a push costs one message delay, and a pull two."
 

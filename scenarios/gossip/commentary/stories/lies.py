@@ -115,7 +115,7 @@ class Invention(SubjectStory):
 
 
 class LieEnded(Spreading):
-    """A false text remains until a higher version replaces it, and an invented update remains for ever."""
+    """A false text remains until a higher version replaces it, and an invented update remains forever."""
 
     cause = "the repair"
 
@@ -147,7 +147,7 @@ class LieEnded(Spreading):
         brief = f"{self.change.cause}, but {state}"
         return StoryStop(brief + rest, fitting_brief(f"{brief}.", self.change.brief), tone="warn")
 
-    def lesson(self, sim: GossipRun) -> str:
+    def takeaway(self, sim: GossipRun) -> str:
         return "It replaced the false text, but the earlier violation stands."
 
 

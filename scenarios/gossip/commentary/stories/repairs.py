@@ -38,7 +38,7 @@ class Repair(Spreading):
             return None
         story = cls(sim, update)
         if isinstance(change.previous, Loss):
-            story.conclusion = change.previous.lesson(sim)
+            story.conclusion = change.previous.takeaway(sim)
         return story
 
     def open(self, sim: GossipRun) -> StoryStop:
@@ -48,7 +48,7 @@ class Repair(Spreading):
         text, is_whole = f"{self.change.cause}. {agreement}", not reach.confined_publishers(sim)
         return StoryStop(text, fitting_brief(text, agreement), tone="good" if is_whole else "plain")
 
-    def lesson(self, sim: GossipRun) -> str:
+    def takeaway(self, sim: GossipRun) -> str:
         return self.conclusion
 
     def open_with_progress(self, sim: GossipRun, repair: str, rule: str = "") -> StoryStop:
@@ -133,7 +133,7 @@ class Restart(Repair):
     def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
         resumed = [agent for agent in change.agents if change.has_resumed(sim, agent)]
         update = _missed_update(sim) if resumed and change.is_repair and can_follow(sim) else None
-        return update and cls(sim, update, resumed, has_restarted=change.has_restarted(sim, resumed[0]))
+        return cls(sim, update, resumed, has_restarted=change.has_restarted(sim, resumed[0])) if update else None
 
     def open(self, sim: GossipRun) -> StoryStop:
         version, verb = self.subject.version, "restarted" if self.has_restarted else "thawed"

@@ -94,7 +94,7 @@ class Spreading(SubjectStory):
         """Return a name such as `a-16's update f1 v2` if another version has the same number, or else ""."""
         return f"{sim.names[self.subject.version.origin]}'s update {self.name}" if self.overwritten else ""
 
-    def lesson(self, sim: GossipRun) -> str:
+    def takeaway(self, sim: GossipRun) -> str:
         """Return the sentence that follows the result, if the update has reached all agents."""
         return ""
 
@@ -173,13 +173,13 @@ class Spreading(SubjectStory):
             return StoryStop(text, brief, tone="bad", is_ending=True)
         if self.overwritten and not update.is_superseded:
             return self._overwrite(sim)
-        lesson, warning, skip = self.lesson(sim), self._warning(sim), ""
+        takeaway, warning, skip = self.takeaway(sim), self._warning(sim), ""
         if skipped := [agent for agent in holders if update.receipts[agent].later_version]:
             skip = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
         is_timed = self.usual_time and self.awaits_update and not self.change.is_repair
         timed = f"{result} (earlier mean: {format_span(self.usual_time)})." if is_timed else f"{result}."
-        main = skip if skip and self.change.is_repair else lesson
-        forms = [(timed, skip, lesson), (timed, main), (f"{result}.", main), (f"{result}.",)]
+        main = skip if skip and self.change.is_repair else takeaway
+        forms = [(timed, skip, takeaway), (timed, main), (f"{result}.", main), (f"{result}.",)]
         return StoryStop(
             fitting_text(*[" ".join(filter(None, (*form, warning))) for form in forms]),
             fitting_brief(f"All {len(holders)} had {outcome}.", f"All {len(holders)} had {self.name}."),
