@@ -71,6 +71,8 @@ class Timeout(RequestStory):
         votes = group.describe_votes(replica, slot) if slot and slot.view == self.view else ""
         expired += f" with {votes}" if votes else f" after {format_span(self.timeout)}"
         rule = "It cannot tell lost or late messages from a faulty primary, so it stops voting"
+        if replica.id == self.primary:
+            rule = "The primary times its requests as the backups do, so it stops voting"
         return StoryStop(fitting_text(f"{expired}. {rule} and asks for view {wanted}.", brief), brief, self.cue)
 
     @stage("Wait for the vote", "No new view started")
@@ -78,7 +80,8 @@ class Timeout(RequestStory):
         self.first_view = self.new_view
         if self.new_view:
             return self.find_new_view(sim)
-        self.keep_a_request(sim)
+        if sim.now - self.start > sim.params.timeout_us // 2:  # until then the diagram shows the request's votes
+            self.keep_a_request(sim)
         outvoted = [replica.id for replica in waiting.outvoted_replicas(sim)]
         if not outvoted or sim.now - self.start < WATCHED_TIMEOUTS * sim.params.timeout_us:
             return None
