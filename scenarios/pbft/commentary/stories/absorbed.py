@@ -11,7 +11,7 @@ from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.why import attacks
 from scenarios.pbft.commentary.why.requests import DELAY_RULE
 from scenarios.pbft.protocol.client import Client, request_timeout
-from scenarios.pbft.protocol.replica import status_interval
+from scenarios.pbft.protocol.replica import Replica, status_interval
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
@@ -26,8 +26,7 @@ class IdleAttack(Story):
     def at_change(cls, sim: PbftRun, change: Change) -> IdleAttack | None:
         if change.effect is not Effect.LIES or len(change.agents) != 1 or cluster.byzantine_warning(sim):
             return None
-        agent = sim.agents[change.agents[0]]
-        primary = sim.agents[cluster.primary_of(sim, cluster.current_view(sim))]
+        agent, primary = sim.agents[change.agents[0]], _primary(sim)
         idle_modes = {"forger"} if agent is primary else {"unfair", "colluder"} - {primary.mode}
         return cls(sim) if agent.mode in idle_modes else None
 
@@ -40,9 +39,12 @@ class IdleAttack(Story):
 
 def response_time(sim: PbftRun) -> int:
     """Return the time (µs) within which a replica times out, if the faults make one do so."""
-    primary = sim.agents[cluster.primary_of(sim, cluster.current_view(sim))]
-    is_likely = sim.network.default_link.loss > 0 or primary.mode in attacks.BLOCKING_MODES
+    is_likely = sim.network.default_link.loss > 0 or _primary(sim).mode in attacks.BLOCKING_MODES
     return (LONG_RESPONSE_TIMEOUTS if is_likely else RESPONSE_TIMEOUTS) * sim.params.timeout_us
+
+
+def _primary(sim: PbftRun) -> Replica:
+    return cluster.replicas(sim)[cluster.primary_of(sim, cluster.current_view(sim))]
 
 
 def _quorum(sim: PbftRun) -> str:
@@ -50,7 +52,7 @@ def _quorum(sim: PbftRun) -> str:
 
 
 def _silence(sim: PbftRun, change: Change) -> StoryStop:
-    timeout, primary = format_span(request_timeout(sim.params)), cluster.primary_of(sim, cluster.current_view(sim))
+    timeout, primary = format_span(request_timeout(sim.params)), _primary(sim).id
     working, is_open = waiting.working_replicas(sim), sim.network.is_open
     clients = [one for one in cluster.clients(sim) if any(change.separates(one.id, other) for other in working)]
     if stranded := waiting.stranded_clients(sim) if clients else []:
@@ -66,10 +68,8 @@ def _silence(sim: PbftRun, change: Change) -> StoryStop:
         return StoryStop(f"A client needs only {sim.params.quorums.reply} matching replies, from any replicas.")
     if deaf := [one for one in working if not is_open(primary, one)]:
         names = group.list_replicas(sim, deaf)
-        brief = fitting_brief(f"{names} got no pre-prepare. {_quorum(sim)}", _quorum(sim))
-        return StoryStop(
-            f"No pre-prepare reaches {names}, which must copy each batch from the others. {_quorum(sim)}", brief
-        )
+        copies = f"No pre-prepare reaches {names}, which must copy each batch from the others."
+        return StoryStop(f"{copies} {_quorum(sim)}", _quorum(sim))
     return StoryStop(f"{_quorum(sim)} The other links carry enough of them.", _quorum(sim))
 
 
@@ -116,23 +116,20 @@ def _lies(sim: PbftRun, change: Change) -> StoryStop | None:
     if mode in attacks.DEFENCES:
         return StoryStop(attacks.DEFENCES[mode], f"The replicas ignore the extra messages of {agent.name}.")
     if not is_primary:
-        harmless = f"The backup {agent.name} cannot hold up a request."
-        return StoryStop(attacks.backup_defence(sim, mode), harmless)
+        return StoryStop(attacks.backup_defence(sim, mode), f"The backup {agent.name} cannot hold up a request.")
     stays = f"No backup has timed out, so {agent.name} stays the primary."
     if mode == "slow":
         delay, timeout = format_span(slow_delay(sim.params)), format_span(request_timeout(sim.params))
-        return StoryStop(
-            f"{agent.name} holds each request for {delay}, less than the {timeout} timeout. {stays}", stays, tone="warn"
-        )
+        holds = f"{agent.name} holds each request for {delay}, less than the {timeout} timeout."
+        return StoryStop(f"{holds} {stays}", stays, tone="warn")
     return StoryStop(f"{stays} {attacks.PRIMARY_DEFENCES.get(mode, '')}".strip(), stays, tone="warn")
 
 
 def _repair(sim: PbftRun, change: Change) -> StoryStop:
     view, working = cluster.current_view(sim), waiting.working_replicas(sim)
     voters = [one for one in cluster.replicas(sim) if one.id in working and one.view == view and not one.view_pending]
-    brief = (
-        f"{len(voters)} of {sim.params.replicas} replicas vote in view {view}, and a quorum needs {sim.params.quorum}."
-    )
+    count = f"{len(voters)} of {sim.params.replicas} replicas"
+    brief = f"{count} vote in view {view}, and a quorum needs {sim.params.quorum}."
     if outvoted := waiting.outvoted_replicas(sim):
         return StoryStop(f"{brief} {outvoted[0].name} has left that view, and votes again only in the next.", brief)
     if restarted := [one.name for one in cluster.clients(sim) if change.has_restarted(sim, one.id)]:

@@ -58,9 +58,6 @@ class Lie(RequestStory):
             f"The primary {self.primary_name} will propose two requests with one sequence number.",
         )
 
-    def restate(self, sim: PbftRun) -> StoryStop | None:
-        return self.describe_new_view(sim) if self.stops == NEW_VIEW_STOP and not self.is_over else None
-
     def follow(self, sim: PbftRun) -> None:
         lies = [note for note in self.take(observed.Equivocates) if note.agent == self.primary]
         if lies and self.lie is None:

@@ -82,9 +82,6 @@ class LostPrimary(RequestStory):
             fitting_brief(f"{cause}. Only a timeout can tell the others.", f"{cause}."),
         )
 
-    def restate(self, sim: PbftRun) -> StoryStop | None:
-        return self.describe_new_view(sim) if self.stops == NEW_VIEW_STOP and not self.is_over else None
-
     @stage("Wait for a request", "No request was held up")
     def lose_request(self, sim: PbftRun) -> StoryStop | None:
         if self.open_request(sim) is None:

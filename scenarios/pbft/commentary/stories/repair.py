@@ -74,9 +74,6 @@ class Recovery(RequestStory):
         super().follow(sim)
         self.needs_view = self.needs_view or waiting.is_changing_view(sim)
 
-    def restate(self, sim: PbftRun) -> StoryStop | None:
-        return self.describe_new_view(sim) if self.new_view and self.stops == RESUME_STOP and not self.is_over else None
-
     @stage("Wait for the votes", "The replicas made no progress")
     def resume(self, sim: PbftRun) -> StoryStop | None:
         if self.new_view or not (self.execution or self.answer):

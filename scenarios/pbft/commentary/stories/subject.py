@@ -59,6 +59,8 @@ class RequestStory(Story):
         """The start of the latest view, up to the execution of the request."""
         self.voters: list[int] = []
         """The replicas whose view-changes started that view."""
+        self.view_stop = 0
+        """The number of the stop about that view, once it is told."""
         self.choose_request(sim, request)
 
     def figure(self, stop: int) -> Figure:
@@ -111,7 +113,13 @@ class RequestStory(Story):
         if note is None:
             return None
         is_moving = group.is_in_flight(sim, lambda message: isinstance(message, m.NewView))
-        return self.describe_new_view(sim) if group.has_settled(sim, note.time, is_moving) else None
+        if not group.has_settled(sim, note.time, is_moving):
+            return None
+        self.view_stop = self.stops + 1
+        return self.describe_new_view(sim)
+
+    def restate(self, sim: PbftRun) -> StoryStop | None:
+        return self.describe_new_view(sim) if self.stops == self.view_stop and not self.is_over else None
 
     def describe_new_view(self, sim: PbftRun) -> StoryStop:
         """Say how the latest view started."""
