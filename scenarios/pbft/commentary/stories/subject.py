@@ -103,8 +103,10 @@ class RequestStory(Story):
         self.arrival = one_of(Client, sim, request.client).arrivals[0] if request and is_pending else None
 
     def keep_a_request(self, sim: PbftRun) -> None:
-        """Go on to the oldest request that waits, if the followed one no longer does."""
-        if self.open_request(sim) is None and (oldest := group.oldest_request(group.served_clients(sim))):
+        """Go on to the oldest request that waits, if the followed one no longer does, or can get no result."""
+        request = self.open_request(sim)
+        is_awaited = request is not None and not waiting.client_isolation(sim, request.client)
+        if not is_awaited and (oldest := group.oldest_request(group.served_clients(sim))):
             self.choose_request(sim, oldest)
 
     def find_new_view(self, sim: PbftRun) -> StoryStop | None:

@@ -116,6 +116,11 @@ def test_a_fault_without_a_view_change_has_its_rule(fault, rule):
     assert answers_since(sim, 4) and not noted(sim, notes.WantsView)
 
 
+def test_a_view_change_ends_with_a_client_that_can_get_its_result():
+    *_, (_, told) = stops("at 2.994506s byzantine r0 unfair; at 4.745087s partition c-1 | *", 8, 5684)
+    assert told.is_last and told.stop.text.startswith("c-2 has the result") and told.stop.tone == "warn"
+
+
 def test_a_backup_without_a_link_to_the_primary_gets_no_pre_prepare():
     *_, (sim, told) = stops("at 3s loss 100% r0 - r1", 6.1)
     delivered = [event for event in sim.trace.ring if event and event[KIND] == Kind.DELIVER and event[TARGET] == 1]
