@@ -67,7 +67,8 @@ class Cheat(TaskStory):
 
     @stage("Wait for its first award", "No task went to {name}")
     def award(self, sim: AuctionRun) -> StoryStop | None:
-        followed = next(filter(None, [unfinished_award(sim, cheat) for cheat in self.cheats]), None)
+        held = (unfinished_award(sim, cheat, leader) for cheat in self.cheats for leader in waiting.leaders(sim))
+        followed = next(filter(None, held), None)
         record = followed and followed.record(sim)
         if not (followed and record) or record.overdue or not cluster.running_task(sim, record.winner, record.task.id):
             return None

@@ -53,7 +53,7 @@ class LostTask(TaskStory):
 
     @classmethod
     def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
-        followed = next(filter(None, (unfinished_award(sim, one) for one, _ in _separated(sim, change))), None)
+        followed = next(filter(None, (unfinished_award(sim, *pair) for pair in _separated(sim, change))), None)
         return followed and cls(sim, followed)
 
     @classmethod
@@ -225,12 +225,12 @@ class MissingReply(TaskStory):
 
     @stage("Wait for the next award", "No task was announced and awarded")
     def next_award(self, sim: AuctionRun) -> StoryStop | None:
-        for award in self.notes(notes.Awarded):
+        for award in [one for one in self.notes(notes.Awarded) if one.agent == self.manager]:
             task, manager = award.data.task, sim.names[award.agent]
             if award.data.to == self.contractor:
                 return None  # it bid before the fault, so `LostTask` takes over
             calls = [one for one in self.notes(notes.Announced) if one.data.task == task and one.index < award.index]
-            if calls and award.agent == self.manager:
+            if calls:
                 self.adopt(FollowedTask(sim, award))
                 wait = format_span(award.time - calls[-1].time)
                 return StoryStop(

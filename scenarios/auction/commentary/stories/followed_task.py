@@ -17,7 +17,7 @@ from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.records import TaskRecord
-from scenarios.auction.queries import cluster, waiting
+from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
 
 _LEASE_ENDINGS = (notes.Awarded, notes.GivenBack, notes.Paid)
@@ -143,11 +143,10 @@ class TaskStory(Story):
             self.followed.update(sim)
 
 
-def unfinished_award(sim: AuctionRun, contractor: int) -> FollowedTask | None:
-    """Return a task on which `contractor` has a lease and no result yet, or None."""
+def unfinished_award(sim: AuctionRun, contractor: int, manager: Manager) -> FollowedTask | None:
+    """Return a task on which `contractor` has a lease from `manager` and no result yet, or None."""
     delivered = one_of(Contractor, sim, contractor).delivered
-    for manager in waiting.leaders(sim):
-        for name, lease in manager.contract_net.leases.held.items():
-            if lease.holder == contractor and name not in delivered:
-                return FollowedTask.from_award(sim, name, contractor)
+    for name, lease in manager.contract_net.leases.held.items():
+        if lease.holder == contractor and name not in delivered:
+            return FollowedTask.from_award(sim, name, contractor)
     return None

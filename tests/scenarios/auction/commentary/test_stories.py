@@ -240,6 +240,16 @@ def test_the_crash_of_one_manager_does_not_stop_another_market():
     assert "Nobody awards its tasks" in status(driver.sim).texts[0]
 
 
+@pytest.mark.parametrize("manager", ["m-1", "m-2"])
+def test_a_dead_link_concerns_only_the_tasks_of_its_own_manager(manager):
+    driver = start_demo("auction", 5, managers=2)
+    driver.go_to_time(4 * SECOND)
+    contractor = next(one for one in cluster.workers(driver.sim) if one.jobs)
+    driver = start_demo("auction", 5, f"at 4s loss 100% {manager} - {contractor.name}", managers=2)
+    first, *_, last = play_through(driver, 15)
+    assert first.told.stop.text.startswith(f"{contractor.name} has no link to {manager} while") and last.told.is_last
+
+
 @pytest.mark.parametrize(
     ("fault", "is_obstacle"),
     [
