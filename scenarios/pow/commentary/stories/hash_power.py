@@ -7,6 +7,7 @@ from itertools import takewhile
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
+from engine.base.viewdata.main_view.followed_fork import FollowedBranch, FollowedFork
 from engine.declarations.stories import (
     Story,
     StoryStop,
@@ -18,7 +19,7 @@ from engine.declarations.stories import (
 )
 from engine.runtime.stories.change import Change
 from scenarios.pow.commentary.stories.base import MiningStory
-from scenarios.pow.commentary.stories.branches import best_tip
+from scenarios.pow.commentary.stories.branches import best_tip, branches_to
 from scenarios.pow.protocol import notes
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
@@ -131,6 +132,17 @@ class CatchUp(MiningStory):
         brief = f"{self.name} caught up to block #{tip.height} in {format_span(sim.now - self.start)}"
         text = f"{brief}, and checked each block itself. {describe_rate(sim)}"
         return violation_stop(sim) or StoryStop(text, f"{brief}.", tone="good")
+
+    def followed_fork(self, sim: PowRun) -> FollowedFork | None:
+        """Return the blocks that the miner lacks, beside its own tip, which the whole tree would leave out of view."""
+        tips = cluster.canonical_chain(sim).tip, cluster.miner(sim, self.agent).visible_tip()
+        branches = None if self.is_over else branches_to(sim, *tips)
+        if branches is None:
+            return None
+        chain, own = branches
+        others = tuple([node.id for node in chain.followers(sim)])
+        pair = FollowedBranch(chain.keys, others), FollowedBranch(own.keys, (self.agent,))
+        return FollowedFork(chain.base.id.hex(), pair) if others else None
 
 
 class HashPower(MiningStory):

@@ -74,7 +74,7 @@ def test_a_third_branch_on_two_sides_is_a_fork_within_one_side():
     run = run_of(15858, ["at 0s partition miner-[1-4] | *"])
     moment = moment_when(run, lambda sim: len(competing_trees(sim)) == 3)
     later = notes_of(moment, notes.Mined)[-1]
-    (reason,) = [one.reason for one in explained_headlines(moment.sim)]
+    (reason,) = [one.reason for one in explained_headlines(moment.sim) if one.headline.texts[-1] == "Fork"]
     sides, tie, origin, *_ = [point.text for point in islice(reason(RunEvidence(moment.sim)), 3)]
     assert sides.startswith("No block crosses the partition") and "heal" not in sides + tie
     assert f"The side of miner-{1 if later.agent < 4 else 5} has more than one branch" in tie

@@ -41,6 +41,16 @@ def test_only_the_private_blocks_are_dashed(size):
     assert f"{len(hidden)} blocks" in "\n".join(lines)
 
 
+@pytest.mark.parametrize("size", SIZES)
+def test_a_miner_that_catches_up_is_drawn_with_its_tip_and_the_blocks_that_it_lacks(size):
+    driver = start_demo("pow", 2, "at 20s crash miner-3; at 120s restart miner-3", mining="sampled")
+    driver.go_to_time(round(120.1 * SECOND))
+    own, other = (driver.sim.agents[agent].tree.tip for agent in (2, 0))
+    lines, items = draw(driver.sim, size)
+    assert tile_of(own.id, lines, items) and tile_of(other.id, lines, items)
+    assert f"{other.height - own.height} blocks" in "\n".join(lines)
+
+
 def test_every_block_can_be_selected():
     sim = during_attack()
     for block in main_view(sim).parts[0].blocks:
