@@ -6,6 +6,7 @@ from typing import ClassVar
 
 from engine.base.duration import format_span
 from engine.base.plural import plural
+from engine.declarations.notes import Note
 from engine.declarations.stories import Effect, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.events import MESSAGE
 from engine.runtime.observers.fault_kinds import HONEST
@@ -41,7 +42,7 @@ STALE_REQUEST_TIMEOUTS = 3  # election timeouts for which a story waits for a cl
 class Election(RaftStory):
     """A timer runs out, a majority votes, and the new leader commits."""
 
-    cues = (notes.Stands,)
+    cues: ClassVar[tuple[type[Note], ...]] = (notes.Stands,)
     hears = (notes.Stands, notes.NewTerm, notes.StepsDown, notes.Elected, notes.Committed)
     usual_plan: ClassVar[tuple[str, ...]] = ("timeout", "vote", "commit", "outcome")
 
