@@ -8,7 +8,7 @@ from engine.base.viewdata.chart_guides import LINE_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.scaling.commentary.stories.load import Burst, Overload
+from scenarios.scaling.commentary.stories.load import MIN_BACKLOG, Burst, Overload
 from scenarios.scaling.commentary.stories.workers import LateWorker, SilentWorker
 from scenarios.scaling.protocol.manager.silence import SilenceRule
 from scenarios.scaling.protocol.params import ScalingParams
@@ -23,7 +23,6 @@ MAX_AWAITED_SPIKES = 3
 MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
 BURST_FACTOR = 3
 BURST_S = 10
-QUEUED_SHARE = 0.25  # of a burst's extra tasks; spare and new workers take many of them at once
 
 GUIDE = Guide(
     summary=(
@@ -72,12 +71,11 @@ def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
     timeout, calm = MAX_LEASES * _lease_s(params), _lead_in(params, _is_calm)
     has_rate = params.loop == "open" and params.arrival_rate  # in a closed loop, the users wait instead of adding load
     if has_rate and params.policy != "fixed":
-        extra_tasks = (BURST_FACTOR - 1) * BURST_S * params.arrival_rate
         yield StoryStep(
             title="Send a burst of tasks",
             command=f"spike x{BURST_FACTOR} for {BURST_S}s",
             effect="The queue grows, because new workers need time to start.",
-            causes=f"queue > {{start.queue + {math.ceil(QUEUED_SHARE * extra_tasks)}}}",
+            causes=f"queue > {{start.queue + {MIN_BACKLOG}}}",
             story=Burst,
             lead_in=_lead_in(params, _suits_burst),
         )
