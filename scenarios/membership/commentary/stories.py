@@ -108,10 +108,10 @@ class Detection(Story):
         member, accuser = cue.data.member, cue.agent
         is_affected = not change.agents or not {member, accuser}.isdisjoint(change.agents)
         is_slowed = is_affected and change.effect in (Effect.LOSS, Effect.DELAY, Effect.PACE, Effect.LIES)
-        is_told = (
-            _has_every_step(sim) and sim.lifecycle.is_up(member) and (is_slowed or change.separates(member, accuser))
-        )
-        return cls(sim, member, [one for one in _running(sim) if one != member]) if is_told else None
+        is_provoked = is_slowed or change.separates(member, accuser)
+        if not (is_provoked and _has_every_step(sim) and sim.lifecycle.is_up(member)):
+            return None
+        return cls(sim, member, _unreached(sim, member) or [one for one in _running(sim) if one != member])
 
     def stage_timeout(self, sim: MembershipRun) -> int:
         period: int = sim.params.period_us
@@ -165,7 +165,7 @@ class Detection(Story):
         death, suspicion = self.first(notes.DeclaredDead), self.first(notes.Suspected)
         delay, is_running = format_span(sim.now + 1 - self.start), sim.lifecycle.is_up(self.member)
         is_cleared = suspicion and _opinions(sim, self.member, [suspicion.agent])[0] < SUSPECT
-        if suspicion and is_cleared and not _unreached(sim, self.member):
+        if suspicion and is_cleared and suspicion.agent not in _unreached(sim, self.member):
             fact = f"{self.name} refuted {'its death' if death else 'the suspicion'} with a higher incarnation number"
             text = f"{fact}, which overrides it. {sim.names[suspicion.agent]} has it as alive again, after {delay}."
             return StoryStop(text, f"{fact}.", tone="warn" if death else "plain")
