@@ -57,17 +57,16 @@ class FutileAttack(_Attack):
         if mined:
             brief = f"{self.name} found block #{mined[0].data.height}, and withholds it."
             return StoryStop(f"{brief} A block counts only if other miners receive it and build on it.", brief)
-        for kind, noun, rule in (
-            (notes.RefusedBlock, "block", BLOCK_CHECK),
-            (notes.RefusedTransfer, "transaction", TRANSACTION_CHECK),
-        ):
-            for note in self.take(kind):
-                if self._is_from_attacker(sim, note):
-                    brief = f"{sim.names[note.agent]} rejects a {noun} of {self.name}"
-                    reason = f"{brief}: {note.data.why}."
-                    texts = f"{reason} {rule}", f"{reason} A node checks each {noun} before it relays it.", reason
-                    return StoryStop(fitting_text(*texts), f"{brief}.")
-        return None
+        refusals: list[Noted[Any]] = [*self.take(notes.RefusedBlock), *self.take(notes.RefusedTransfer)]
+        note = next((one for one in refusals if self._is_from_attacker(sim, one)), None)
+        if note is None:
+            return None
+        is_block = isinstance(note.data, notes.RefusedBlock)
+        noun, rule = ("block", BLOCK_CHECK) if is_block else ("transaction", TRANSACTION_CHECK)
+        brief = f"{sim.names[note.agent]} rejects a {noun} of {self.name}"
+        reason = f"{brief}: {note.data.why}."
+        texts = f"{reason} {rule}", f"{reason} A node checks each {noun} before it relays it.", reason
+        return StoryStop(fitting_text(*texts), f"{brief}.")
 
     @stage("Check the chain", "No other miner found a block")
     def concludes(self, sim: PowRun) -> StoryStop | None:

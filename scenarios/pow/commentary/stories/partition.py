@@ -104,8 +104,8 @@ class Partition(_TwoSides):
     def confirms(self, sim: PowRun) -> StoryStop | None:
         stop = self._describe_payments(self.branches, self.needed)
         self.has_confirmed = stop is not None
-        patience = PAYMENT_INTERVALS * min(map(len, self.sides)) * sim.params.interval * SECOND
-        if stop or all(self.payments) or sim.now - self.start < patience:
+        timeout = PAYMENT_INTERVALS * min(map(len, self.sides)) * sim.params.interval * SECOND
+        if stop or all(self.payments) or sim.now - self.start < timeout:
             return stop
         brief = "Each side has its own ledger, but only one can survive a heal."
         rule = f"A branch grows with the hash power of its side, and the {sim.params.fork_choice.words.most} wins."
