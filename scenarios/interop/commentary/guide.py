@@ -4,12 +4,15 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
 from scenarios.interop.commentary.stories import LostResult
 from scenarios.interop.protocol.messages.mcp import WITH_SESSION
 from scenarios.interop.protocol.profiles import profile_of
+from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.queries.run import InteropRun
+
+LEAD_IN_TIMEOUT_S = 5
 
 GUIDE = Guide(
     summary=(
@@ -53,12 +56,13 @@ def faults_to_try(sim: InteropRun) -> Iterator[FaultToTry]:
     with_session = [
         name for name in agents if profile_of(name, params.discovery, params.mcp).mcp_version == WITH_SESSION
     ]
-    yield FaultToTry(
+    yield StoryStep(
         title="Crash the tool server",
         command="crash tools",
         effect="Tool calls time out, and the agents retry them.",
         causes="call-retried 8 times",
         then=_restart(with_session[0]) if with_session else None,
+        lead_in=LeadIn(_are_connected, LEAD_IN_TIMEOUT_S, "an open MCP session") if with_session else None,
     )
     yield FaultToTry(
         title="Drop the artifacts",
@@ -66,6 +70,11 @@ def faults_to_try(sim: InteropRun) -> Iterator[FaultToTry]:
         effect="Tasks complete without a result, so the client calls `GetTask`.",
         causes=f"polled about {agents[0]}",
     )
+
+
+def _are_connected(sim: InteropRun) -> bool:
+    """Return whether each agent has connected to the tool server. Earlier message loss may have delayed that."""
+    return all(agent.tool_server is not None for agent in sim.alive(RemoteAgent))
 
 
 def _restart(agent: str) -> FaultToTry:

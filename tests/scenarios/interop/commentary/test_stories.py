@@ -7,7 +7,7 @@ import pytest
 from engine.runtime.events import KIND, MESSAGE, Kind
 from scenarios.interop.protocol.messages.mcp import CallTool
 from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by, whole_story
-from tests.support.told_stories import check_rewinds_and_replay
+from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -82,3 +82,14 @@ def test_other_faults_and_calls_without_keys_have_no_story(script, params):
 @pytest.mark.integration
 def test_a_rewind_and_a_replay_tell_the_same():
     check_rewinds_and_replay("interop", 1, ["loss 50% tools > *", "loss 0% tools > *"])
+
+
+@pytest.mark.integration
+def test_the_crash_of_the_tool_server_waits_for_the_session_that_it_will_end():
+    driver = start_demo("interop", 300, "at 1us loss 50% tools > *; at 2.4625s loss 0%")
+    sim, agent = driver.sim, driver.sim.agent(driver.sim.ids["agent-2"])
+    driver.go_to_time(2_900_000)
+    assert agent.tool_server is None
+    list(press_through(driver, "Crash the tool server"))
+    driver.go_to_time(sim.now + 10_000_000)
+    assert agent.id in [note.agent for note in notes_of(sim, "session-lost")]
