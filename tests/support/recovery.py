@@ -42,10 +42,9 @@ def backlog_under_loss(start: Start) -> Findings:
 def _mean_backlog(sim: Simulation, loss: str) -> float:
     """Return the mean of the waiting work from 60 to 120 s, or 0 if the scenario does not count it."""
     sim.apply(f"loss {loss}")
-    watch(sim, 10)
-    if _backlog(sim) is None:
+    if work_of(sim) is None:
         return 0
-    watch(sim, 50)
+    watch(sim, 60)
     return fmean([_backlog(sim) or 0 for _ in _samples(sim, 60)])
 
 
