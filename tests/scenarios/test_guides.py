@@ -177,7 +177,8 @@ def check_faults_in_order(name, seed, preset="demo", *, pauses=True):
         walkthrough.advance()
         if walkthrough.is_waiting:
             walkthrough.advance()
-        if isinstance(action, FaultToTry) and driver.sim.fault_log.stories.count > stops:
+        log = driver.sim.fault_log.stories
+        if isinstance(action, FaultToTry) and log.count > stops and log.has_conclusion:
             seen.append(action)  # its story has the stops, which the scenario's own tests check
         elif walkthrough.effect:
             step, verdict = walkthrough.effect
