@@ -52,6 +52,8 @@ class LostResult(Story):
     @classmethod
     def at_cue(cls, sim: InteropRun, change: Change, cue: Noted[notes.CallDeduplicated]) -> Story | None:
         """Return the story if the tool server has recognized a retry, and not the network's copy of a call."""
+        if change.has_restarted(sim, cue.agent):  # it stores a result as it replies, so its crash has lost no reply
+            return None
         events = chain(sim.calendar, reversed(sim.trace.ring))
         reply = next((one for one in events if one[CAUSE] == cue.index and isinstance(one[MESSAGE], ToolResult)), None)
         if reply is None or not change.concerns(reply[TARGET], cue.agent):
