@@ -7,7 +7,7 @@ from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.stories.change import Change
-from engine.runtime.stories.harm import has_obstacle
+from engine.runtime.stories.harm import has_obstacle, has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.common.last_sent import last_sent
 from scenarios.common.silence import describe_absence, is_silent
@@ -161,7 +161,7 @@ class LostStep(Story):
             holder = orchestrator.holders.get(self.token)
             is_stuck = holder is None or is_cut_off_from_service(sim, holder)
             stop = StoryStop(f"{self.step} has no result yet.", is_ending=True)
-            return stop if is_stuck and has_obstacle(sim) else None
+            return stop if is_stuck and has_stopped_work(sim) else None
         brief = f"This attempt at {self.step} ended without a result."
         rule = "An error, a timeout, the failure of another branch or a cancellation ends an attempt."
         return StoryStop(f"{brief} {rule}", brief, tone="warn", is_ending=True)
