@@ -86,8 +86,8 @@ class Timeout(RequestStory):
         if not outvoted or sim.now - self.start < WATCHED_TIMEOUTS * sim.params.timeout_us:
             return None
         alone = f"Only {group.list_replicas(sim, outvoted)} left view {self.view}"
-        rule = f"The others follow only once {sim.params.quorums.join} have left, so they go on as a quorum."
-        return group.with_guarantee(sim, f"{alone}. {rule}", f"{alone}, so the others go on.")
+        rule = f"The others follow only once {sim.params.quorums.join} have left, so they continue as a quorum."
+        return group.with_guarantee(sim, f"{alone}. {rule}", f"{alone}, so the others continue.")
 
     @stage("Follow the request", "The request was not answered")
     def commit(self, sim: PbftRun) -> StoryStop | None:
