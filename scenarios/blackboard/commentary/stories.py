@@ -76,8 +76,8 @@ class WrongEntry(Story):
             return None
         if isinstance(change.previous, cls) and change.previous.entry and not change.previous.is_over:
             return change.previous
-        liars = [one.id for one in sim.alive(Guesser) if one.id in change.agents and one.mode == Wrong().name]
-        return cls(sim, liars[0]) if liars and change.effect is Effect.LIES and _takes_part(sim, liars[0]) else None
+        faulty = [one.id for one in sim.alive(Guesser) if one.id in change.agents and one.mode == Wrong().name]
+        return cls(sim, faulty[0]) if faulty and change.effect is Effect.LIES and _takes_part(sim, faulty[0]) else None
 
     @classmethod
     def at_cue(cls, sim: BlackboardRun, change: FaultChange, cue: Noted[notes.Guessed | notes.Posted]) -> Story | None:

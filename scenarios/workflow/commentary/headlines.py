@@ -42,7 +42,7 @@ def _lease_headline(sim: WorkflowRun, worker: int) -> Iterator[Headline]:
 
 
 def is_cut_off_from_service(sim: WorkflowRun, worker: int) -> bool:
-    """Return whether `worker` waits in vain for the service, while its heartbeats renew its lease."""
+    """Return whether `worker` cannot get an answer from the service, while its heartbeats renew its lease."""
     is_calling = one_of(Worker, sim, worker).outcome is None
     return is_calling and can_exchange(sim, worker, ORCHESTRATOR) and not can_exchange(sim, worker, SERVICE)
 
