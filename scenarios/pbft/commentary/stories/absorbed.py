@@ -39,7 +39,7 @@ class IdleAttack(Story):
 
 def response_time(sim: PbftRun) -> int:
     """Return the time (µs) within which a replica times out, if the faults make one do so."""
-    is_likely = sim.network.default_link.loss > 0 or _primary(sim).mode in attacks.BLOCKING_MODES
+    is_likely = bool(sim.network.default_link.loss) or _primary(sim).mode in attacks.BLOCKING_MODES
     return (LONG_RESPONSE_TIMEOUTS if is_likely else RESPONSE_TIMEOUTS) * sim.params.timeout_us
 
 

@@ -76,16 +76,16 @@ class RequestStory(Story):
             message = cluster.replicas(sim)[note.agent].new_view
             if message and note.data.view > self.view and self.follows_views():
                 self.new_view, self.voters = note, [change.replica for change in message.changes]
-        for note in self.take(notes.AsksAll):
-            if (note.agent, note.data.timestamp) == self.request:
-                self.resend = self.resend or note
-        for note in self.take(notes.Executed):
-            served = [(client, timestamp) for client, timestamp, _ in note.data.requests]
-            if self.request in served and sim.agents[note.agent].mode == "honest":
-                self.execution = self.execution or note
-        for note in self.take(notes.Answered):
-            if (note.agent, note.data.timestamp) == self.request:
-                self.answer = note
+        for resend in self.take(notes.AsksAll):
+            if (resend.agent, resend.data.timestamp) == self.request:
+                self.resend = self.resend or resend
+        for execution in self.take(notes.Executed):
+            served = [(client, timestamp) for client, timestamp, _ in execution.data.requests]
+            if self.request in served and sim.agents[execution.agent].mode == "honest":
+                self.execution = self.execution or execution
+        for answer in self.take(notes.Answered):
+            if (answer.agent, answer.data.timestamp) == self.request:
+                self.answer = answer
 
     def follows_views(self) -> bool:
         """Return whether a view that starts now is part of the story."""
