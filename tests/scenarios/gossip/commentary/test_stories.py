@@ -65,7 +65,8 @@ def check_stop(sim, told, story):
         claims.append(len(reached) == int(found[3]))
         if "between the sides" in text:
             senders = [agent.id for agent in running(sim) if agent.id in reached and agent.mode != "silent"]
-            claims.append(all(sim.network.blocks(one, other.id) for one in senders for other in others))
+            links = [(one, other.id) for one in senders for other in others if sim.topology.connected(one, other.id)]
+            claims.append(links and all(sim.network.blocks(*link) for link in links))
         if kept := re.search(r"kept v(\d+)", text):
             claims.append({agent.facts[found[1]].version for agent in others} == {int(kept[1])})
     if found := re.search(r"(\S+) publishes (f\d+) v(\d+)", text):
@@ -80,7 +81,7 @@ def check_stop(sim, told, story):
         claims.append(found[5] == format_span(note.time - story.start))
     if found := re.search(r"(a-\d+) (?:restarted|thawed) .*without (f\d+) v(\d+)", text):
         claims.append(found[1] not in [agent.name for agent in holders(sim, found[2], found[3])])
-    if found := re.search(r"(\S+) received (f\d+) v(\d+) from (\S+)", text):
+    if found := re.search(r"(\S+) received (f\d+) v(\d+) from (a-\d+)", text):
         claims.append({found[1], found[4]} <= {agent.name for agent in holders(sim, found[2], found[3])})
     if found := re.search(r"(\d+) of \d+ honest agents accepted a false text for (f\d+) v(\d+)", text):
         lies = [note for note in receipts(sim, found[2], found[3]) if note.data.version == int(found[3])]
