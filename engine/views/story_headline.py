@@ -9,10 +9,12 @@ from msgspec.structs import replace
 
 from engine.base.viewdata.headline_text import dated_texts
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle, StoryHeadline
+from engine.base.viewdata.story_lines import StoryHeadline
+from engine.declarations.commentary import commentary_of
 from engine.declarations.stories import screen_time
-from engine.runtime.liveness.stalls import Stall, stall_of
+from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.stories.harm import worst_obstacle
+from engine.runtime.stories.log import ToldStop
 from engine.views.events import lines_of_event
 from engine.views.headline import COMMANDED, DISPLAY_TIME_S, FAILED, causes_in, describe_outage
 
@@ -34,16 +36,9 @@ def story_headline(sim: Simulation, candidates: Sequence[Headline]) -> StoryHead
     told = log.stops[-1]
     stop = story.restate(sim) or told.stop
     texts, tone = [text for text in (stop.text, stop.brief) if text], stop.tone
-    obstacle, stall = worst_obstacle(candidates), stall_of(sim)
-    if obstacle or stall:
+    if harms := _describe_harm(sim, candidates):
         tone = "bad" if tone == "bad" else "warn"
-        if not stop.names_harm:
-            is_fresh = sim.now < told.time + screen_time(sim, DISPLAY_TIME_S)
-            is_response = is_fresh and not (obstacle or told.is_last)
-            texts = _with_harm(
-                texts, _describe_harm(sim, obstacle, stall), is_first=told.is_last and not told.is_opening
-            )
-            texts += [stop.brief or stop.text] if is_response else _describe_harm(sim, obstacle, stall)
+        texts = texts if stop.names_harm else _with_harm(sim, told, texts, harms)
     label = "" if told.total == 1 else f"{told.number}/{told.total or '…'}"
     labelled = tuple([f"{label} {text}".lstrip() for text in texts])
     return StoryHeadline(
@@ -51,11 +46,12 @@ def story_headline(sim: Simulation, candidates: Sequence[Headline]) -> StoryHead
     )
 
 
-def _describe_harm(sim: Simulation, obstacle: Obstacle | None, stall: Stall | None) -> list[str]:
-    """Return sentences about the work that has stopped, the longest first."""
-    outages = [f"{describe_outage(stall.work, stall.duration)[0]}."] if stall else []
+def _describe_harm(sim: Simulation, candidates: Sequence[Headline]) -> list[str]:
+    """Return sentences about the work that has stopped, the longest first; none if no work has stopped."""
+    obstacle, stall = worst_obstacle(candidates), stall_of(sim)
+    outages = [f"{text}." for text in describe_outage(stall.work, stall.duration)] if stall else []
     causes = [f"{_capitalize(sim, cause)}." for cause in causes_in(obstacle)] if obstacle else []
-    return [*[f"{outage} {cause}" for outage in outages for cause in causes], *causes, *outages]
+    return [*[f"{outage} {cause}" for outage in outages[:1] for cause in causes], *causes, *outages]
 
 
 def _capitalize(sim: Simulation, clause: str) -> str:
@@ -63,9 +59,20 @@ def _capitalize(sim: Simulation, clause: str) -> str:
     return clause if clause.startswith(tuple(sim.names)) else clause[0].upper() + clause[1:]
 
 
-def _with_harm(texts: Sequence[str], harms: Sequence[str], *, is_first: bool) -> list[str]:
-    """Return each of the `texts` of a stop with each of the `harms`, which `is_first` in a conclusion."""
-    return [f"{harm} {text}" if is_first else f"{text} {harm}" for text in texts for harm in harms]
+def _with_harm(sim: Simulation, told: ToldStop, texts: Sequence[str], harms: Sequence[str]) -> list[str]:
+    """Return the `texts` of a stop with each of the `harms`, and then the forms for a terminal that fits neither.
+
+    Those give the harm at the first and the last stop. Between them, a stop has the line to itself for a while.
+    """
+    log, stories = sim.fault_log.stories, commentary_of(type(sim.scenario)).stories
+    assert log.change is not None and stories is not None
+    if told.is_opening:
+        return [*[f"{text} {harm}" for text in (*texts, log.change.brief) for harm in harms], *harms]
+    if told.is_last:
+        held = [] if sim.invariant_checker.broken or told.is_missed else [stories.guarantee]
+        return [*[f"{harm} {text}" for text in (*texts, *held) for harm in harms], *harms]
+    is_fresh = sim.now < told.time + screen_time(sim, DISPLAY_TIME_S)
+    return [*[f"{text} {harm}" for text in texts for harm in harms], *(texts[-1:] if is_fresh else harms)]
 
 
 def with_story(sim: Simulation, headline: Headline, candidates: Sequence[Headline]) -> Headline:

@@ -63,3 +63,9 @@ def test_the_map_of_the_protocol_names_files_that_exist(name):
     assert len(tree.body) == 1, "keep only the docstring in this file"
     assert named, "say which files hold the rules of each paper"
     assert [file for file in named if not (folder / file).exists() and not (ROOT / file).exists()] == []
+
+
+def test_no_story_asks_for_the_kind_of_fault(name):
+    files = [path for path in modules_in(ROOT / "scenarios" / name) if "stories" in (path.stem, path.parent.name)]
+    files += (ROOT / "scenarios" / name).glob("commentary/stories/__init__.py")
+    assert not [path for path in files if re.search(r"FaultKind|change\.(started|ended)\b", path.read_text())]

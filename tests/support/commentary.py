@@ -7,6 +7,6 @@ def reasons_of(scenario):
     return commentary_of(type(scenario)).reasons
 
 
-def set_stories(monkeypatch, kind, choose):
-    """Let `choose` pick the stories of the scenario class `kind`. With None, it tells none."""
-    monkeypatch.setattr(kind, "commentary", commentary_of(kind)._replace(stories=choose), raising=False)
+def set_stories(monkeypatch, kind, stories):
+    """Give the scenario class `kind` these `stories`. With None, it tells none."""
+    monkeypatch.setattr(kind, "commentary", commentary_of(kind)._replace(stories=stories), raising=False)

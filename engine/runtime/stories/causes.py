@@ -84,6 +84,8 @@ def describe_repair(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[
         cause = f"{who} {be} honest again"
     elif span.kind in CLOCK_KINDS:
         cause = f"{_clocks(sim, agents)} correct again"
+    elif span.kind is FaultKind.LATENCY and not sim.fault_log.spans.active(FaultKind.LATENCY):
+        cause = "The latency is back to normal"
     else:
         cause = f"The {span.noun} has ended"
     return cause, cause + detail

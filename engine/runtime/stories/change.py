@@ -96,14 +96,6 @@ class Change(NamedTuple):
         was_down = any(span.kind in DOWN_KINDS and span.target == agent for span in self.ended)
         return was_down and sim.lifecycle.is_up(agent)
 
-    def started_of(self, *kinds: FaultKind) -> list[FaultSpan]:
-        """Return the faults of these `kinds` that have started."""
-        return [span for span in self.started if span.kind in kinds]
-
-    def ended_of(self, *kinds: FaultKind) -> list[FaultSpan]:
-        """Return the faults of these `kinds` that have ended."""
-        return [span for span in self.ended if span.kind in kinds]
-
 
 def _silences(spans: Sequence[FaultSpan], agent: int, other: int) -> bool:
     return any(span.silences(agent, other) or span.silences(other, agent) for span in spans)

@@ -56,9 +56,6 @@ class StoryLog:
         self._sim = sim
         declared = commentary_of(type(sim.scenario)).stories
         self._stories: Stories | None = declared if sim.record and sim.twins is None else None
-        self._choose: Any = None
-        if callable(self._stories):
-            self._choose, self._stories = self._stories, Stories(())
         self.change: Change | None = None
         """The latest change to the faults."""
         self.latest: Story | None = None
@@ -157,8 +154,6 @@ class StoryLog:
         change = Change.of(sim, started, ended, self.latest, stories.role)
         offered = enumerate(kind.at_change(sim, change) for kind in stories.responses)
         place, story = next((one for one in offered if one[1] is not None), (len(stories.responses), None))
-        if self._choose:
-            story = self._choose(sim, change)
         response_times = LISTENING_RESPONSE_TIMES // (2 if change.is_repair else 1)
         self.change, self._place, self._cued = change, place, {}
         self._listens_until = sim.now + response_times * stories.response_time(sim) if is_asked_for else 0
@@ -283,7 +278,7 @@ class StoryLog:
 
     def state(self) -> dict[str, Any]:
         """Return the log for a checkpoint."""
-        return {name: value for name, value in vars(self).items() if name not in ("_sim", "_stories", "_choose")}
+        return {name: value for name, value in vars(self).items() if name not in ("_sim", "_stories")}
 
     def load(self, state: dict[str, Any]) -> None:
         """Restore the log from a checkpoint."""

@@ -16,7 +16,8 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 FIRST_STOP_DISPLAY_TIME_S = 3.0  # on the screen, if the verdict follows it
-MAX_RESPONSE_TIMES = 4  # for which the conclusion waits for completed work, or for an attacker to act
+MAX_RESPONSE_TIMES = 4  # for which the conclusion waits for completed work
+ATTACK_RESPONSE_TIMES = 2  # for which it waits for an attacker to act
 NOTABLE_GROWTH = 2  # of the latency or the waiting work
 MIN_NOTABLE_UNITS = 4
 
@@ -56,7 +57,8 @@ class Opening(Story):
         is_stopped = has_stopped_work(sim)
         is_idle = work is not None and before is not None and work.done <= before.done
         is_latent = not self.change.is_repair and not sim.lifecycle.yet_to_act.isdisjoint(self.change.agents)
-        if (is_idle or is_latent) and not is_stopped and waited < MAX_RESPONSE_TIMES * self._response_time:
+        response_times = MAX_RESPONSE_TIMES if is_idle else ATTACK_RESPONSE_TIMES if is_latent else 1
+        if not is_stopped and waited < response_times * self._response_time:
             return None
         rule = stories.rules[self.change.effect](sim, self.change)
         if is_stopped:
