@@ -15,6 +15,9 @@ from engine.runtime.observers.fault_spans import FaultSpan
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
+MAX_NAMES = 3
+MAX_NAMES_OF_SIDE = 6  # in the fuller form of a partition
+
 _SHARE_VERBS = {FaultKind.LOSS: "loses", FaultKind.DUPLICATE: "duplicates", FaultKind.REORDER: "reorders"}
 
 
@@ -100,8 +103,9 @@ def _describe_partition(sim: Simulation, span: FaultSpan, subject: str) -> tuple
     if len(cut.groups) > 2:
         cause = f"The network is split into {len(cut.groups)} sides"
         return cause, cause
-    _, larger = sorted(cut.groups, key=len)
-    return f"{subject} cut off", f"{subject} cut off from {_name_side(sim, larger)}"
+    smaller, larger = sorted(cut.groups, key=len)
+    full_subject = subject if len(smaller) == 1 else f"{_list(sim, smaller, MAX_NAMES_OF_SIDE)} are"
+    return f"{subject} cut off", f"{full_subject} cut off from {_name_side(sim, larger, MAX_NAMES_OF_SIDE)}"
 
 
 def _describe_links(sim: Simulation, span: FaultSpan) -> str:
@@ -128,13 +132,13 @@ def _describe_links(sim: Simulation, span: FaultSpan) -> str:
     return f"The latency{links} is now {span.value}"
 
 
-def _list(sim: Simulation, agents: Collection[int]) -> str:
-    return list_names([sim.names[agent] for agent in sorted(agents)])
+def _list(sim: Simulation, agents: Collection[int], limit: int = MAX_NAMES) -> str:
+    return list_names([sim.names[agent] for agent in sorted(agents)], limit)
 
 
-def _name_side(sim: Simulation, side: Collection[int]) -> str:
+def _name_side(sim: Simulation, side: Collection[int], limit: int = MAX_NAMES) -> str:
     """Name the agents of one side, or say that it has all but one."""
-    return "all other agents" if len(side) > 2 and len(side) >= len(sim.present()) - 1 else _list(sim, side)
+    return "all other agents" if len(side) > 2 and len(side) >= len(sim.present()) - 1 else _list(sim, side, limit)
 
 
 def _clocks(sim: Simulation, agents: Collection[int]) -> str:

@@ -36,7 +36,8 @@ def explained_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
     for managers in waiting.managers_by_market(sim):
         leader = waiting.working_leader(sim, managers)
         if leader is None:
-            kind = Headline if any(waiting.can_lead(sim, one) for one in managers) else Obstacle
+            can_elect = any(waiting.can_lead(sim, one) for one in managers)
+            kind = Headline if can_elect and not waiting.renewing_manager(sim, managers) else Obstacle
             headline = kind(_no_leader_texts(sim, managers), "warn", NO_LEADER_RANK, remedy)
             yield ExplainedHeadline(headline, partial(leadership.no_leader, managers=managers))
         elif isolation := waiting.contractor_isolation(sim, leader):
