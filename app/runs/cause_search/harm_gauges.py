@@ -6,10 +6,11 @@ from collections.abc import Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from app.runs.cause_search.failures import ReplayFailedError, failure_from
-from engine.base.duration import SECOND, format_moment
+from app.runs.cause_search.failures import ReplayFailedError, failure_from, running_scenario_code
+from engine.base.duration import format_moment
 from engine.base.plural import plural_noun
 from engine.declarations.work import Work, work_of
+from engine.runtime.observers.work_trail import WorkPoint, mean_latency, point_of
 from engine.simulation import Simulation
 from engine.tools.explanation.causes.sentences import Quantity
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
@@ -21,15 +22,13 @@ class ReplayReading(NamedTuple):
     Attributes:
         time: The moment, in µs.
         work: The completed, waiting and failed work, and the forks.
-        delay_sum: The sum (s) of the delays of the completed work.
-        delay_count: The number of those delays.
+        point: The same work as the status line reads it, with its delays and the ages of the unfinished units.
         violated: The names of the invariants that have been violated.
     """
 
     time: int
     work: Work
-    delay_sum: float
-    delay_count: int
+    point: WorkPoint
     violated: frozenset[str]
 
 
@@ -40,10 +39,9 @@ def take_reading(sim: Simulation, time: int) -> ReplayReading:
         if sim.sample_error is not None:
             raise failure_from(sim.sample_error)
         raise ReplayFailedError(f"the scenario measures no work at {format_moment(time)}")
-    delay_metric = work.spread_time or work.delay
-    delays = sim.meters.distributions.get(delay_metric)
-    delay_sum, delay_count = (delays.total, delays.count) if delays else (0.0, 0)
-    return ReplayReading(time, work, delay_sum, delay_count, frozenset(sim.invariant_checker.broken))
+    with running_scenario_code():
+        point = point_of(sim, work)
+    return ReplayReading(time, work, point, frozenset(sim.invariant_checker.broken))
 
 
 class HarmGauge(NamedTuple):
@@ -89,7 +87,8 @@ class HarmGauge(NamedTuple):
                     return last.work.waiting or 0
                 return max([reading.work.waiting or 0 for reading in so_far if reading.time >= first.time])
             case Measure.DELAY:
-                return SECOND * (last.delay_sum - first.delay_sum) / max(1, last.delay_count - first.delay_count)
+                latency = mean_latency(first.point, last.point)
+                return latency.duration if latency else 0
             case Measure.WORK:
                 return first.work.done - last.work.done
 

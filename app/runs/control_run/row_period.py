@@ -10,13 +10,19 @@ from app.runs.control_run.snapshot import RecoverySnapshot
 from engine.base.duration import NEVER, SECOND, format_moment
 from engine.base.viewdata.formatting import NO_FAULT, WITHOUT
 from engine.declarations.work import Work
-from engine.runtime.observers.work_trail import HarmKind, Latency, WorkPoint, has_overdue_work, mean_latency, point_of
+from engine.runtime.observers.work_trail import (
+    NO_WORK,
+    HarmKind,
+    Latency,
+    WorkPoint,
+    has_overdue_work,
+    mean_latency,
+    point_of,
+)
 from engine.simulation import Simulation
 
 LATEST_STEPS = 3  # that show the present latency
 THIS_RUN, SINCE_START = "this run", "whole run"
-
-_BEFORE_RUN = WorkPoint({}, *[0] * (len(WorkPoint._fields) - 1))
 
 
 class WorkTally(NamedTuple):
@@ -85,12 +91,12 @@ def period_of(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None) ->
 def _recent_period(sim: Simulation, work: Work, start: int) -> RowPeriod:
     """Return the period of the run alone from `start` (µs), at which a step starts."""
     meters, trail, now = sim.meters, sim.fault_log.trail, point_of(sim, work)
-    first = (trail.at(start - 1) if start else None) or _BEFORE_RUN
+    first = (trail.at(start - 1) if start else None) or NO_WORK
     longest = max(
         [now.longest_delay, *[delay for time, delay in trail.column("longest_delay", start) if time >= start]]
     )
     delays = meters.distributions.get(work.spread_time or work.delay)
-    whole = WorkTally(_BEFORE_RUN, now, round(min(delays.highest * SECOND, NEVER)) if delays else 0)
+    whole = WorkTally(NO_WORK, now, round(min(delays.highest * SECOND, NEVER)) if delays else 0)
     is_window = start == meters.window_start(sim.now)
     title = f"last {meters.window / SECOND:,.6g} s" if is_window else f"since {format_moment(start).removeprefix('t=')}"
     return RowPeriod((), (title, SINCE_START), WorkTally(first, now, longest), whole, is_window=is_window)

@@ -9,6 +9,7 @@ from app.runs.cause_search.harm_search import HarmSearch
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
 from engine.declarations.work import Work
+from engine.runtime.observers.work_trail import NO_WORK
 from engine.tools.explanation.causes.suspects import faults_before
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 from swarmscope import Agent, Role, Scenario, simulate
@@ -33,7 +34,7 @@ def answer_if(done, monkeypatch, script="at 3s crash p1\nat 4s freeze p2"):
         yield
         count = done(*[fault.start_event not in plan.omitted for fault in faults], plan.seed_number)
         works = {plan.start: Work("task", "done", 0, 0), 8 * SECOND: Work("task", "done", count, 0)}
-        return [ReplayReading(time, work, 0, 0, frozenset()) for time, work in works.items()]
+        return [ReplayReading(time, work, NO_WORK, frozenset()) for time, work in works.items()]
 
     monkeypatch.setattr(HarmSearch, "_replay", replay)
     search = HarmSearch(

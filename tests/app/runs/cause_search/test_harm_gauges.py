@@ -5,6 +5,7 @@ import pytest
 from app.runs.cause_search.harm_gauges import HarmGauge, ReplayReading
 from engine.base.duration import SECOND
 from engine.declarations.work import ChainFork, Harm, Work
+from engine.runtime.observers.work_trail import NO_WORK
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 
 # For each second from 0 to 7. The gauges span t=2s to t=6s.
@@ -19,7 +20,8 @@ def reading_at(second):
     harms = (Harm("task", "expired", EXPIRED[second]), Harm("task", "failed", 70 * second))
     work = Work("task", "done", DONE[second], WAITING[second], harms=harms, fork_length=FORK_LENGTHS[second], forks=())
     violated = frozenset({"agreement"} if second >= 4 else ())
-    return ReplayReading(second * SECOND, work, DELAY_SUMS[second], DONE[second], violated)
+    point = NO_WORK._replace(delay_total=round(DELAY_SUMS[second] * SECOND), delay_count=DONE[second])
+    return ReplayReading(second * SECOND, work, point, violated)
 
 
 READINGS = [reading_at(second) for second in range(8)]
@@ -50,13 +52,19 @@ def test_a_harm_is_measured_within_the_period_that_its_words_name(harm, clause):
     assert clause_of(harm) == clause
 
 
+def test_the_mean_latency_includes_the_ages_of_unfinished_work():
+    last = READINGS[6]
+    last = last._replace(point=last.point._replace(open_total=9_500_000, open_count=3))
+    assert clause_of(ReportedHarm(Measure.DELAY), [*READINGS[:6], last]).endswith("is 2 s")
+
+
 def test_a_period_that_starts_at_the_fault_names_only_its_end():
     assert clause_of(ReportedHarm(Measure.FORK), starts_at_fault=True) == "the longest fork up to t=6s has 4 blocks"
 
 
 def test_a_fork_between_two_readings_counts_with_the_blocks_that_it_reverted():
     work = Work("block", "mined", 9, None, fork_length=0, forks=(ChainFork(3 * SECOND, 4 * SECOND, reverted=5),))
-    readings = [ReplayReading(second * SECOND, work, 0, 0, frozenset()) for second in (2, 6)]
+    readings = [ReplayReading(second * SECOND, work, NO_WORK, frozenset()) for second in (2, 6)]
     assert clause_of(ReportedHarm(Measure.FORK), readings).endswith("has 5 blocks")
 
 
