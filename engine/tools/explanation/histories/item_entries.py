@@ -45,6 +45,14 @@ def mention_in_note(sim: Simulation, note: Noted) -> Mention | None:
     return _checked(sim, Mention(note.data, note.agent, note.index))
 
 
+def first_mention_of(sim: Simulation, item: str) -> Mention | None:
+    """Return the first note in the trace that is about `item`, such as `request 6 of c-2`."""
+    for note in sim.trace.notes:
+        if item_names(note.data, sim.name_of(note.agent), sim.name_of).items[:1] == (item,):
+            return Mention(note.data, note.agent, note.index)
+    return None
+
+
 def mention_in_message(sim: Simulation, event: Event | None) -> Mention | None:
     """Return the message of `event`, if it has one that names an item."""
     if event is None or not is_between_agents(event):
