@@ -26,7 +26,7 @@ class CentralSideMetrics(SchedulingMetrics):
         **dict.fromkeys(METRICS, ""),
         **SchedulingMetrics.metric_labels,
         "reassigned": "reassigned",
-        "done": "reported",
+        "done": "total reported",
         "top_messages": "top messages",
     }
 
@@ -49,7 +49,7 @@ class HierarchySideMetrics(HierarchyMetrics):
     metric_labels: ClassVar[Mapping[str, str]] = {
         **dict.fromkeys(METRICS, ""),
         **HierarchyMetrics.metric_labels,
-        "done": "reported",
+        "done": "total reported",
         "top_messages": "top messages",
     }
 
