@@ -18,8 +18,16 @@ CANNOT_BRANCH = "Cannot undo: real programs cannot return to an earlier moment. 
 MIN_WATCHED_S = 3  # on the screen; a branch that has run for less, and has no command, is empty
 
 
+class ActionStart(NamedTuple):
+    """The branch, and the position of each run, just before an action."""
+
+    branch: int
+    points: tuple[ForkPoint, ...]
+    input_counts: tuple[int, ...]  # of the whole branch, which had later inputs if it was rewound
+
+
 class _Action(NamedTuple):
-    """The commands of one key, dialog or typed line, and the position of each run just before them.
+    """The commands of one key, dialog or typed line, and the fields of its `ActionStart`.
 
     `steps` describes them: it has each command, or only the title under which the user has chosen them.
     """
@@ -28,7 +36,7 @@ class _Action(NamedTuple):
     group: object
     branch: int
     points: tuple[ForkPoint, ...]
-    input_counts: tuple[int, ...]  # of the whole branch, which had later inputs if it was rewound
+    input_counts: tuple[int, ...]
     breakpoints: tuple[list[str], ...]
     changes_run: bool  # False if the action only set or cleared breakpoints
 
@@ -57,6 +65,15 @@ class UndoLog:
     def __bool__(self) -> bool:
         return bool(self._actions)
 
+    def start_here(self) -> ActionStart:
+        """Return the present position. An action that has it as its `group` is undone to there, even after a skip."""
+        histories = self._runs.histories
+        return ActionStart(
+            histories[0].branch.number,
+            tuple([ForkPoint(history.position, len(history.sim.commands)) for history in histories]),
+            tuple([len(history.branch.given) for history in histories]),
+        )
+
     @contextmanager
     def one_action(self, group: object = None, *, title: str = "") -> Iterator[None]:
         """Count the changes in the block as one action, together with the latest action if it has the same `group`.
@@ -76,16 +93,11 @@ class UndoLog:
 
         Without `changes_run`, the block only sets or clears breakpoints.
         """
-        histories = self._runs.histories
-        action = _Action(
-            [self._title or step],
-            self._group,
-            histories[0].branch.number,
-            tuple([ForkPoint(history.position, len(history.sim.commands)) for history in histories]),
-            tuple([len(history.branch.given) for history in histories]),
-            tuple([history.sim.stops.conditions for history in histories]),
-            changes_run,
-        )
+        start, group = self.start_here(), self._group
+        if isinstance(group, ActionStart) and (group.branch, group.input_counts) == (start.branch, start.input_counts):
+            start = group  # No other action, such as a timed repair, has come since.
+        breakpoints = tuple([history.sim.stops.conditions for history in self._runs.histories])
+        action = _Action([self._title or step], group, *start, breakpoints, changes_run)
         yield
         if self._group is not None and self._actions and self._actions[-1].group is self._group:
             latest = self._actions[-1]

@@ -1,6 +1,7 @@
 """Seeded random keys, clicks and resizes never cause an internal error, and undo takes back any action."""
 
 import random
+from itertools import chain, takewhile
 
 import pytest
 from textual import events
@@ -113,7 +114,10 @@ async def test_undo_among_random_keys_leaves_the_run_as_it_was_before_each_actio
 
         screen.lifecycle.recording.start("run.swarm")
         before_actions, undos = [], 0
-        for move in [*rng.choices(["action", "undo", ",", "["], weights=[6, 2, 1, 1], k=10), *["undo"] * 10]:
+        mixed = rng.choices(["action", "undo", ",", "["], weights=[6, 2, 1, 1], k=10)
+        # Many actions are refused, such as a restart of a running agent, so more follow until three have had an effect.
+        further = takewhile(lambda _: undos + len(before_actions) < 3, ["action"] * 10)
+        for move in chain(mixed, further, ["undo"] * 10):
             if move == "action":
                 forward(screen, rng.choice([0, 1, 60]))
                 screen.driver.runs.follow()
