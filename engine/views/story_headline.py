@@ -15,6 +15,7 @@ from engine.declarations.stories import screen_time
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.stories.harm import worst_obstacle
 from engine.runtime.stories.log import ToldStop
+from engine.runtime.stories.opening import Opening
 from engine.views.events import lines_of_event
 from engine.views.headline import COMMANDED, DISPLAY_TIME_S, FAILED, causes_in, describe_outage
 
@@ -36,7 +37,8 @@ def story_headline(sim: Simulation, candidates: Sequence[Headline]) -> StoryHead
     told = log.stops[-1]
     stop = story.restate(sim) or told.stop
     texts, tone = [text for text in (stop.text, stop.brief) if text], stop.tone
-    if harms := _describe_harm(sim, candidates):
+    named = story.change.agents if told.is_opening and isinstance(story, Opening) else ()
+    if harms := _describe_harm(sim, candidates, named):
         tone = "bad" if tone == "bad" else "warn"
         texts = texts if stop.names_harm else _with_harm(sim, told, texts, harms)
     label = "" if told.total == 1 else f"{told.number}/{told.total or '…'}"
@@ -46,11 +48,12 @@ def story_headline(sim: Simulation, candidates: Sequence[Headline]) -> StoryHead
     )
 
 
-def _describe_harm(sim: Simulation, candidates: Sequence[Headline]) -> list[str]:
-    """Return sentences about the work that has stopped, the longest first; none if no work has stopped."""
+def _describe_harm(sim: Simulation, candidates: Sequence[Headline], named: Sequence[int]) -> list[str]:
+    """Return sentences about any work that has stopped, the longest first. The stop has the state of the `named`."""
     obstacle, stall = worst_obstacle(candidates), stall_of(sim)
     outages = [f"{text}." for text in describe_outage(stall.work, stall.duration)] if stall else []
-    causes = [f"{_capitalize(sim, cause)}." for cause in causes_in(obstacle)] if obstacle else []
+    clauses = [] if obstacle is None else [obstacle.consequence] if obstacle.agent in named else causes_in(obstacle)
+    causes = [f"{_capitalize(sim, clause)}." for clause in clauses]
     return [*[f"{outage} {cause}" for outage in outages[:1] for cause in causes], *causes, *outages]
 
 

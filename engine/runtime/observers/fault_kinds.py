@@ -124,7 +124,7 @@ EFFECTS = {
     FaultKind.DUPLICATED_MESSAGE: Effect.DUPLICATES,
     FaultKind.SCENARIO: Effect.COMMAND,
 }
-"""What a protocol can observe of each kind. A crash that waits for its crash point has no effect yet."""
+"""The effect of each kind. A crash that waits for its crash point has no effect yet."""
 
 LINK_COMMANDS: dict[FaultKind, Callable[..., c.Command]] = {
     FaultKind.LOSS: c.SetLoss,

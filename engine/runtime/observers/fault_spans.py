@@ -102,7 +102,7 @@ class FaultSpan(Struct, frozen=True):
 
     @property
     def effect(self) -> Effect | None:
-        """What a protocol can observe of it. A link that loses every message is silent."""
+        """The effect that a protocol can observe. A link that loses every message is silent."""
         return Effect.SILENCE if self.kind is FaultKind.LOSS and self.value == MILLION else EFFECTS.get(self.kind)
 
     def silences(self, source: int, target: int) -> bool:

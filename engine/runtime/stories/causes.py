@@ -138,7 +138,9 @@ def _list(sim: Simulation, agents: Collection[int], limit: int = MAX_NAMES) -> s
 
 def _name_side(sim: Simulation, side: Collection[int], limit: int = MAX_NAMES) -> str:
     """Name the agents of one side, or say that it has all but one."""
-    return "all other agents" if len(side) > 2 and len(side) >= len(sim.present()) - 1 else _list(sim, side, limit)
+    if len(side) > 2 and len(side) >= len(sim.present()) - 1:
+        return "all other agents"
+    return _list(sim, side, limit)
 
 
 def _clocks(sim: Simulation, agents: Collection[int]) -> str:

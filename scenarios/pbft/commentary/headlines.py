@@ -102,7 +102,9 @@ def describe_stranded(sim: PbftRun, stranded: list[Client]) -> tuple[str, ...]:
 
 
 def _stranded_clients_headline(sim: PbftRun, stranded: list[Client]) -> ExplainedHeadline:
-    headline = Obstacle(describe_stranded(sim, stranded), "warn", STRANDED_CLIENT_RANK)
+    first, texts = stranded[0], describe_stranded(sim, stranded)
+    agent, consequence = first.id if len(stranded) == 1 else None, f"{first.name} gets no result"
+    headline = Obstacle(texts, "warn", STRANDED_CLIENT_RANK, agent=agent, consequence=consequence)
     return ExplainedHeadline(headline, partial(status.stranded_clients, clients=stranded))
 
 

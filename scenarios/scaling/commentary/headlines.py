@@ -53,7 +53,8 @@ def coordinator_obstacle(sim: ScalingRun) -> ExplainedHeadline | None:
     coordinator = cluster.coordinator(sim)
     if not sim.lifecycle.is_up(COORDINATOR):
         brief = f"the coordinator is {'frozen' if sim.lifecycle.is_alive(COORDINATOR) else 'down'}"
-        headline = Obstacle((f"{brief}: no tasks are assigned and no results accepted", brief), "warn", OBSTACLE_RANK)
+        harm = "no tasks are assigned and no results accepted"
+        headline = Obstacle((f"{brief}: {harm}", brief), "warn", OBSTACLE_RANK, agent=COORDINATOR, consequence=harm)
         return ExplainedHeadline(headline, partial(status.stopped_manager, manager=coordinator))
     if not coordinator.has_leads and sim.network.is_open_to_newcomer(COORDINATOR):
         return None
@@ -76,7 +77,8 @@ def client_obstacle(sim: ScalingRun) -> ExplainedHeadline | None:
         brief = "the clients get no results"
     else:
         return None
-    headline = Obstacle((f"{brief}, so no new task is accepted", brief), "warn", OBSTACLE_RANK)
+    harm = "no new task is accepted"
+    headline = Obstacle((f"{brief}, so {harm}", brief), "warn", OBSTACLE_RANK, agent=clients, consequence=harm)
     return None if cluster.all_arrived(sim) else ExplainedHeadline(headline, status.absent_clients)
 
 

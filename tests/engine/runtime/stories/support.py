@@ -101,7 +101,9 @@ class Requests(Scenario):
 
     def headlines(self, sim):
         if not can_exchange(sim, CLIENT, SERVER):
-            yield Obstacle(("the client cannot reach its server",), "warn", 50)
+            yield Obstacle(
+                ("the client cannot reach its server",), "warn", 50, agent=CLIENT, consequence="it gets no answer"
+            )
 
 
 def run(script, seconds):

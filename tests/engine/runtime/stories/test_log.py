@@ -81,3 +81,7 @@ def test_a_run_without_a_screen_tells_no_story():
     sim = launch(Requests, {}, 1, "at 2.5s crash server-1")
     sim.run(until=6)
     assert sim.fault_log.stories.change is None and not told(sim)
+
+
+def test_the_first_stop_does_not_name_the_state_of_its_agent_twice():
+    assert status(run("at 2.5s crash client-1", 3)).texts[0] == "client-1 crashed. It gets no answer."
