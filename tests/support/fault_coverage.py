@@ -93,10 +93,12 @@ def _shown(sim, offer):
 def tell(driver, script, seconds=MIN_FAULT_TIME_S, *, to_the_end=True):
     """Give the commands of `script`, and play for `seconds` on the screen, and then to the end of the story."""
     sim, log, start = driver.sim, driver.sim.fault_log.stories, driver.sim.now
-    count, given = log.count, len(sim.commands)
+    count, given, changes = log.count, len(sim.commands), sim.fault_log.spans.changes
     for command in read_script(script, type(sim.scenario)):
         driver.apply(command)
     assert sim.sample_error is None, repr(sim.sample_error)
+    if sim.fault_log.spans.changes == changes:
+        raise CommandError(f"{script} has only given a warning")
     stops = [_shown(sim, "")] if log.count > count and log.latest else []
     until = start + screen_time(sim, seconds)
     while sim.now < until or (to_the_end and log.next_stage and sim.now < start + screen_time(sim, MAX_STORY_TIME_S)):
@@ -114,15 +116,12 @@ def fault_and_repair(name, seed, fault, second_fault="", **params):
     driver, choices = start_demo(name, seed, **params), random.Random(f"{seed} {fault}")
     sim = driver.sim
     driver.go_to_time(screen_time(sim, choices.uniform(8, 14)))
-    changes = sim.fault_log.spans.changes
     try:
         if second_fault:
             told = [tell(driver, fault, choices.uniform(0.1, 12), to_the_end=False), tell(driver, second_fault)]
         else:
             told = [tell(driver, fault)]
     except CommandError:
-        return []
-    if sim.fault_log.spans.changes < changes + len(told):  # a command has only given a warning
         return []
     repair = repair_since([sim], [0])
     return [*told, tell(driver, "\n".join(repair.commands), 1)] if repair else told

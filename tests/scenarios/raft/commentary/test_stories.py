@@ -200,7 +200,8 @@ def test_a_majority_that_no_client_reaches_is_no_good_news():
 @pytest.mark.parametrize(("cut", "verb"), [("c-1 | *", "reach"), ("c-1 > *", "reach"), ("* > c-1", "hear")])
 def test_a_cut_off_client_is_named_until_the_heal(cut, verb):
     sim, _, lines = shown(101, f"at 0.8s partition {cut}; at 2s heal", 3)
-    assert all(line.tone == "warn" and f"c-1 cannot {verb} the leader s3" in line.texts[0] for line in lines[:2])
+    assert lines[0].tone == lines[1].tone == "warn" and lines[0].texts[0].endswith(" c-1 gets no answer.")
+    assert f"c-1 cannot {verb} the leader s3" in lines[1].texts[0]
     assert lines[-1].tone == "good" and "c-1 gets answers" in lines[-1].texts[0]
     answers = [note for note in sim.trace.notes if isinstance(note.data, Answered) and note.agent == sim.ids["c-1"]]
     assert min(note.time for note in answers if note.time > 0.85 * SECOND) > 2 * SECOND

@@ -287,8 +287,9 @@ def test_no_stop_reassures_during_an_outage(fault):
     driver = start_demo("scaling", 1, f"at 20s {fault}; at 30s duplicate 30%")
     lines = [Framer(driver.sim).headline() for _ in play_through(driver, 40)]
     assert len(lines) == 4
+    harm = "The (coordinator|clients) (is|are|can|cannot) |No new task is accepted|No tasks are assigned"
     for line in lines:
-        assert line.tone == "warn" and re.search("The (coordinator|clients) (is|are|can|cannot) ", line.texts[0])
+        assert line.tone == "warn" and re.search(harm, line.texts[0])
 
 
 def test_a_burst_ends_with_the_scale_down_that_its_offer_names():

@@ -11,6 +11,7 @@ from app.ui.screens.live.dialogs.partition import PartitionDialog
 from engine.base.duration import SECOND
 from engine.base.tone import Health
 from engine.views.badges import active_faults
+from scenarios.registry import find
 from tests.app.ui.screens.live.support import commands, health
 from tests.support.app import (
     NARROW,
@@ -25,6 +26,7 @@ from tests.support.app import (
     toasts,
     write,
 )
+from tests.support.commentary import set_stories
 
 pytestmark = pytest.mark.integration
 
@@ -106,7 +108,8 @@ async def test_undoing_the_end_of_manual_mode_shows_that_mode():
         assert not screen.driver.paused and screen.panes.messages.view_name != "pending"
 
 
-async def test_a_repair_by_a_suggestion_cancels_the_scheduled_one():
+async def test_a_repair_by_a_suggestion_cancels_the_scheduled_one(monkeypatch):
+    set_stories(monkeypatch, find("gossip"), None)  # so that `N` offers the repair at once
     async with open_live_screen() as (screen, pilot):
         await choose_action(pilot, "crash a2 for 500s")
         await press(pilot, "enter", "N")
