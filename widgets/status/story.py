@@ -24,9 +24,10 @@ def compose_story(
     texts = [clean(text).removeprefix(label) for text in stop.texts]
     timed, named = badges_with_countdown(faults, width // 3), fault_badges(faults, width // 3, with_names=True)
     forms = [(text, badges) for text in texts for badges in (timed or named, fault_badges(faults, width // 5))]
+    forms = [(text, badges) for text, badges in forms if badges or not faults]  # a shorter text may leave them room
     if stop.is_numbered and rows * width < MIN_CELLS_FOR_BADGES:  # or they would come and go from stop to stop
         forms = [(text, []) for text in texts]
-    for text, badges in (*forms, (texts[-1], [])):
+    for text, badges in (*forms, *[(text, []) for text in texts]):
         indent = line_cells(badges) + GAP + cells(label)
         wrapped = wrap(text, width - indent - GAP)
         if len(wrapped) <= rows:

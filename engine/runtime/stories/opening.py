@@ -65,8 +65,9 @@ class Opening(Story):
             is_fitting = rule is not None and (rule.names_harm or rule.tone == "warn")  # others would reassure
             return rule if is_fitting else StoryStop(stories.guarantee, tone="warn")
         cost, is_harmful = self._describe_cost(sim, work, before) if work and before else ("", False)
-        cost = f"{cost} {stories.other_cause(sim, self.start)}".strip()
         rule = rule or StoryStop(stories.guarantee)
+        if stories.has_other_cause(sim, self.start):
+            return rule
         brief = rule.brief or rule.text
         return rule._replace(
             text=fitting_text(f"{rule.text} {cost}".strip(), f"{brief} {cost}" if is_harmful else rule.text),
@@ -85,7 +86,8 @@ class Opening(Story):
 
     def _describe_cost(self, sim: Simulation, work: Work, before: Work) -> tuple[str, bool]:
         """Return a sentence on the worst that has happened to the work since the change, and whether that is a harm."""
-        since = f"since the {'repair' if self.change.is_repair else 'fault'}"
+        span = format_span(sim.now - self.start)  # the stop stays for a while, so its numbers name their time
+        since = f"in the first {span}"
         for harm, earlier in zip(work.harms, before.harms, strict=False):
             if harm.origins is None and harm.verb == earlier.verb and harm.count > earlier.count:
                 return f"{plural(harm.count - earlier.count, harm.noun)} {harm.verb} {since}.", True
@@ -94,12 +96,12 @@ class Opening(Story):
         waiting, earlier_waiting = work.waiting or 0, before.waiting or 0
         has_grown = waiting >= max(MIN_NOTABLE_UNITS, NOTABLE_GROWTH * earlier_waiting) + earlier_waiting
         if has_grown and not work.is_broadcast:  # each new broadcast makes all receivers wait
-            return f"{plural(waiting, work.noun)} now wait, against {earlier_waiting:,} before.", True
+            return f"In {span}, the backlog rose from {earlier_waiting:,} to {plural(waiting, work.noun)}.", True
         (old_total, old_count), (total, count) = self._delays, _delays(sim, work)
         if not self.change.is_repair and min(old_count, count - old_count) >= MIN_NOTABLE_UNITS:
             usual, present = old_total // old_count, (total - old_total) // (count - old_count)
             if present >= NOTABLE_GROWTH * usual and format_span(present) != format_span(usual):
-                return f"The mean latency is {format_span(present)}, against {format_span(usual)} before.", False
+                return f"The mean latency rose from {format_span(usual)} to {format_span(present)}.", True
         return f"{work.describe(work.done - before.done)} {since}.", False
 
 

@@ -44,7 +44,7 @@ class Repair(Spreading):
     def open(self, sim: GossipRun) -> StoryStop:
         if self.update:
             return self.open_with_progress(sim, self.change.cause)
-        agreement = f"{everyone(sim).capitalize()} hold the same updates."
+        agreement = f"{everyone(sim).capitalize()} already had the same updates."
         text, is_whole = f"{self.change.cause}. {agreement}", not reach.confined_publishers(sim)
         return StoryStop(text, fitting_brief(text, agreement), tone="good" if is_whole else "plain")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import Enum, auto
 from typing import ClassVar
 
-from engine.base.duration import format_span
+from engine.base.duration import MILLISECOND, format_span
 from engine.declarations.decorators import one_of
 from engine.declarations.notes import Note
 from engine.declarations.stories import Story, StoryStop
@@ -20,7 +20,7 @@ from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
 MAX_WAIT_TIMEOUTS = 18  # for one stage; each failed view change doubles the wait
-NOTABLE_QUEUE_TIME = 0.25  # in timeouts
+NOTABLE_QUEUE_TIME = 10 * MILLISECOND  # the precision of a span in a sentence
 
 
 class Figure(Enum):
@@ -144,11 +144,7 @@ class RequestStory(Story):
         queued = 0 if self.arrival is None else answer.time - answer.data.waited - self.arrival
         client, waited = sim.names[request.client], format_span(answer.data.waited + queued)
         text = f"{client} has the result of request {request.timestamp} after {waited}"
-        text += (
-            f", including {format_span(queued)} in its queue."
-            if queued >= NOTABLE_QUEUE_TIME * sim.params.timeout_us
-            else "."
-        )
+        text += f", including {format_span(queued)} in its queue." if queued >= NOTABLE_QUEUE_TIME else "."
         if self.execution:
             text += f" It committed in view {self.execution.data.view}{without and ' without '}{without}."
         stop = group.with_guarantee(sim, text, f"{client} has its result after {waited}.")

@@ -103,8 +103,8 @@ class SelfishMining(_Attack):
         node, chain, height = cluster.miner(sim, self.attacker), cluster.canonical_chain(sim), self.block.height
         has_won = chain.holds(self.block.id, height)
         if chain.tip.height > height and has_won == node.tree.is_active(self.block):
-            outcome = "won the race, so the chain has it" if has_won else "lost the race, and earns nothing"
-            brief = f"{self.name} published #{height}, which {outcome}."
+            outcome = "beats any honest rival" if has_won else "loses to an honest rival"
+            brief = f"{self.name} published its private #{height}, which {outcome}."
         elif len(node.hidden) >= LONG_LEAD:
             brief = f"{self.name} still hides {plural(len(node.hidden), 'block')}."
         else:
@@ -112,6 +112,6 @@ class SelfishMining(_Attack):
         share = cluster.hash_power_shares(sim)[self.attacker]
         revenue = selfish_revenue(share, sim.params.gamma)
         pays = "pays" if revenue > share else "does not pay"
-        theory = f"{format_share(sim, [self.attacker])} of the hash power earns {revenue:.0%} of the blocks this way"
-        text = f"{brief} One race is luck. In theory, {theory}, so it {pays}."
+        theory = f"{format_share(sim, [self.attacker])} of the hash power earns {revenue:.0%} of the blocks"
+        text = f"{brief} In theory, with gamma={sim.params.gamma:g}, {theory}, so the attack {pays}."
         return violation_stop(sim) or StoryStop(text, brief, tone="warn" if has_won or revenue > share else "plain")

@@ -51,7 +51,8 @@ class LostHashPower(MiningStory):
         stopped = [cluster.miner(sim, agent) for agent in self.change.agents]
         shares = cluster.shares_among([*stopped, *cluster.running_miners(sim)])
         share = math.fsum([shares[node.id] for node in stopped])
-        lost = f"{self.change.cause}: {100 * share:.3g}% of the hash power stops."
+        has_lost_before = any(not sim.lifecycle.is_up(node.id) for node in cluster.miners(sim) if node not in stopped)
+        lost = f"{self.change.cause}: {100 * share:.3g}% of the {'remaining ' * has_lost_before}hash power stops."
         rule = "Mining needs no leader and no quorum, so nobody waits, but blocks become rarer."
         return StoryStop(f"{lost} {rule}", fitting_brief(lost, self.change.brief))
 

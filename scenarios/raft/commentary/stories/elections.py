@@ -149,7 +149,8 @@ class Election(RaftStory):
         won, earlier = elected.data, self.term
         rivalry = ""
         if 0 < earlier < won.term and leaders_by_term(sim).get(earlier) == (NOBODY,):
-            rivalry = f"Term {earlier:,} had no winner. "
+            terms = f"Term {earlier:,}" if earlier + 1 == won.term else f"Terms {earlier:,} to {won.term - 1:,}"
+            rivalry = f"{terms} had no winner. "
         elif earlier and elected.agent != self.server and not self.disruptors:
             rivalry = f"{sim.names[elected.agent]} became a candidate too. "
         self.server, self.term = elected.agent, won.term

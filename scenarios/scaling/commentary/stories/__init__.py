@@ -5,10 +5,10 @@ from __future__ import annotations
 from engine.declarations.stories import Stories
 from scenarios.scaling.commentary.stories.load import Burst, CatchUp, Overload
 from scenarios.scaling.commentary.stories.network import IdleWorkers
-from scenarios.scaling.commentary.stories.pool import GUARANTEE, describe_periodic_spike
+from scenarios.scaling.commentary.stories.pool import GUARANTEE
 from scenarios.scaling.commentary.stories.rules import RULES
 from scenarios.scaling.commentary.stories.workers import LateWorker, ReturningWorker, SilentWorker
-from scenarios.scaling.queries import cluster
+from scenarios.scaling.queries import arrivals, cluster
 from scenarios.scaling.queries.run import ScalingRun
 
 
@@ -24,5 +24,5 @@ STORIES = Stories(
     guarantee=GUARANTEE,
     role=lambda sim, agent: sim.names[agent] if sim.names[agent] in ("coordinator", "clients") else "",
     response_time=_response_time,
-    other_cause=describe_periodic_spike,
+    has_other_cause=lambda sim, start: arrivals.has_periodic_spike(sim, start, sim.now),
 )

@@ -6,7 +6,7 @@ from math import inf
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.declarations.stories import Effect, Rule, StoryStop
+from engine.declarations.stories import Effect, Rule, StoryStop, fitting_text
 from engine.runtime.behaviours import count_during_attack
 from engine.runtime.stories.change import Change
 from scenarios.scaling.commentary.headlines import client_obstacle, coordinator_obstacle, has_backlog
@@ -90,10 +90,9 @@ def _lies(sim: ScalingRun, change: Change) -> StoryStop | None:
         ignored = plural(count_during_attack(sim, worker, counters.DUPLICATES.name), "extra result")
         return StoryStop(f"{attacks.RESULT_RULE} That has discarded {ignored}.", attacks.RESULT_RULE)
     if worker.mode == "liar" and manager.sizer.policy in UTILIZATION_POLICIES:
-        facts = attacks.compare_reports(sim, manager, worker)
-        return StoryStop(
-            f"{autoscaler.REPORT_RULE} {facts}".strip(), "The autoscaler believes the false reports.", tone="warn"
-        )
+        effect = f"Whenever {worker.name} has spare time, its false 100% argues for more workers than the load needs."
+        brief = "The autoscaler believes false reports, which can enlarge the pool."
+        return StoryStop(fitting_text(f"{autoscaler.REPORT_RULE} {effect}", effect), brief, tone="warn")
     if worker.mode == "liar":
         return StoryStop(f"The {manager.sizer.policy} policy ignores the reported utilization.")
     if worker.mode in ("slow", "hoarder"):

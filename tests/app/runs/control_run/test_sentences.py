@@ -436,7 +436,7 @@ def test_there_is_no_good_news_while_a_client_is_cut_off(name, fault, start, end
 def test_one_stuck_request_has_a_steady_verdict_with_its_age():
     run = Run("raft", 101, "at 0.8s partition c-1 | *")
     told = sentences_between(run, 1.8, 4, 0.05)
-    assert {text.rpartition(" for ")[0] for text in told} == {"Stuck: a request has waited"}
+    assert {text.rpartition(" for ")[0] for text in told} == {"Delayed: the oldest request has waited"}
     sentence = run.sentence(4.25)
     assert sentence.endswith(f" {(run.sim.now - min(work_of(run.sim).open_arrivals(run.sim))) // 100_000 / 10} s")
 

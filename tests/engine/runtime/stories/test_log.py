@@ -46,7 +46,7 @@ def test_a_fault_without_a_response_concludes_with_the_rule_and_the_work():
     sim = run("at 2.5s duplicate 50%", 3)
     assert status(sim).texts[0] == "1/… The network duplicates 50% of the messages."
     sim.run(until=11)
-    assert status(sim).texts[0] == "2/2 The client counts one answer. 8 requests answered since the fault."
+    assert status(sim).texts[0] == "2/2 The client counts one answer. 8 requests answered in the first 8 s."
     assert status(sim).tone == "good"
 
 

@@ -102,7 +102,7 @@ def check_stop(sim, told, story):
         claims.append("nothing-from-nowhere" in sim.invariant_checker.broken)
     elif "violat" in text:
         claims.append(not next(one for one in sim.invariants() if one["name"] == "one-text-per-version")["holds"])
-    if "hold the same updates" in text:
+    if "had the same updates" in text:
         claims.append(all(agent.facts == running(sim)[0].facts for agent in running(sim)))
     if getattr(story, "update", None) and story.keeps_view:
         claims.append(propagation.followed_update(sim) == story.update.version)

@@ -145,7 +145,7 @@ def test_a_selfish_miners_race_ends_as_the_chain_has_it(seed, share):
             assert f"#{block.height} private" in text
         elif "In theory" in text:
             (status,) = [one.status for one in block_tree(sim).blocks if one.id == block.id]
-            assert "still hides" in text or ("won the race" in text) == (status == "canonical")
+            assert "still hides" in text or ("beats any honest rival" in text) == (status == "canonical")
             assert ("does not pay" in text) == (share < 1 / 3)
             return
     pytest.fail("The race had no end")

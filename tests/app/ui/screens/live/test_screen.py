@@ -14,6 +14,7 @@ from app.ui.screens.help.screen import HelpScreen
 from app.ui.screens.menu.screen import MenuScreen
 from app.ui.settings.settings import Settings
 from engine.base.tone import Health
+from scenarios.registry import find
 from tests.app.ui.screens.live.support import commands, health
 from tests.support.app import (
     Clock,
@@ -29,6 +30,7 @@ from tests.support.app import (
     until,
     write,
 )
+from tests.support.commentary import set_stories
 
 
 @pytest.mark.integration
@@ -154,9 +156,10 @@ async def test_virtual_time_follows_the_clock() -> None:
 
 
 @pytest.mark.integration
-async def test_a_failed_script_command_is_reported_and_the_run_continues() -> None:
+async def test_a_failed_script_command_is_reported_and_the_run_continues(monkeypatch) -> None:
     from engine.base.commands.grammar import parse_script
 
+    set_stories(monkeypatch, find("gossip"), None)  # the run would wait at each stop
     clock = Clock()
     script = tuple(parse_script("at 100ms crash a-02\nat 200ms crash a-02\nat 300ms crash a-03", {}))
     async with open_live_screen(clock=clock, speed=1.0, script=script) as (screen, pilot):

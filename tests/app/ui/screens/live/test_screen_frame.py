@@ -290,7 +290,8 @@ async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_pause
 
 @pytest.mark.parametrize("scenario", [*SCENARIOS])
 @pytest.mark.usefixtures("without_stories")
-async def test_the_footers_fault_keys_work_in_every_scenario(scenario):
+async def test_the_footers_fault_keys_work_in_every_scenario(scenario, monkeypatch):
+    set_stories(monkeypatch, find(scenario), None)  # a numbered stop would take the place of the badges
     async with open_live_screen({}, scenario=scenario, size=NARROW) as (screen, pilot):
         await advance(screen, pilot, screen.sim.scenario.default_speed)
         await press(pilot, "c", "p", "enter")

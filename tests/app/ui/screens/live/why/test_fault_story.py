@@ -267,7 +267,7 @@ async def test_w_stays_with_the_stop_of_a_story(seconds):
 
 async def test_in_the_story_of_a_repair_w_explains_the_repaired_agent_instead_of_the_earlier_outage():
     async with demo_at("pbft", 1, "at 3s crash r0; at 6s restart r0", 6) as (screen, pilot):
-        assert screen.renderer.headline.texts[0].startswith("1/3 r0 has restarted")
+        assert screen.renderer.headline.texts[0].startswith("1/3 r0 restarted")
         await press(pilot, "W")
         text = dialog_text(pilot)
         assert "The NEW-VIEW from r1 to r0 for view 1 was lost because r0 was down." in text
