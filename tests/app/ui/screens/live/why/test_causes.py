@@ -6,6 +6,7 @@ import pytest
 
 from app.ui.screens.live.why.why import WhyScreen
 from engine.runtime.observers.invariants import FirstViolation
+from scenarios.registry import find
 from tests.support.app import (
     forward,
     live,
@@ -16,6 +17,7 @@ from tests.support.app import (
     settle,
     toasts,
 )
+from tests.support.commentary import set_stories
 from widgets.messages.pane import MessagesPane
 
 
@@ -33,7 +35,8 @@ async def test_key_why() -> None:
 
 
 @pytest.mark.integration
-async def test_key_cause() -> None:
+async def test_key_cause(monkeypatch) -> None:
+    set_stories(monkeypatch, find("gossip"), None)  # `W` would explain the stop
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "W")
         assert toasts(screen.app) == ["Nothing has happened yet."]

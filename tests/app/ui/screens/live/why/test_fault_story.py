@@ -100,7 +100,8 @@ async def test_an_unknown_cause_stands_above_the_faults_of_the_events_time():
         assert f"{UNKNOWN_CAUSE} {active} Earlier fault: b-2 frozen, from t=1s to t=1.5s. ─" in await answer(pilot)
 
 
-async def test_a_reason_has_no_sentence_about_an_unknown_cause():
+async def test_a_reason_has_no_sentence_about_an_unknown_cause(monkeypatch):
+    set_stories(monkeypatch, find("scaling"), None)  # a stop would replace the line
     async with demo_at("scaling", 3, "at 8s crash w-1; at 8s loss 100% w-1 > *", 15, NARROW) as (screen, pilot):
         await explain_sentence(screen, pilot, lambda line: "declares w-1 dead" in line.text, "enter")
         text = await answer(pilot)
