@@ -532,7 +532,7 @@ CATCH_UP = Experiment(
         ),
         Step(
             goal="it catches up",
-            text="Watch the ▲ below the chain. It marks the tip of miner-5.",
+            text="Watch the block tree. It shows the blocks that miner-5 still lacks.",
             when="miner-5 state:mines",
             seen=(
                 "After {took}, it has the same tip as the others. Blocks are slow to mine, but quick to download and "
