@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
@@ -99,7 +101,8 @@ class WrongEntry(Story):
     @stage("Wait for a wrong guess", "No guess of {name} could be refuted")
     def posting(self, sim: BlackboardRun) -> StoryStop | None:
         entries = board_of(sim).contents.entries
-        for noted in [*self.take(notes.Guessed), *self.take(notes.Posted)]:
+        postings: list[Noted[Any]] = [*self.take(notes.Guessed), *self.take(notes.Posted)]
+        for noted in postings:
             entry = entries.get(noted.data.entry)
             if entry and entry.author == self.source and _is_refutable(entry, entries):
                 self.entry, self.posted_at = entry, noted.time

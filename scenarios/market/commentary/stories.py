@@ -141,7 +141,7 @@ class Resumption(Story):
         noted = self.first(notes.Traded)
         if noted is None:
             placed = self.first(notes.Placed)
-            closed = placed and self.first(notes.Closed, lambda note: note.index >= placed.index)
+            closed = self.first(notes.Closed, lambda note: note.index >= placed.index) if placed else None
             text = "maker accepted orders again, but none matched before the period closed."
             return StoryStop(text, note=closed) if closed else None
         trade, numbers = noted.data, [order.number for order in self.orders]

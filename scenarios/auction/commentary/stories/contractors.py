@@ -54,7 +54,7 @@ class LostTask(TaskStory):
     @classmethod
     def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
         followed = next(filter(None, (unfinished_award(sim, *pair) for pair in _separated(sim, change))), None)
-        return followed and cls(sim, followed)
+        return cls(sim, followed) if followed else None
 
     @classmethod
     def at_cue(cls, sim: AuctionRun, change: Change, cue: Noted[notes.TrustLowered | notes.Awarded]) -> Story | None:
@@ -63,7 +63,7 @@ class LostTask(TaskStory):
         if not (is_failure and change.concerns(holder, cue.agent)) or sim.agents[cue.agent] not in waiting.leaders(sim):
             return None
         followed = FollowedTask.from_award(sim, cue.data.task, holder, before=cue.index)
-        story = followed and cls(sim, followed)
+        story = cls(sim, followed) if followed else None
         if story and can_exchange(sim, holder, cue.agent) and not change.is_repair:
             story.plan.append("bar")
         return story

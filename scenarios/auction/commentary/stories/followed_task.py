@@ -57,7 +57,7 @@ class FollowedTask:
         """Return the history since `holder` last won `task`, up to the event `before`. None if the trace lacks that."""
         awards = (note for note in reversed(sim.trace.notes) if note.kind == "awarded" and note.index <= before)
         award = next((note for note in awards if (note.data.task, note.data.to) == (task, holder)), None)
-        return award and cls(sim, award)
+        return cls(sim, award) if award else None
 
     def manager(self, sim: AuctionRun) -> Manager:
         """Return the acting manager of the task's market."""

@@ -233,7 +233,9 @@ class Failover(TaskStory):
 
     def _first_award(self) -> Noted[notes.Awarded] | None:
         won = self._takeover()
-        return won and self.first(notes.Awarded, lambda note: note.agent == won.agent and note.index > won.index)
+        if won is None:
+            return None
+        return self.first(notes.Awarded, lambda note: note.agent == won.agent and note.index > won.index)
 
 
 class VoterLoss(TaskStory):
