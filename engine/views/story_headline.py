@@ -41,6 +41,9 @@ def story_headline(sim: Simulation, candidates: Sequence[Headline]) -> StoryHead
     if harms := _describe_harm(sim, candidates, named):
         tone = "bad" if tone == "bad" else "warn"
         texts = texts if stop.names_harm else _with_harm(sim, told, texts, harms)
+    elif not log.has_conclusion:  # it only reports a past event, as the answer to a command does
+        clauses = tuple([text.removesuffix(".") for text in texts])
+        return StoryHeadline(clauses, tone, TOLD, index=told.event, time=told.time)
     label = "" if told.total == 1 else f"{told.number}/{told.total or '…'}"
     labelled = tuple([f"{label} {text}".lstrip() for text in texts])
     return StoryHeadline(

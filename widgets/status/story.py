@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from engine.base.viewdata.headline_text import dated_texts
 from engine.base.viewdata.panes import ActiveFault
 from engine.base.viewdata.story_lines import StoryHeadline
 from widgets.kit.text import Line, cells, clean, clip_lines, line_cells, wrap
@@ -21,7 +22,7 @@ def compose_story(
     If none does, the sentence takes the badges' place. The `notice` of a replay ends the last row if that has room.
     """
     label = f"{stop.label} " if stop.label else ""
-    texts = [clean(text).removeprefix(label) for text in stop.texts]
+    texts = [clean(text).removeprefix(label) for text in dated_texts(stop)]
     timed, named = badges_with_countdown(faults, width // 3), fault_badges(faults, width // 3, with_names=True)
     forms = [(text, badges) for text in texts for badges in (timed or named, fault_badges(faults, width // 5))]
     forms = [(text, badges) for text, badges in forms if badges or not faults]  # a shorter text may leave them room

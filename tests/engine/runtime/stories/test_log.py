@@ -53,7 +53,8 @@ def test_a_fault_without_a_response_concludes_with_the_rule_and_the_work():
 def test_a_fault_without_a_rule_leaves_the_status_line_after_its_first_stop():
     sim = run("at 2.5s skew client-1 +1s", 3)
     log = sim.fault_log.stories
-    assert status(sim).texts[0] == "The clock of client-1 is 1 s ahead." and not log.has_conclusion
+    assert status(sim).texts[0] == "The clock of client-1 is 1 s ahead" and status(sim).time == 2_500_000
+    assert not log.has_conclusion
     sim.run(until=6)
     assert log.current is None and "clock" not in status(sim).texts[0]
 
