@@ -89,10 +89,8 @@ def with_story(sim: Simulation, headline: Headline, candidates: Sequence[Headlin
     log, stop = sim.fault_log.stories, story_headline(sim, candidates)
     if stop is None or log.latest is None:
         return headline
-    event = log.stops[-1].event
-    if headline.rank == COMMANDED and (
-        headline.index > event or (headline.index == event and _has_warning(sim, event))
-    ):
+    is_later, is_cause = headline.index > log.stops[-1].event, headline.index >= log.latest.change.event
+    if headline.rank == COMMANDED and (is_later or (is_cause and _has_warning(sim, headline.index))):
         return headline
     failures = [*[one.index for one in sim.invariant_checker.broken.values()], *[one.event for one in sim.failures]]
     if headline.rank >= FAILED and max(failures, default=0) >= log.latest.change.event:

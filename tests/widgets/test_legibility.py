@@ -11,7 +11,9 @@ from textual.color import Color
 from textual.pilot import Pilot
 
 from engine.base.duration import NEVER, SECOND
+from scenarios.registry import find
 from tests.support.app import live, open_live_screen, press, screen_text, settle
+from tests.support.commentary import set_stories
 from widgets.kit.drawing import Drawing
 from widgets.kit.palette import agent_colour
 from widgets.kit.sheet import Sheet
@@ -55,7 +57,8 @@ async def test_a_tree_expands_to_fill_the_view_and_keys_collapse_it() -> None:
 
 
 @pytest.mark.integration
-async def test_the_headline_counts_the_sides_as_the_ring_does_in_every_frame() -> None:
+async def test_the_headline_counts_the_sides_as_the_ring_does_in_every_frame(monkeypatch) -> None:
+    set_stories(monkeypatch, find("gossip"), None)
     async with open_live_screen({"agents": 40}, paused=False) as (screen, pilot):
         await shown_at(pilot, 1.0)
         screen.sim.apply("crash a-01")

@@ -72,7 +72,7 @@ class Timeout(RequestStory):
         expired += f" with {votes}" if votes else f" after {format_span(self.timeout)}"
         rule = "It cannot tell lost or late messages from a faulty primary, so it stops voting"
         if replica.id == self.primary:
-            rule = "The primary times its requests as the backups do, so it stops voting"
+            rule = "Unlike in the paper, the primary has a timer too, so it stops voting"
         return StoryStop(fitting_text(f"{expired}. {rule} and asks for view {wanted}.", brief), brief, self.cue)
 
     @stage("Wait for the vote", "No new view started")

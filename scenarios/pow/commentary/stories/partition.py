@@ -129,7 +129,7 @@ class Partition(_TwoSides):
         lengths = f"{first.length} against {len(second.blocks)}"
         return StoryStop(
             f"The chain forks after #{first.base.height}: each side extends the only branch it knows, now {lengths}. "
-            f"Waiting for {late[0] if len(late) == 1 else 'each side'} to give a payment "
+            f"Next, {late[0] if len(late) == 1 else 'each side'} must give a payment "
             f"{plural(self.needed, 'confirmation')}.",
             f"The chain forks: {lengths}. Waiting for a payment in each.",
             names_harm=True,

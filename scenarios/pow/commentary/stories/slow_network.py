@@ -84,9 +84,12 @@ class SlowNetwork(MiningStory):
         if fork is None:
             return self.pass_on(sim) if len(self.notes(notes.Mined)) >= COUNTED_BLOCKS else None
         mined, height = f"{sim.names[fork.agent]} mined a", fork.data.height
+        result = "So the chain forks, and only one of the two can stay."
+        if sim.params.relay == "inventory":
+            result = "Each hop takes three messages. Only one block can stay."
         return StoryStop(
             f"{mined} block at height {height}, because the rival block {fork.data.rival} had not reached it after "
-            f"{format_span(self._age_of_rival(sim, fork))}. So the chain forks, and only one of the two can stay.",
+            f"{format_span(self._age_of_rival(sim, fork))}. {result}",
             f"{mined} block #{height} before a rival one arrived: a fork.",
             fork,
         )

@@ -116,7 +116,7 @@ class WorkerStory(PoolStory):
             self.replacement = next((agent for agent in started if agent not in sim.lifecycle.left), None)
         self.result = next((done for done in self.take(notes.Done) if done.data.task == self.task), self.result)
         task = cluster.coordinator(sim).open.get(self.task)
-        worker = sim.agents[task.worker] if task and task.worker >= 0 and sim.lifecycle.is_alive(task.worker) else None
+        worker = sim.agents[task.worker] if task and task.worker >= 0 and sim.lifecycle.is_up(task.worker) else None
         running = None
         if isinstance(worker, Worker) and worker.task and worker.task.task == self.task:
             running = Attempt(worker.id, worker.started_at)

@@ -168,7 +168,7 @@ def test_a_fork_is_told_with_the_lengths_in_the_picture_and_a_heal_keeps_its_tot
         text = log.current.restate(sim).text
         drawn = [len(branch.blocks) for branch in log.current.followed_fork(sim).branches]
         assert numbers_in(r"(\d+) blocks? against (\d+)", text) == drawn
-        assert ("Waiting for" in text) == (second < 71) and len(text) <= MAX_TEXT_CELLS
+        assert ("must give a payment" in text) == (second < 71) and len(text) <= MAX_TEXT_CELLS
         texts.add(text)
     assert len(texts) > 8
     driver.go_to_time(95 * SECOND)

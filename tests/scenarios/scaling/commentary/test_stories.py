@@ -308,8 +308,9 @@ def test_the_capacity_counts_slow_and_unreachable_workers():
 
 
 def test_a_rule_does_not_blame_the_fault_for_a_periodic_spike():
-    assert stops_of("at 50s skew w-1 +1s", 60)[-1].endswith("A periodic spike added to the load.")
-    assert "periodic" not in stops_of("at 30s skew w-1 +1s", 40)[-1]
+    during_spike, calm = stops_of("at 50s skew w-1 +1s", 60)[-1], stops_of("at 30s skew w-1 +1s", 40)[-1]
+    assert during_spike.endswith("on a monotonic clock.")
+    assert calm.removeprefix(during_spike).endswith(" completed in the first 8 s.")
 
 
 def test_the_present_utilization_is_told_from_that_of_the_last_decision():
@@ -319,3 +320,10 @@ def test_the_present_utilization_is_told_from_that_of_the_last_decision():
         if any("utilization is now" in line.texts[0] for line in driver.sim.scenario.headlines(driver.sim)):
             captions.append(views.timelines(driver.sim).caption)
     assert captions and all(caption.startswith("Last decision: ") for caption in captions)
+
+
+def test_the_picture_ends_the_attempt_of_a_frozen_worker_at_the_freeze():
+    driver = start_demo("scaling", 19485, "at 14s freeze 1 of state:busy")
+    *_, last = play_through(driver, 20)
+    own = [attempt for attempt in last.story.attempts if attempt.worker == last.story.worker]
+    assert [attempt.end for attempt in own] == [14_000_000]

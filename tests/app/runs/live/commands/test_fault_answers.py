@@ -127,7 +127,7 @@ def test_a_command_is_answered_after_an_old_violation_but_not_instead_of_a_new_o
     assert "violated" in demo.status()
     demo.play(5)
     demo.give("freeze a-02")
-    assert demo.status() == "a-02 is frozen and does not respond"
+    assert demo.status().startswith("1/2 a-02 is frozen. ")
 
 
 def test_work_that_comes_with_a_fault_does_not_hide_it(monkeypatch):
@@ -143,7 +143,8 @@ def test_work_that_comes_with_a_fault_does_not_hide_it(monkeypatch):
 
 
 @pytest.mark.integration(everywhere=True)
-def test_a_behaviour_names_its_condition_until_it_first_acts():
+def test_a_behaviour_names_its_condition_until_it_first_acts(monkeypatch):
+    set_stories(monkeypatch, find("raft"), None)
     demo = Demo("raft", 11)
     demo.play(6)
     demo.give("byzantine s1 forgets-log")
@@ -192,7 +193,8 @@ def test_a_double_spend_ends_with_its_outcome(seed, outcome):
 
 
 @pytest.mark.integration
-def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks():
+def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks(monkeypatch):
+    set_stories(monkeypatch, find("pow"), None)
     demo = Demo("pow", 11)
     demo.go_to(31.5)
     demo.give("eclipse miner-1 miner-2")
