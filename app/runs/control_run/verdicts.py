@@ -30,7 +30,7 @@ NO_WORK = "this scenario does not measure its work"
 """The reason for an unknown cost that only the JSON output reports, because it says nothing about the fault."""
 
 
-class Effect(NamedTuple):
+class Setback(NamedTuple):
     """A way in which the run is worse than its control. `amount` is a count, or seconds for a stall or a delay."""
 
     kind: Kind
@@ -47,7 +47,7 @@ class Verdict(NamedTuple):
     events: int
     faults: tuple[str, ...]
     is_repaired: bool
-    effects: tuple[Effect, ...] = ()
+    effects: tuple[Setback, ...] = ()
     unknown: str = ""
     """Why the cost is unknown; empty if it is known."""
     remark: str = ""
@@ -131,7 +131,7 @@ class _Comparison:
             return verdict._replace(unknown=NO_WORK)
         return verdict._replace(remark=_limit_of_comparison(run.totals, control))
 
-    def _harms(self, run: RunTotals, control: RunTotals, kind: Kind) -> Iterator[Effect]:
+    def _harms(self, run: RunTotals, control: RunTotals, kind: Kind) -> Iterator[Setback]:
         """Yield the frauds, or the failed work, of which the run has more than the control.
 
         Harm that healthy runs have too could be luck. It counts only well beyond chance, and after the repair only if
@@ -155,12 +155,12 @@ class _Comparison:
                     suffix = f" instead of {usual:,}"
                 else:
                     suffix = " so far" if not is_normal and not harm.is_fraud and own[key] > own_at_repair[key] else ""
-                yield Effect(kind, subject, f"{plural(count + max(usual, 0), harm.noun)} {harm.verb}{suffix}", count)
+                yield Setback(kind, subject, f"{plural(count + max(usual, 0), harm.noun)} {harm.verb}{suffix}", count)
             late = own[key] - own_at_repair[key]
             if harm.origins is not None and late - (normal[key] - normal_at_repair[key]) >= MIN_LATE_HARM:
-                yield Effect(kind, LATE + subject, f"{plural(late, harm.noun)} {harm.verb} afterwards in total", late)
+                yield Setback(kind, LATE + subject, f"{plural(late, harm.noun)} {harm.verb} afterwards in total", late)
 
-    def _stall(self, run: Assessment, control: RunTotals) -> Iterator[Effect]:
+    def _stall(self, run: Assessment, control: RunTotals) -> Iterator[Setback]:
         now = run.moment.time
         own, in_control = self._stalled_time(run.totals, now), self._stalled_time(control, now)
         if own - in_control > self._step:
@@ -169,7 +169,7 @@ class _Comparison:
                 suffix += " so far"
             work, excess = run.totals.work, own - in_control
             start = f"no {work.noun} {work.verb}" if work else "stalled"
-            yield Effect("stall", "", f"{start} for {format_rough_span(excess)}{suffix}", excess / SECOND)
+            yield Setback("stall", "", f"{start} for {format_rough_span(excess)}{suffix}", excess / SECOND)
 
     def _stalled_time(self, totals: RunTotals, now: int) -> int:
         """Return the µs between the first fault and `now` for which a run was stalled."""
@@ -179,16 +179,16 @@ class _Comparison:
         last, repaired = run.stalls[-1], self._period.repaired
         return last.end - repaired if self.has_passed_repair and last.has_resumed and last.end > repaired else None
 
-    def _delay(self, run: RunTotals, control: RunTotals) -> Iterator[Effect]:
+    def _delay(self, run: RunTotals, control: RunTotals) -> Iterator[Setback]:
         """Yield how much later the run has finished its work, or else the period's mean delays, or the backlogs."""
         before, late = self._period.before, run.done_at - control.done_at
         if late > self._step and _have_finished_the_same_work(run, control):
-            yield Effect("delay", "", f"finished the same work {format_rough_span(late)} later", late / SECOND)
+            yield Setback("delay", "", f"finished the same work {format_rough_span(late)} later", late / SECOND)
             return
         own, normal = _latency_between(before, run), _latency_between(before, control)
         if own is not None and normal is not None and own.duration > MIN_DELAY_RATIO * normal.duration:
             text = f"mean latency {_format_seconds(own)} instead of {_format_seconds(normal)}"
-            yield Effect("delay", "", text, (own.duration - normal.duration) / SECOND)
+            yield Setback("delay", "", text, (own.duration - normal.duration) / SECOND)
             return
         yield from _backlog(run, control)
 
@@ -208,27 +208,27 @@ def is_beyond_chance(own: int, normal: int, deviations: float = MIN_DEVIATIONS) 
     return own - normal > deviations * math.sqrt(max(0, own + normal))
 
 
-def _violations(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
-    yield from [Effect("violation", name, f"{name} violated") for name in run.violated if name not in control.violated]
+def _violations(run: RunTotals, control: RunTotals) -> Iterator[Setback]:
+    yield from [Setback("violation", name, f"{name} violated") for name in run.violated if name not in control.violated]
 
 
-def _exceptions(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
+def _exceptions(run: RunTotals, control: RunTotals) -> Iterator[Setback]:
     if (count := run.exceptions - control.exceptions) > 0:
-        yield Effect("exception", "", f"{plural(count, 'exception')} in the scenario's code", count)
+        yield Setback("exception", "", f"{plural(count, 'exception')} in the scenario's code", count)
 
 
-def _less_work(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
+def _less_work(run: RunTotals, control: RunTotals) -> Iterator[Setback]:
     if run.work and control.work and (count := control.work.done - run.work.done) > 0:
-        yield Effect("less work", "", f"{plural(count, f'fewer {run.work.noun}')} {run.work.verb}", count)
+        yield Setback("less work", "", f"{plural(count, f'fewer {run.work.noun}')} {run.work.verb}", count)
 
 
-def _backlog(run: RunTotals, control: RunTotals) -> Iterator[Effect]:
+def _backlog(run: RunTotals, control: RunTotals) -> Iterator[Setback]:
     """Yield the work that has piled up although no less was done, as in an overload."""
     if run.work and control.work and run.work.done >= control.work.done:
         own, normal = run.work.waiting or 0, control.work.waiting or 0
         if own >= max(MIN_BACKLOG_RATIO * normal, normal + MIN_BACKLOG):
             text = f"{plural(own, run.work.noun)} {run.work.waiting_label} instead of {normal:,}"
-            yield Effect("backlog", "", text, own - normal)
+            yield Setback("backlog", "", text, own - normal)
 
 
 def _have_finished_the_same_work(run: RunTotals, control: RunTotals) -> bool:

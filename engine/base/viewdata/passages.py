@@ -96,7 +96,7 @@ class Lane(Struct, frozen=True):
     held: tuple[Passage, ...] = ()  # those of `ended` that a hold or a freeze still keeps
 
 
-class Obstacle(Enum):
+class Hindrance(Enum):
     """A kind of reason for which a message is lost, held, late or not sent."""
 
     DOWN = auto()
@@ -114,7 +114,7 @@ class Obstacle(Enum):
 class ActiveCause(Struct, frozen=True):
     """An `obstacle`, and the `texts` that name it, the longest first, such as `c-02 is down`."""
 
-    obstacle: Obstacle
+    obstacle: Hindrance
     texts: tuple[str, ...]
 
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 
-class Change(NamedTuple):
+class FaultOrRepair(NamedTuple):
     """A fault or a repair.
 
     Attributes:
@@ -47,7 +47,7 @@ class Change(NamedTuple):
         ended: Sequence[FaultSpan],
         previous: Story | None,
         role: Callable[[Any, int], str],
-    ) -> Change:
+    ) -> FaultOrRepair:
         """Return the change at this moment. If it has several kinds of fault, its sentence is about the latest."""
         latest = (started or ended)[-1]
         spans = [span for span in started or ended if span.kind is latest.kind]

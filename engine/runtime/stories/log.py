@@ -15,7 +15,7 @@ from engine.declarations.commentary import commentary_of
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.stories import Effect, Stage, Stories, Story, StoryStop, screen_time
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.stories.opening import Opening
 from engine.runtime.trace.trace import Noted
@@ -56,7 +56,7 @@ class StoryLog:
         self._sim = sim
         declared = commentary_of(type(sim.scenario)).stories
         self._stories: Stories | None = declared if sim.record and sim.twins is None else None
-        self.change: Change | None = None
+        self.change: FaultOrRepair | None = None
         """The latest change to the faults."""
         self.latest: Story | None = None
         """The latest story of that change, which may be over. None if it has had none."""
@@ -151,7 +151,7 @@ class StoryLog:
         if sim.holds.holds_everything:  # the user delivers each message, and no time passes
             self._end()
             return
-        change = Change.of(sim, started, ended, self.latest, stories.role)
+        change = FaultOrRepair.of(sim, started, ended, self.latest, stories.role)
         offered = enumerate(kind.at_change(sim, change) for kind in stories.responses)
         place, story = next((one for one in offered if one[1] is not None), (len(stories.responses), None))
         response_times = LISTENING_RESPONSE_TIMES // (2 if change.is_repair else 1)
@@ -285,7 +285,7 @@ class StoryLog:
         vars(self).update(state)
 
 
-def _has_sentence(change: Change) -> bool:
+def _has_sentence(change: FaultOrRepair) -> bool:
     """Return whether the record says enough about `change`. Otherwise the answer to its command says more."""
     return change.effect is not Effect.COMMAND and not any(
         span.is_brief and span.agent is None for span in change.started

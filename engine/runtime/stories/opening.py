@@ -9,7 +9,7 @@ from engine.base.plural import plural
 from engine.declarations.commentary import commentary_of
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, fitting_text, stage, violation_stop
 from engine.declarations.work import Work, work_of
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 
 if TYPE_CHECKING:
@@ -33,7 +33,7 @@ _OFFERS = {
 class Opening(Story):
     """Says what has changed. If the scenario has a rule for the effect, it concludes with that and with the cost."""
 
-    def __init__(self, sim: Simulation, change: Change, stories: Stories) -> None:
+    def __init__(self, sim: Simulation, change: FaultOrRepair, stories: Stories) -> None:
         super().__init__(sim)
         self.offer = _OFFERS.get(change.effect, "Watch the effect")
         self._response_time = stories.response_time(sim)

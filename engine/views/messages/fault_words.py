@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from engine.base.agent_names import format_agents, format_one_way
 from engine.base.commands.values import format_percent
 from engine.base.duration import NEVER, brief_duration
-from engine.base.viewdata.passages import ActiveCause, DelayFault, Obstacle
+from engine.base.viewdata.passages import ActiveCause, DelayFault, Hindrance
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, NORMAL_SLOWNESS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.connectivity import Cut
@@ -24,13 +24,13 @@ def active_causes(sim: Simulation) -> tuple[ActiveCause, ...]:
     """Return why messages are lost, held, late or not sent at the moment."""
     spans = sim.fault_log.spans
     return (
-        *_agent_causes(sim, Obstacle.DOWN, spans.active(*DOWN_KINDS), "down"),
+        *_agent_causes(sim, Hindrance.DOWN, spans.active(*DOWN_KINDS), "down"),
         *_removal_causes(sim),
-        *_agent_causes(sim, Obstacle.FROZEN, spans.active(FaultKind.FREEZE), "frozen"),
-        *[ActiveCause(Obstacle.PARTITION, _partition_texts(sim, cut)) for cut in reversed(sim.network.cuts)],
+        *_agent_causes(sim, Hindrance.FROZEN, spans.active(FaultKind.FREEZE), "frozen"),
+        *[ActiveCause(Hindrance.PARTITION, _partition_texts(sim, cut)) for cut in reversed(sim.network.cuts)],
         *_loss_causes(sim),
-        *[ActiveCause(Obstacle.DELAY, _delay_texts(sim, span)) for span in reversed(spans.active(*_DELAYING_KINDS))],
-        *_agent_causes(sim, Obstacle.BYZANTINE, spans.active(FaultKind.BYZANTINE), "Byzantine"),
+        *[ActiveCause(Hindrance.DELAY, _delay_texts(sim, span)) for span in reversed(spans.active(*_DELAYING_KINDS))],
+        *_agent_causes(sim, Hindrance.BYZANTINE, spans.active(FaultKind.BYZANTINE), "Byzantine"),
     )
 
 
@@ -55,10 +55,12 @@ def _removal_causes(sim: Simulation) -> Iterator[ActiveCause]:
     if agents := removed_agents(sim):
         names, have = format_agents(agents, sim.name_of), "has" if len(agents) == 1 else "have"
         texts = f"{names} {have} left", f"{names} left", f"{len(agents):,} left"
-        yield ActiveCause(Obstacle.REMOVED, texts if len(agents) > 1 else texts[:2])
+        yield ActiveCause(Hindrance.REMOVED, texts if len(agents) > 1 else texts[:2])
 
 
-def _agent_causes(sim: Simulation, obstacle: Obstacle, spans: Sequence[FaultSpan], state: str) -> Iterator[ActiveCause]:
+def _agent_causes(
+    sim: Simulation, obstacle: Hindrance, spans: Sequence[FaultSpan], state: str
+) -> Iterator[ActiveCause]:
     agents = [span.target for span in spans]
     names = format_agents(agents, sim.name_of)
     if len(agents) == 1:
@@ -118,12 +120,12 @@ def _loss_causes(sim: Simulation) -> Iterator[ActiveCause]:
     for rate, links in links_by_rate.items():
         share, (place, short_place) = format_percent(rate), _places(sim, links)
         texts = f"{share} packet loss {place}", f"{share} loss {place}", f"{share} loss {short_place}", "link loss"
-        yield ActiveCause(Obstacle.LOSS, texts)
+        yield ActiveCause(Hindrance.LOSS, texts)
     if network.default_link.loss:
         share = format_percent(network.default_link.loss)
         has_exceptions = any(link.loss is not None for link in network.links.values())
         place = "on other links" if has_exceptions else "on all links"
-        yield ActiveCause(Obstacle.LOSS, (f"{share} packet loss {place}", f"{share} packet loss", f"{share} loss"))
+        yield ActiveCause(Hindrance.LOSS, (f"{share} packet loss {place}", f"{share} packet loss", f"{share} loss"))
 
 
 def _delay_texts(sim: Simulation, span: FaultSpan) -> tuple[str, ...]:

@@ -7,7 +7,7 @@ from typing import Any
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
-from engine.runtime.stories.change import Change as FaultChange
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.blackboard.checks.faults import Wrong
@@ -72,7 +72,7 @@ class WrongEntry(Story):
         self.posted_at = self.lifetime = 0
 
     @classmethod
-    def at_change(cls, sim: BlackboardRun, change: FaultChange) -> Story | None:
+    def at_change(cls, sim: BlackboardRun, change: FaultOrRepair) -> Story | None:
         """Begin the story when a guesser begins to lie, and continue it while the checker can work."""
         if has_obstacle(sim) or not any(_takes_part(sim, checker.id) for checker in sim.alive(Checker)):
             return None
@@ -82,7 +82,9 @@ class WrongEntry(Story):
         return cls(sim, faulty[0]) if faulty and change.effect is Effect.LIES and _takes_part(sim, faulty[0]) else None
 
     @classmethod
-    def at_cue(cls, sim: BlackboardRun, change: FaultChange, cue: Noted[notes.Guessed | notes.Posted]) -> Story | None:
+    def at_cue(
+        cls, sim: BlackboardRun, change: FaultOrRepair, cue: Noted[notes.Guessed | notes.Posted]
+    ) -> Story | None:
         is_checked = any(_takes_part(sim, checker.id) for checker in sim.alive(Checker))
         return cls(sim, cue.data.author) if is_checked and sim.agents[cue.data.author].mode == Wrong().name else None
 

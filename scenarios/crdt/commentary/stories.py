@@ -13,7 +13,7 @@ from engine.declarations.stories import (
     stage,
     violation_stop,
 )
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import side_of
 from scenarios.crdt.protocol.clocks import Clock
 from scenarios.crdt.protocol.replica import Replica
@@ -47,7 +47,7 @@ class Divergence(Story):
         self.element, self.conflict_time = "", 0
 
     @classmethod
-    def at_change(cls, sim: CrdtRun, change: Change) -> Story | None:
+    def at_change(cls, sim: CrdtRun, change: FaultOrRepair) -> Story | None:
         ids = [replica.id for replica in _running(sim)] if sim.params.type == "or-set" else []
         if not ids or len(side := side_of(sim, ids[0], ids)) == len(ids):
             return None
@@ -99,7 +99,7 @@ class Merging(Story):
         """When every replica first had both updates (µs), or 0."""
 
     @classmethod
-    def at_change(cls, sim: CrdtRun, change: Change) -> Story | None:
+    def at_change(cls, sim: CrdtRun, change: FaultOrRepair) -> Story | None:
         previous = change.previous
         if isinstance(previous, Divergence) and previous.pair and change.is_repair:
             is_running = all(sim.lifecycle.is_up(update.origin) for update in previous.pair)

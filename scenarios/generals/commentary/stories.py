@@ -15,7 +15,7 @@ from engine.declarations.stories import (
     stage,
     violation_stop,
 )
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.protocol.messages import Order
 from scenarios.generals.protocol.notes import Verdict
@@ -43,7 +43,7 @@ class Majority(Story):
         self.messages = 0
 
     @classmethod
-    def at_change(cls, sim: GeneralsRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GeneralsRun, change: FaultOrRepair) -> Story | None:
         params = sim.params
         is_provoked = change.effect in (Effect.LIES, Effect.SILENCE, Effect.LOSS, Effect.DELAY)
         is_tolerant = params.algorithm == "om" and params.tolerated_traitors == params.m > 0

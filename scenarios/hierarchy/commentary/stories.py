@@ -6,7 +6,7 @@ from engine.base.duration import format_span
 from engine.base.plural import list_names, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, stage, violation_stop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from engine.views.stopped import running
@@ -65,7 +65,7 @@ class LeadReplaced(Story):
         self.outage = 0  # from the fault until the team had an acting lead; 0 if the story began only then
 
     @classmethod
-    def at_change(cls, sim: HierarchyRun, change: Change) -> Story | None:
+    def at_change(cls, sim: HierarchyRun, change: FaultOrRepair) -> Story | None:
         job = one_of(Root, sim, ROOT).job
         for lead in sim.agents:
             if job and isinstance(lead, Lead) and lead.id not in sim.lifecycle.left and _is_at_work(sim, lead):
@@ -76,7 +76,7 @@ class LeadReplaced(Story):
         return None
 
     @classmethod
-    def at_cue(cls, sim: HierarchyRun, change: Change, cue: Noted[notes.TookOver]) -> Story | None:
+    def at_cue(cls, sim: HierarchyRun, change: FaultOrRepair, cue: Noted[notes.TookOver]) -> Story | None:
         job, lead = one_of(Root, sim, ROOT).job, one_of(Lead, sim, cue.data.lead)
         followers = [member for member in _team_of(sim, lead) if member.lead == cue.agent]
         if job is None or not followers:

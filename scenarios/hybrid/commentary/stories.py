@@ -15,7 +15,7 @@ from engine.declarations.stories import (
     stage,
     violation_stop,
 )
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.simulation import Simulation
 from scenarios.common.silence import can_exchange
 from scenarios.hybrid.protocol import notes
@@ -67,7 +67,7 @@ class Stall(FinalityStory):
         self.tip = canonical_node(sim).tree.tip.height
 
     @classmethod
-    def at_change(cls, sim: Simulation, change: Change) -> Story | None:
+    def at_change(cls, sim: Simulation, change: FaultOrRepair) -> Story | None:
         if is_supermajority(_most_voters(sim), len(sim.params.stakes)) or not _is_mining(sim):
             return None
         return cls(sim, change.previous.since if isinstance(change.previous, cls) else sim.now)
@@ -127,7 +127,7 @@ class Resumption(FinalityStory):
         self.final = max([node.final.height for node in nodes(sim)])
 
     @classmethod
-    def at_change(cls, sim: Simulation, change: Change) -> Story | None:
+    def at_change(cls, sim: Simulation, change: FaultOrRepair) -> Story | None:
         previous = change.previous if _is_mining(sim) else None
         if isinstance(previous, Stall):
             return cls(sim, previous)

@@ -11,7 +11,7 @@ from engine.base.viewdata.formatting import format_percent
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, describe_absence
@@ -38,7 +38,7 @@ class LostResult(Story):
         self.task_id = self.name = self.tool = self.call = ""
 
     @classmethod
-    def at_change(cls, sim: InteropRun, change: Change) -> Story | None:
+    def at_change(cls, sim: InteropRun, change: FaultOrRepair) -> Story | None:
         """Return the story if all links from the tool server now lose the same share of its results."""
         params, servers = sim.params, [agent for agent in change.agents if sim.agents[agent].role == "tool-server"]
         if change.effect is not Effect.LOSS or not params.deduplicate or params.timeout <= params.longest_call:
@@ -50,7 +50,7 @@ class LostResult(Story):
         return cls(sim, loss) if is_due else None
 
     @classmethod
-    def at_cue(cls, sim: InteropRun, change: Change, cue: Noted[notes.CallDeduplicated]) -> Story | None:
+    def at_cue(cls, sim: InteropRun, change: FaultOrRepair, cue: Noted[notes.CallDeduplicated]) -> Story | None:
         """Return the story if the tool server has recognized a retry, and not the network's copy of a call."""
         if change.has_restarted(sim, cue.agent):  # it stores a result as it replies, so its crash has lost no reply
             return None

@@ -17,7 +17,7 @@ from engine.declarations.stories import (
     stage,
     violation_stop,
 )
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import describe_absence, side_of
 from scenarios.knowledge.protocol.facts import CAN, NEEDS, Fact, fact_text
 from scenarios.knowledge.protocol.peer import Peer
@@ -73,7 +73,7 @@ class Absence(Story):
             self.omit("missed_statements")
 
     @classmethod
-    def at_change(cls, sim: KnowledgeRun, change: Change) -> Story | None:
+    def at_change(cls, sim: KnowledgeRun, change: FaultOrRepair) -> Story | None:
         running, stories = _running(sim), []
         for agent in (change.agents or running)[:MAX_CANDIDATES]:
             unreached = set(running) - side_of(sim, agent, running)
@@ -138,7 +138,7 @@ class Recovery(Story):
         self.outage = sim.now - absence.start if absence else 0
 
     @classmethod
-    def at_change(cls, sim: KnowledgeRun, change: Change) -> Story | None:
+    def at_change(cls, sim: KnowledgeRun, change: FaultOrRepair) -> Story | None:
         running, absence = _running(sim), change.previous if isinstance(change.previous, Absence) else None
         for agent in [*([absence.agent] if absence else []), *(change.agents or running)]:
             if agent in running and any(change.reconnects(agent, other) for other in running if other != agent):

@@ -14,7 +14,7 @@ from engine.declarations.stories import (
     stage,
     violation_stop,
 )
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
 from scenarios.common.silence import is_silent
 from scenarios.market.protocol import notes
@@ -65,7 +65,7 @@ class Halt(Story):
         self.sent = _orders_sent(sim)
 
     @classmethod
-    def at_change(cls, sim: MarketRun, change: Change) -> Story | None:
+    def at_change(cls, sim: MarketRun, change: FaultOrRepair) -> Story | None:
         if not (sim.params.is_trading and sim.params.rate and _is_halted(sim)) or maker_of(sim).is_finished:
             return None
         is_cause = any(change.separates(trader.id, HOST) for trader in running(sim, Trader))
@@ -117,7 +117,7 @@ class Resumption(Story):
         self.outage = sim.now - halt.start
 
     @classmethod
-    def at_change(cls, sim: MarketRun, change: Change) -> Story | None:
+    def at_change(cls, sim: MarketRun, change: FaultOrRepair) -> Story | None:
         halt = change.previous
         return cls(sim, halt) if isinstance(halt, Halt) and change.is_repair and not maker_of(sim).is_finished else None
 

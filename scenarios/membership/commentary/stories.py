@@ -17,7 +17,7 @@ from engine.declarations.stories import (
     stage,
     violation_stop,
 )
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import describe_absence, side_of
 from scenarios.membership.protocol import notes
@@ -90,7 +90,7 @@ class Detection(Story):
         self.timeout = suspicion_timeout(sim.params, one_of(Member, sim, member).view.size)
 
     @classmethod
-    def at_change(cls, sim: MembershipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: MembershipRun, change: FaultOrRepair) -> Story | None:
         members = [member.id for member in census(sim).members] if _has_every_step(sim) else []
         for member in [one for one in members if one in change.agents or not change.agents][:1]:
             judges = _unreached(sim, member)
@@ -103,7 +103,7 @@ class Detection(Story):
         return None
 
     @classmethod
-    def at_cue(cls, sim: MembershipRun, change: Change, cue: Noted[notes.Suspected]) -> Story | None:
+    def at_cue(cls, sim: MembershipRun, change: FaultOrRepair, cue: Noted[notes.Suspected]) -> Story | None:
         """Begin at a suspicion of a running member, if the fault can have kept its ack from the accuser."""
         member, accuser = cue.data.member, cue.agent
         is_affected = not change.agents or not {member, accuser}.isdisjoint(change.agents)
@@ -197,7 +197,7 @@ class Rejoin(Story):
         self.member, self.name = member, sim.names[member]
 
     @classmethod
-    def at_change(cls, sim: MembershipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: MembershipRun, change: FaultOrRepair) -> Story | None:
         running = _running(sim) if change.is_repair and _has_every_step(sim) else []
         for member in [one for one in running if one in change.agents or not change.agents]:
             if DEAD in _opinions(sim, member, running):

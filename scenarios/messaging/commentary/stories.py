@@ -8,7 +8,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.events import KIND, SENT, SOURCE, Kind
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.messaging.protocol import notes
@@ -42,7 +42,7 @@ class LostAck(Story):
         self.label = self.sender = self.receiver = ""
 
     @classmethod
-    def at_change(cls, sim: MessagingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: MessagingRun, change: FaultOrRepair) -> Story | None:
         if change.effect is not Effect.LOSS or change.agents or not _retries_directly(sim.params):
             return None
         story = cls(sim)
@@ -50,7 +50,7 @@ class LostAck(Story):
         return story if is_due else None
 
     @classmethod
-    def at_cue(cls, sim: MessagingRun, change: Change, cue: Noted[notes.Duplicate]) -> Story | None:
+    def at_cue(cls, sim: MessagingRun, change: FaultOrRepair, cue: Noted[notes.Duplicate]) -> Story | None:
         story = cls(sim)
         if _retries_directly(sim.params) and change.concerns(cue.data.id[0], cue.data.to):
             story._follow_retry(sim, cue)

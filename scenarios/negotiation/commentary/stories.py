@@ -6,7 +6,7 @@ from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, describe_absence, is_silent
 from scenarios.negotiation.protocol import notes
@@ -62,7 +62,7 @@ class ExpiringLease(Story):
         self.job = abbreviate(waiter.job.name, MAX_NAME_LENGTH) if waiter.job else "its job"
 
     @classmethod
-    def at_change(cls, sim: NegotiationRun, change: Change) -> Story | None:
+    def at_change(cls, sim: NegotiationRun, change: FaultOrRepair) -> Story | None:
         for holder in sim.agents:
             owner = _blocked_owner(sim, holder) if isinstance(holder, Process) else None
             if owner and change.separates(holder.id, owner.id) and is_silent(sim, holder.id, owner.id):
@@ -72,7 +72,7 @@ class ExpiringLease(Story):
         return None
 
     @classmethod
-    def at_cue(cls, sim: NegotiationRun, change: Change, cue: Noted[notes.LeaseExpired]) -> Story | None:
+    def at_cue(cls, sim: NegotiationRun, change: FaultOrRepair, cue: Noted[notes.LeaseExpired]) -> Story | None:
         owner = sim.agents[cue.agent]
         if not isinstance(owner, FirstComeOwner) or sim.params.has_demands:
             return None

@@ -15,7 +15,7 @@ from engine.declarations.stories import (
     violation_stop,
 )
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import is_silent
 from scenarios.paxos.commentary.headlines import reaches_quorum
@@ -70,7 +70,7 @@ class MissedChoice(ProposerStory):
     hears = (notes.Decided,)
 
     @classmethod
-    def at_change(cls, sim: PaxosRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PaxosRun, change: FaultOrRepair) -> Story | None:
         rivals = [one for one in sim.alive(Proposer) if one.has_work and reaches_quorum(sim, one)]
         acceptors = [acceptor.id for acceptor in sim.alive(Acceptor)]
         for one in sim.agents if rivals and sim.params.variant == "basic" else ():
@@ -122,7 +122,7 @@ class Adoption(ProposerStory):
         """The round of the ballot that adopts the chosen value, or 0."""
 
     @classmethod
-    def at_change(cls, sim: PaxosRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PaxosRun, change: FaultOrRepair) -> Story | None:
         for one in sim.alive(Proposer) if sim.params.variant == "basic" else ():
             is_back = any(change.reconnects(one.id, acceptor.id) for acceptor in sim.alive(Acceptor))
             if is_back and _chosen_in(sim, one.first_unchosen) and reaches_quorum(sim, one):

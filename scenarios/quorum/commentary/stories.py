@@ -15,7 +15,7 @@ from engine.declarations.stories import (
     violation_stop,
 )
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, Kind
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.quorum.protocol import notes
 from scenarios.quorum.protocol.client import Client
@@ -101,7 +101,7 @@ class StaleReplica(Story):
         self.held = node_of(sim, self.node).data.get(key, ())
 
     @classmethod
-    def at_change(cls, sim: QuorumRun, change: Change) -> Story | None:
+    def at_change(cls, sim: QuorumRun, change: FaultOrRepair) -> Story | None:
         if not _is_strict(sim):
             return None
         clients = [client.id for client in sim.alive(Client) if sim.lifecycle.is_up(client.id)]
@@ -121,7 +121,7 @@ class StaleReplica(Story):
         return None
 
     @classmethod
-    def at_cue(cls, sim: QuorumRun, change: Change, cue: Noted[notes.Wrote]) -> Story | None:
+    def at_cue(cls, sim: QuorumRun, change: FaultOrRepair, cue: Noted[notes.Wrote]) -> Story | None:
         """Begin at a put whose message to a running replica was lost."""
         if change.effect is not Effect.LOSS or not _is_strict(sim):
             return None

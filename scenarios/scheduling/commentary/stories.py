@@ -6,7 +6,7 @@ from engine.base.duration import SECOND, format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, stage, violation_stop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.common import busy_time
@@ -43,7 +43,7 @@ class LostTask(Story):
         self.reclaimed_at = 0
 
     @classmethod
-    def at_change(cls, sim: SchedulingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: SchedulingRun, change: FaultOrRepair) -> Story | None:
         for known in scheduler_of(sim).workers.values() if not has_obstacle(sim) else ():
             worker = one_of(Worker, sim, known.id)
             is_lost = change.separates(worker.id, SCHEDULER) and is_silent(sim, worker.id, SCHEDULER)
@@ -53,7 +53,7 @@ class LostTask(Story):
         return None
 
     @classmethod
-    def at_cue(cls, sim: SchedulingRun, change: Change, cue: Noted[notes.Rebalancing]) -> Story | None:
+    def at_cue(cls, sim: SchedulingRun, change: FaultOrRepair, cue: Noted[notes.Rebalancing]) -> Story | None:
         assigned = last_sent(sim, Assign, cue.data.worker, before=cue.time) if cue.data.tasks else None
         record = assigned and scheduler_of(sim).tasks.get(assigned.task.id)
         is_reclaimed = record and record.is_reclaimed and change.concerns(cue.data.worker, SCHEDULER)

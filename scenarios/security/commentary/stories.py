@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, fitting_brief, stage, violation_stop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.security.checks.adversary import adversary_of
@@ -31,7 +31,7 @@ class AttackStory(Story):
         self.client = self.worker = ""
 
     @classmethod
-    def at_change(cls, sim: SecurityRun, change: Change) -> Story | None:
+    def at_change(cls, sim: SecurityRun, change: FaultOrRepair) -> Story | None:
         """Begin the story when the adversary begins its attack, and continue it during other faults."""
         if not cls.is_due(sim) or not sim.params.signatures:
             return None
@@ -108,7 +108,7 @@ class Replay(AttackStory):
         return adversary_of(sim).attack == "replay" and sim.params.replay_protection
 
     @classmethod
-    def at_cue(cls, sim: SecurityRun, change: Change, cue: Noted[notes.Denied]) -> Story | None:
+    def at_cue(cls, sim: SecurityRun, change: FaultOrRepair, cue: Noted[notes.Denied]) -> Story | None:
         """Return the story if a worker has rejected a retry or the network's duplicate, and not the adversary's."""
         case = next((case for case in evidence_of(sim).cases if case.event == cue.index), None)
         if case is None or case.interference or case.decision.failed != "replay_protection":

@@ -16,7 +16,7 @@ from engine.declarations.stories import (
     violation_stop,
 )
 from engine.runtime.liveness.stalls import stall_of
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.agent_names import names_of
 from scenarios.common.silence import can_exchange, describe_absence
@@ -57,7 +57,7 @@ class Takeover(Story):
         self.follow(sim)
 
     @classmethod
-    def at_change(cls, sim: StreamsRun, change: Change) -> Story | None:
+    def at_change(cls, sim: StreamsRun, change: FaultOrRepair) -> Story | None:
         coordinator, previous = cluster.coordinator(sim), change.previous
         absent = [one for one in coordinator.group.members if not can_exchange(sim, one, coordinator.id)]
         if len(absent) == len(coordinator.group.members):
@@ -67,7 +67,7 @@ class Takeover(Story):
         return next((cls(sim, one) for one in absent if _partitions_of(sim, one)), None)
 
     @classmethod
-    def at_cue(cls, sim: StreamsRun, change: Change, cue: Noted[notes.Evicted]) -> Story | None:
+    def at_cue(cls, sim: StreamsRun, change: FaultOrRepair, cue: Noted[notes.Evicted]) -> Story | None:
         consumer = cue.data.consumer
         return cls(sim, consumer) if cluster.coordinator(sim).group.members and _partitions_of(sim, consumer) else None
 

@@ -11,7 +11,7 @@ from engine.declarations.stories import (
     stage,
     violation_stop,
 )
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import absence_of, can_exchange, is_silent
 from scenarios.voting.protocol import notes
@@ -48,7 +48,7 @@ class NoQuorum(Story):
         self.votes = 0
 
     @classmethod
-    def at_change(cls, sim: VotingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: VotingRun, change: FaultOrRepair) -> Story | None:
         poll = chair_of(sim).poll
         if (
             not sim.lifecycle.is_up(CHAIR)
@@ -62,7 +62,7 @@ class NoQuorum(Story):
         return cls(sim, poll.proposal.poll + 1) if sim.params.poll_gap else None
 
     @classmethod
-    def at_cue(cls, sim: VotingRun, change: Change, cue: Noted[notes.Lapsed]) -> Story | None:
+    def at_cue(cls, sim: VotingRun, change: FaultOrRepair, cue: Noted[notes.Lapsed]) -> Story | None:
         poll = chair_of(sim).poll
         is_short = poll.counted and poll.counted.weight_present < poll.quorum and len(poll.box) < len(poll.roll)
         return cls(sim, cue.data.poll) if is_short and not change.is_repair else None

@@ -6,7 +6,7 @@ from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle, has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.common.last_sent import last_sent
@@ -68,7 +68,7 @@ class LostStep(Story):
         self.has_run_twice = False
 
     @classmethod
-    def at_change(cls, sim: WorkflowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: WorkflowRun, change: FaultOrRepair) -> Story | None:
         for worker in orchestrator_of(sim).leases:
             is_lost = change.separates(worker, ORCHESTRATOR) and is_silent(sim, worker, ORCHESTRATOR)
             if is_lost and (task := _unreported_task(sim, one_of(Worker, sim, worker))) and not has_obstacle(sim):
@@ -76,7 +76,7 @@ class LostStep(Story):
         return None
 
     @classmethod
-    def at_cue(cls, sim: WorkflowRun, change: Change, cue: Noted[notes.WorkerLost]) -> Story | None:
+    def at_cue(cls, sim: WorkflowRun, change: FaultOrRepair, cue: Noted[notes.WorkerLost]) -> Story | None:
         """Find the task in the worker's latest assignment, because a Map has several of one state."""
         assigned = last_sent(sim, Assign, cue.data.worker, before=cue.time)
         task = assigned and orchestrator_of(sim).open_task(assigned.task.token)

@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.viewdata.panes import NetworkView
-from engine.base.viewdata.passages import Lane, Obstacle
+from engine.base.viewdata.passages import Hindrance, Lane
 from widgets.kit.text import Line, clip, first_fitting
 from widgets.messages.flow.marks import STOPPED, ArrowMark, missed_messages
 from widgets.messages.traffic.causes import cause_texts, obstacle_of
 from widgets.messages.traffic.window import RateWindow
 
-_LOSING = frozenset(Obstacle) - {Obstacle.FROZEN, Obstacle.HOLD_COMMAND, Obstacle.DELAY, Obstacle.BYZANTINE}
+_LOSING = frozenset(Hindrance) - {Hindrance.FROZEN, Hindrance.HOLD_COMMAND, Hindrance.DELAY, Hindrance.BYZANTINE}
 
 
 def cause_lines(
@@ -28,7 +28,7 @@ def cause_lines(
     """
     hitting = {obstacle for mark in marks if mark is not STOPPED for obstacle in mark.obstacles}
     hitting.update([obstacle_of(one, view.faults) for one in missed_messages(hidden, window)])
-    others = set() if view.faults.has_recovered else set(STOPPED.obstacles) - {Obstacle.BYZANTINE}
+    others = set() if view.faults.has_recovered else set(STOPPED.obstacles) - {Hindrance.BYZANTINE}
     causes = cause_texts(view.faults, hitting, STOPPED.obstacles if STOPPED in marks else others)
     if not causes or not rows:
         return []

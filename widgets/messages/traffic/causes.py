@@ -6,32 +6,34 @@ from collections import Counter
 from collections.abc import Collection
 
 from engine.base.plural import plural
-from engine.base.viewdata.passages import ActiveCause, DeliveryFaults, Obstacle, Passage
+from engine.base.viewdata.passages import ActiveCause, DeliveryFaults, Hindrance, Passage
 from widgets.kit.text import Line, clean, clip, first_fitting
 from widgets.messages.traffic.readings import MIN_FOR_SHARE, Reading, format_share, outcome_ink, outcome_of
 
 _CAUSES_WITHOUT_A_FAULT = (
-    ActiveCause(Obstacle.DROP_COMMAND, ("drop command",)),
-    ActiveCause(Obstacle.HOLD_COMMAND, ("hold command",)),
-    ActiveCause(Obstacle.DISCARDED, ("discarded on arrival", "discarded")),
+    ActiveCause(Hindrance.DROP_COMMAND, ("drop command",)),
+    ActiveCause(Hindrance.HOLD_COMMAND, ("hold command",)),
+    ActiveCause(Hindrance.DISCARDED, ("discarded on arrival", "discarded")),
 )
 
 
-def obstacle_of(message: Passage, faults: DeliveryFaults) -> Obstacle:
+def obstacle_of(message: Passage, faults: DeliveryFaults) -> Hindrance:
     """Return why a message was lost or is held. Its fault has not ended."""
     if message.fate == "cut":
-        return Obstacle.PARTITION
+        return Hindrance.PARTITION
     if message.fate == "held":
-        return Obstacle.FROZEN if message.target in faults.frozen else Obstacle.HOLD_COMMAND
+        return Hindrance.FROZEN if message.target in faults.frozen else Hindrance.HOLD_COMMAND
     if message.fate == "dropped":
         if message.target in faults.removed:
-            return Obstacle.REMOVED
-        return Obstacle.DOWN if message.target in faults.down else Obstacle.DISCARDED
+            return Hindrance.REMOVED
+        return Hindrance.DOWN if message.target in faults.down else Hindrance.DISCARDED
     is_lossy = faults.is_network_lossy or (message.source, message.target) in faults.lossy_links
-    return Obstacle.LOSS if is_lossy else Obstacle.DROP_COMMAND
+    return Hindrance.LOSS if is_lossy else Hindrance.DROP_COMMAND
 
 
-def cause_texts(faults: DeliveryFaults, hitting: Collection[Obstacle], others: Collection[Obstacle] = ()) -> list[str]:
+def cause_texts(
+    faults: DeliveryFaults, hitting: Collection[Hindrance], others: Collection[Hindrance] = ()
+) -> list[str]:
     """Return the ways to name the causes that are `hitting` messages, and then the `others`; the fullest first."""
     known = (*faults.causes, *_CAUSES_WITHOUT_A_FAULT)
     causes = [one.texts for one in known if one.obstacle in hitting]

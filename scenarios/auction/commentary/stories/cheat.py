@@ -6,7 +6,7 @@ from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Effect, Story, StoryStop, screen_time, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.auction.checks.faults import FAKES_WORK, UNDERCUT_RATIO
 from scenarios.auction.commentary.stories import sentences
@@ -39,7 +39,7 @@ class Cheat(TaskStory):
         self._lost_bid: tuple[str, StoryStop] | None = None  # the task, and the stop about it
 
     @classmethod
-    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+    def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         cheats = [one for one in change.agents if sim.agents[one].mode == FAKES_WORK and change.effect is Effect.LIES]
         bidders = [one for one in cheats if any(can_exchange(sim, one, leader.id) for leader in waiting.leaders(sim))]
         return cls(sim, bidders) if bidders else None

@@ -8,7 +8,7 @@ from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.notes import Note
 from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, screen_time, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory, unfinished_award
@@ -25,13 +25,13 @@ BAR_WAIT_S = 20  # on the screen, from the first failed award
 MIN_BACKLOG = 4  # tasks without a contractor, from which a conclusion warns of them
 
 
-def _separated(sim: AuctionRun, change: Change) -> list[tuple[int, Manager]]:
+def _separated(sim: AuctionRun, change: FaultOrRepair) -> list[tuple[int, Manager]]:
     """Return each contractor that `change` separates from a leader, with that leader."""
     pairs = [(one.id, leader) for leader in waiting.leaders(sim) for one in cluster.workers(sim)]
     return [(contractor, leader) for contractor, leader in pairs if change.separates(contractor, leader.id)]
 
 
-def _describe_loss(sim: AuctionRun, change: Change, contractor: int, manager: int, holding: str) -> str:
+def _describe_loss(sim: AuctionRun, change: FaultOrRepair, contractor: int, manager: int, holding: str) -> str:
     """Say what `change` has done, and that `contractor` holds `holding`."""
     if len(lost := [one for one, leader in _separated(sim, change) if leader.id == manager]) > 1:
         return f"{describe_absence(sim, lost, manager)}. {sim.names[contractor]} holds {holding}"
@@ -52,12 +52,14 @@ class LostTask(TaskStory):
         self.lease_offer = "Watch the lease" if sim.lifecycle.is_up(self.contractor) else "Let the lease expire"
 
     @classmethod
-    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+    def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         followed = next(filter(None, (unfinished_award(sim, *pair) for pair in _separated(sim, change))), None)
         return cls(sim, followed) if followed else None
 
     @classmethod
-    def at_cue(cls, sim: AuctionRun, change: Change, cue: Noted[notes.TrustLowered | notes.Awarded]) -> Story | None:
+    def at_cue(
+        cls, sim: AuctionRun, change: FaultOrRepair, cue: Noted[notes.TrustLowered | notes.Awarded]
+    ) -> Story | None:
         holder = cue.data.to if isinstance(cue.data, notes.Awarded) else cue.data.contractor
         is_failure = isinstance(cue.data, notes.TrustLowered) or sim.agents[holder].mode == "silent"
         if not (is_failure and change.concerns(holder, cue.agent)) or sim.agents[cue.agent] not in waiting.leaders(sim):
@@ -167,7 +169,7 @@ class HolderRestart(LostTask):
             self.omit("new_award")
 
     @classmethod
-    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+    def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         """A contractor that returns without a restart still has its work, so an unfinished `LostTask` continues."""
         loss = change.previous
         if type(loss) is not LostTask or loss.start != loss.change.time or not loss.subject.record(sim):
@@ -212,7 +214,7 @@ class MissingReply(TaskStory):
         self.name = sim.names[contractor]
 
     @classmethod
-    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+    def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         return next((cls(sim, *pair) for pair in _separated(sim, change)), None)
 
     def open(self, sim: AuctionRun) -> StoryStop:
@@ -251,7 +253,7 @@ class ContractorReturn(Story):
         self.market = manager.market
 
     @classmethod
-    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+    def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         own = change.agents if all(isinstance(sim.agents[one], Contractor) for one in change.agents) else ()
         pairs = [
             (one.id, leader)

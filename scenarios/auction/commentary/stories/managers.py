@@ -7,7 +7,7 @@ from engine.base.plural import join_with_and
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.events import SOURCE
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory
@@ -30,7 +30,7 @@ def _with_guarantee(sim: AuctionRun, event: str, cost: str, brief_cost: str) -> 
     return StoryStop(f"{event} {guarantee} {cost}", f"{guarantee} {brief_cost}", tone="bad" if is_broken else "good")
 
 
-def _concerns(change: Change, manager: Manager) -> bool:
+def _concerns(change: FaultOrRepair, manager: Manager) -> bool:
     """Return whether `change` closes or opens a link between `manager` and another voter."""
     voters = manager.leadership.voters
     return any(change.separates(manager.id, one) or change.reconnects(manager.id, one) for one in voters)
@@ -56,7 +56,7 @@ class Outage(Story):
         self._rule = rule
 
     @classmethod
-    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+    def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         for managers in waiting.work_markets(sim):
             is_subject = not waiting.leaders(sim) or any(_concerns(change, one) for one in managers)
             if is_subject and not any(waiting.can_lead(sim, one) for one in managers):
@@ -93,7 +93,7 @@ class Failover(TaskStory):
             self.omit("lease_ends")
 
     @classmethod
-    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+    def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         for managers in waiting.work_markets(sim):
             if not waiting.renewing_manager(sim, managers) and any(waiting.has_majority(sim, one) for one in managers):
                 if any(_concerns(change, one) for one in managers):
@@ -103,7 +103,7 @@ class Failover(TaskStory):
         return None
 
     @classmethod
-    def at_cue(cls, sim: AuctionRun, change: Change, cue: Noted[notes.TookOver]) -> Story | None:
+    def at_cue(cls, sim: AuctionRun, change: FaultOrRepair, cue: Noted[notes.TookOver]) -> Story | None:
         partner = one_of(Manager, sim, cue.agent).leadership.partner
         return cls(sim, one_of(Manager, sim, partner)) if waiting.work_markets(sim) else None
 
@@ -251,7 +251,7 @@ class VoterLoss(TaskStory):
             self.omit("payment")
 
     @classmethod
-    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+    def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         lost = [
             (one, voter)
             for one in waiting.leaders(sim)
@@ -307,7 +307,7 @@ class VoterReturn(Story):
             self.omit("caught_up")
 
     @classmethod
-    def at_change(cls, sim: AuctionRun, change: Change) -> Story | None:
+    def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         for leader in waiting.leaders(sim):
             for voter in leader.leadership.voters:
                 is_subject = voter == leader.leadership.partner or set(change.agents) <= {leader.id, voter}

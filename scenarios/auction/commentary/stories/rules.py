@@ -7,7 +7,7 @@ from functools import partial
 from engine.base.duration import format_span
 from engine.base.tone import Tone
 from engine.declarations.stories import Effect, StoryStop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.tools.explanation.reasons.statements import Statement
 from scenarios.auction.commentary.headlines import attack_texts
 from scenarios.auction.commentary.stories import sentences
@@ -18,7 +18,7 @@ from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
 
 
-def absorbing_rule(sim: AuctionRun, change: Change) -> StoryStop | None:
+def absorbing_rule(sim: AuctionRun, change: FaultOrRepair) -> StoryStop | None:
     """Return the rule for the effect of `change`, if a manager leads and no lease has expired since then."""
     leader = next(iter(waiting.leaders(sim)), None)
     if leader is None or any(note.kind == "lease-lost" and note.index >= change.event for note in sim.trace.notes):

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from engine.base.commands.values import MILLION
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Stage, Story, StoryStop, fitting_brief, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.gossip.commentary.stories.rules import has_detour
 from scenarios.gossip.commentary.stories.spreading import Spreading, can_follow, can_spread, find_update
 from scenarios.gossip.commentary.stories.wording import brief_rule, is_mesh, who
@@ -23,7 +23,7 @@ class Absence(Spreading):
     """An update spreads without the agents that are down, frozen or silent, unless only they have it."""
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         if change.effect not in (Effect.SILENCE, Effect.LIES) or not change.agents or not can_follow(sim):
             return None
         if helpers(sim, change.agents):
@@ -60,7 +60,7 @@ class Partition(Spreading):
     is_one_way = False
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         if change.effect is not Effect.SILENCE or not can_follow(sim):
             return None
         if not helpers(sim, confined_publishers(sim)):
@@ -98,7 +98,7 @@ class Loss(Spreading):
         self.dropped_before = sim.network.dropped
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         if change.effect is not Effect.LOSS or not _has_faulty_links(sim) or not can_follow(sim):
             return None
         if has_detour(sim, change):
@@ -139,7 +139,7 @@ class Delay(Spreading):
     """An update takes the delay of a message for each hop."""
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         if change.effect is not Effect.DELAY or not _has_faulty_links(sim) or not can_follow(sim):
             return None
         return cls.following(sim, None if sim.params.update_interval else find_update(sim, can_spread))

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.gossip.checks.faults import INVENTED_KEY, LIE_SEPARATOR, Fabricator, Falsifier, holders_of_false_text
 from scenarios.gossip.commentary.stories.spreading import Spreading, can_follow, can_spread, find_update
@@ -34,7 +34,7 @@ class Lie(SubjectStory):
         self.attackers = tuple(attackers)
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         attackers = _attackers(sim, change, Falsifier().name)
         return cls(sim, attackers) if attackers else None
 
@@ -92,7 +92,7 @@ class Invention(SubjectStory):
     """Honest agents store and spread an update that nobody has published."""
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         for attacker in _attackers(sim, change, Fabricator().name):
             version = Version(f"{INVENTED_KEY}{sim.names[attacker]}", 1, attacker)
             if tally_of(sim).update(version.key).holders == 1:
@@ -120,7 +120,7 @@ class LieEnded(Spreading):
     cause = "the repair"
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         if (
             not change.is_repair
             or not can_follow(sim)
@@ -159,7 +159,7 @@ def _violation(sim: GossipRun, misled: set[int], lie: str, when: str, invariant:
     return StoryStop(text, f"Violated: {accepted}.", tone="bad")
 
 
-def _attackers(sim: GossipRun, change: Change, mode: str) -> list[int]:
+def _attackers(sim: GossipRun, change: FaultOrRepair, mode: str) -> list[int]:
     """Return the agents that `change` has put into `mode`, if their updates can reach an honest agent."""
     if change.effect is not Effect.LIES or not can_follow(sim):
         return []
@@ -171,7 +171,7 @@ def _honest(sim: GossipRun) -> set[int]:
     return {agent for agent in live_ids(sim) if sim.agents[agent].mode == "honest"}
 
 
-def _count_misled_by_invention(sim: GossipRun, change: Change) -> int:
+def _count_misled_by_invention(sim: GossipRun, change: FaultOrRepair) -> int:
     """Return the most live agents that hold an update which one of the agents of `change` has invented."""
     keys = [f"{INVENTED_KEY}{sim.names[agent]}" for agent in change.agents]
     return max([tally_of(sim).update(key).holders for key in keys], default=0)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 
 from engine.base.duration import format_span
 from engine.declarations.stories import Stage, Story, StoryStop, fitting_brief, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.gossip.commentary.stories.faults import Loss
 from scenarios.gossip.commentary.stories.spreading import (
     SHORTEST_DURATION,
@@ -30,7 +30,7 @@ class Repair(Spreading):
     conclusion = "The agents needed only their ordinary exchanges."
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         if not change.is_repair or not can_follow(sim):
             return None
         update = _missed_update(sim)
@@ -81,7 +81,7 @@ class Heal(Repair):
     conclusion = "No agent had to detect the fault or the repair."
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         if not change.is_repair or not can_follow(sim):
             return None
 
@@ -130,7 +130,7 @@ class Restart(Repair):
         self.cause = "the restart" if has_restarted else "the thaw"
 
     @classmethod
-    def at_change(cls, sim: GossipRun, change: Change) -> Story | None:
+    def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
         resumed = [agent for agent in change.agents if change.has_resumed(sim, agent)]
         update = _missed_update(sim) if resumed and change.is_repair and can_follow(sim) else None
         return cls(sim, update, resumed, has_restarted=change.has_restarted(sim, resumed[0])) if update else None

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.stories import Effect, Rule, StoryStop, fitting_text
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.gossip.commentary.why import exchanges
 from scenarios.gossip.commentary.why.attacks import UNSIGNED_RULE
 from scenarios.gossip.protocol import precedence
@@ -12,7 +12,7 @@ from scenarios.gossip.queries.reach import MAX_AGENTS, helpers, running_ids, wit
 from scenarios.gossip.queries.run import GossipRun
 
 
-def has_detour(sim: GossipRun, change: Change) -> bool:
+def has_detour(sim: GossipRun, change: FaultOrRepair) -> bool:
     """Return whether `change` affects only some links, and each update can reach all agents without them."""
     agents = running_ids(sim)
     if change.is_repair or not change.agents or not agents.issuperset(change.agents) or len(agents) > MAX_AGENTS:
@@ -24,7 +24,7 @@ def has_detour(sim: GossipRun, change: Change) -> bool:
     return all(within_reach(sim, [agent], is_faulty) == agents for agent in agents)
 
 
-def _spreading(sim: GossipRun, change: Change) -> StoryStop:
+def _spreading(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
     if len(running_ids(sim)) < 2:
         return StoryStop("No update can spread, because an exchange needs two running agents.", tone="warn")
     if sim.params.protocol == "rumour":
@@ -39,19 +39,19 @@ def _spreading(sim: GossipRun, change: Change) -> StoryStop:
     )
 
 
-def _lies(sim: GossipRun, change: Change) -> StoryStop:
+def _lies(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
     if helpers(sim, change.agents) or not running_ids(sim).issuperset(change.agents):
         return StoryStop(UNSIGNED_RULE, "Updates are not signed, so no agent can recognize a false one.", tone="warn")
     return StoryStop(exchanges.SILENCE_RULE, tone="warn")
 
 
-def _duplicates(sim: GossipRun, change: Change) -> StoryStop:
+def _duplicates(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
     if sim.params.protocol == "rumour" and stop_rule(sim.current_params).counts_duplicates:
         return StoryStop(exchanges.RECOUNT_RULE, "Duplicates can make a rumour die out sooner.", tone="warn")
     return StoryStop(exchanges.COPY_RULE, "A duplicate changes nothing: an agent keeps the newest version.")
 
 
-def _clock(sim: GossipRun, change: Change) -> StoryStop:
+def _clock(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
     if sim.params.death_certificates and sim.params.certificate_ttl:
         brief = "A wrong clock changes when a death certificate expires."
         return StoryStop(f"{exchanges.expiry_rule(sim)} {brief}", brief, tone="warn")
@@ -59,7 +59,7 @@ def _clock(sim: GossipRun, change: Change) -> StoryStop:
     return StoryStop(f"{precedence.CLOCK_RULE} {brief}", brief)
 
 
-def _pace(sim: GossipRun, change: Change) -> StoryStop:
+def _pace(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
     brief = "No agent waits for a peer before it starts its next exchange."
     return StoryStop(f"An agent's speed changes how often it starts an exchange. {brief}", brief)
 

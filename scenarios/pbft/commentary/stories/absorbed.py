@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.declarations.stories import Effect, Rule, Story, StoryStop, fitting_brief
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.pbft.checks.faults import slow_delay
 from scenarios.pbft.commentary.headlines import describe_stranded
 from scenarios.pbft.commentary.stories import group
@@ -23,7 +23,7 @@ class IdleAttack(Story):
     """A replica turns Byzantine in a mode that does nothing in its present role."""
 
     @classmethod
-    def at_change(cls, sim: PbftRun, change: Change) -> IdleAttack | None:
+    def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> IdleAttack | None:
         if change.effect is not Effect.LIES or len(change.agents) != 1 or cluster.byzantine_warning(sim):
             return None
         agent, primary = sim.agents[change.agents[0]], _primary(sim)
@@ -51,7 +51,7 @@ def _quorum(sim: PbftRun) -> str:
     return f"Each phase needs only {sim.params.quorums.describe_rounds()} of the {sim.params.replicas} votes."
 
 
-def _silence(sim: PbftRun, change: Change) -> StoryStop:
+def _silence(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     timeout, primary = format_span(request_timeout(sim.params)), _primary(sim).id
     working, is_open = waiting.working_replicas(sim), sim.network.is_open
     clients = [one for one in cluster.clients(sim) if any(change.separates(one.id, other) for other in working)]
@@ -82,32 +82,32 @@ def _stranded_clients(sim: PbftRun, stranded: list[Client]) -> StoryStop:
     return StoryStop(f"{full} {rule}", fitting_brief(full, *briefs), tone="warn", names_harm=True)
 
 
-def _loss(sim: PbftRun, change: Change) -> StoryStop:
+def _loss(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     interval = format_span(status_interval(sim.params))
     return StoryStop(f"{_quorum(sim)} A replica that lacks some for {interval} asks for them again.", _quorum(sim))
 
 
-def _delay(sim: PbftRun, change: Change) -> StoryStop:
+def _delay(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     timers = f"No replica's {format_span(sim.params.timeout_us)} timer has run out."
     return StoryStop(DELAY_RULE if waiting.changing_replicas(sim) else f"{DELAY_RULE} {timers}", DELAY_RULE)
 
 
-def _duplicates(sim: PbftRun, change: Change) -> StoryStop:
+def _duplicates(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     brief = "A replica counts each vote once, and executes each request once."
     return StoryStop(f"{brief} It knows a repeated request by its client's timestamp.", brief)
 
 
-def _clock(sim: PbftRun, change: Change) -> StoryStop:
+def _clock(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     brief = "PBFT orders requests by sequence numbers, and never by a clock."
     return StoryStop(f"{brief} A timestamp is a counter, and a timer measures only a duration.", brief)
 
 
-def _pace(sim: PbftRun, change: Change) -> StoryStop:
+def _pace(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     brief = "PBFT replaces a slow primary only if a request times out."
     return StoryStop(f"{_quorum(sim)} {brief}", brief)
 
 
-def _lies(sim: PbftRun, change: Change) -> StoryStop | None:
+def _lies(sim: PbftRun, change: FaultOrRepair) -> StoryStop | None:
     agent = sim.agents[change.agents[0]]
     mode, is_primary = agent.mode, cluster.is_primary(sim, agent)
     is_unchecked = mode == "forger" and sim.params.authentication == "none"
@@ -125,7 +125,7 @@ def _lies(sim: PbftRun, change: Change) -> StoryStop | None:
     return StoryStop(f"{stays} {attacks.PRIMARY_DEFENCES.get(mode, '')}".strip(), stays, tone="warn")
 
 
-def _repair(sim: PbftRun, change: Change) -> StoryStop:
+def _repair(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     view, working = cluster.current_view(sim), waiting.working_replicas(sim)
     voters = [one for one in cluster.replicas(sim) if one.id in working and one.view == view and not one.view_pending]
     count = f"{len(voters)} of {sim.params.replicas} replicas"

@@ -9,7 +9,7 @@ from engine.base.plural import join_with_and, plural
 from engine.declarations.stories import StoryStop, fitting_brief, fitting_text
 from engine.protocols.replicated import Request
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import absence_of, describe_isolation
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.client import Client
@@ -51,7 +51,7 @@ def can_commit(sim: PbftRun) -> bool:
     return waiting.has_quorum_without(sim, "liar", "equivocator")
 
 
-def lost_replicas(sim: PbftRun, change: Change) -> list[int]:
+def lost_replicas(sim: PbftRun, change: FaultOrRepair) -> list[int]:
     """Return the replicas that `change` has silenced, or has separated from the working ones."""
     working, silent = waiting.working_replicas(sim), waiting.silent_replicas(sim)
     return [

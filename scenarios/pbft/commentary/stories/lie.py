@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.declarations.stories import Effect, StoryStop, stage
 from engine.protocols.replicated import Batch
 from engine.runtime.events import MESSAGE, SENT, TARGET
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
@@ -40,7 +40,7 @@ class Lie(RequestStory):
         """The version that the new view carries over, if any."""
 
     @classmethod
-    def at_change(cls, sim: PbftRun, change: Change) -> Lie | None:
+    def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> Lie | None:
         """Begin if the primary has turned into an equivocator, and the other working replicas are an honest quorum."""
         story = cls(sim)
         attackers = {one: sim.agents[one].mode for one in story.side if sim.agents[one].mode != "honest"}

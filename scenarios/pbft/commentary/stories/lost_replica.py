@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import StoryStop, fitting_brief, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
@@ -33,7 +33,7 @@ class LostBackup(RequestStory):
     title = "A backup is missing"
 
     @classmethod
-    def at_change(cls, sim: PbftRun, change: Change) -> LostBackup | None:
+    def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> LostBackup | None:
         is_due = group.lost_replicas(sim, change) and group.can_commit(sim) and group.served_clients(sim)
         return cls(sim) if is_due else None
 
@@ -55,7 +55,7 @@ class LostPrimary(RequestStory):
     blames_primary = True
 
     @classmethod
-    def at_change(cls, sim: PbftRun, change: Change) -> LostPrimary | None:
+    def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> LostPrimary | None:
         story = cls(sim)
         is_due = story.primary in story.absent and group.lost_replicas(sim, change) and group.can_commit(sim)
         return story if is_due else None

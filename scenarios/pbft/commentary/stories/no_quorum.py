@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import StoryStop, fitting_brief, fitting_text, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import can_exchange
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
@@ -27,7 +27,7 @@ class NoQuorum(RequestStory):
         self.voting = waiting.sending_replicas(sim), waiting.count_reachable(sim)
 
     @classmethod
-    def at_change(cls, sim: PbftRun, change: Change) -> NoQuorum | None:
+    def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> NoQuorum | None:
         if waiting.count_reachable(sim) >= sim.params.quorum:
             return None
         previous = change.previous if isinstance(change.previous, RequestStory) else None

@@ -6,7 +6,7 @@ from engine.base.duration import format_span
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 from engine.runtime.liveness.stalls import stall_of
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
@@ -30,7 +30,7 @@ class Recovery(RequestStory):
         self.needs_view = self.primary not in self.side or waiting.is_changing_view(sim)
 
     @classmethod
-    def at_change(cls, sim: PbftRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> Story | None:
         """Begin if a request is held up. A fault that leaves the story about it as it was does not interrupt that."""
         previous = change.previous if isinstance(change.previous, RequestStory) else None
         clients = group.served_clients(sim)
@@ -110,7 +110,7 @@ class CatchUp(RequestStory):
         self._read_events = sim.events
 
     @classmethod
-    def at_change(cls, sim: PbftRun, change: Change) -> CatchUp | None:
+    def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> CatchUp | None:
         back = [cluster.replicas(sim)[one] for one in _returned_replicas(sim, change)]
         if not back:
             previous = change.previous
@@ -181,7 +181,7 @@ class CatchUp(RequestStory):
         return group.with_guarantee(sim, f"{caught_up}, {state}.", f"{caught_up}.")
 
 
-def _returned_replicas(sim: PbftRun, change: Change) -> list[int]:
+def _returned_replicas(sim: PbftRun, change: FaultOrRepair) -> list[int]:
     """Return the working replicas that `change` has reconnected to another of them."""
     working = waiting.working_replicas(sim)
     return [one for one in working if any(change.reconnects(one, other) for other in working if other != one)]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.declarations.stories import Effect, StoryStop, fitting_text, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
@@ -42,7 +42,7 @@ class Timeout(RequestStory):
         self.omit("commit" if self.network else "repeat")
 
     @classmethod
-    def at_cue(cls, sim: PbftRun, change: Change, cue: Noted[notes.WantsView]) -> Timeout | None:
+    def at_cue(cls, sim: PbftRun, change: FaultOrRepair, cue: Noted[notes.WantsView]) -> Timeout | None:
         """Begin if the timer of a request has made a working replica leave the group's view."""
         replica, view = cluster.replicas(sim)[cue.agent], cluster.current_view(sim)
         has_entered = not replica.view_pending and replica.view == cue.data.view

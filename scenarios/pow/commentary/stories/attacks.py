@@ -7,7 +7,7 @@ from typing import Any, ClassVar
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_text, stage, violation_stop
 from engine.runtime.events import SOURCE
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.pow.checks import faults
 from scenarios.pow.checks.formulas import selfish_revenue
@@ -33,7 +33,7 @@ class _Attack(MiningStory):
         self.attacker, self.name = attacker, sim.names[attacker]
 
     @classmethod
-    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
         for node in [cluster.miner(sim, agent) for agent in change.agents if change.effect is Effect.LIES]:
             has_peer = any(node.id in side and len(side) > 1 for side in sides(sim))
             if isinstance(node.strategy, cls.strategies) and node.power and has_peer:

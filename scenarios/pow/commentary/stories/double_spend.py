@@ -8,7 +8,7 @@ from typing import Any
 from engine.base.plural import plural
 from engine.base.viewdata.main_view.followed_fork import BranchState, FollowedBranch, FollowedFork, MarkedPayment
 from engine.declarations.stories import Effect, Stage, Story, StoryStop, stage, violation_stop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.pow.checks.faults import PRICE, DoubleSpender
 from scenarios.pow.checks.formulas import double_spend_probability
@@ -57,7 +57,7 @@ class DoubleSpend(MiningStory):
         """The number of blocks in the branch that lost."""
 
     @classmethod
-    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
         """Return the story of a new attacker or the unfinished one, if it and its victim run on the only side."""
         story = change.previous if change.effect is not Effect.LIES else None
         for node in [cluster.miner(sim, agent) for agent in change.agents if change.effect is Effect.LIES]:

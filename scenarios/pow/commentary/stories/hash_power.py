@@ -17,7 +17,7 @@ from engine.declarations.stories import (
     stage,
     violation_stop,
 )
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.branches import best_tip, branches_to
 from scenarios.pow.protocol import notes
@@ -43,7 +43,7 @@ class LostHashPower(MiningStory):
     hears = (notes.Mined, notes.Retarget)
 
     @classmethod
-    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
         has_stopped = any(change.separates(agent, agent) and cluster.miner(sim, agent).power for agent in change.agents)
         return cls(sim) if has_stopped and cluster.hash_power_shares(sim) else None
 
@@ -103,7 +103,7 @@ class CatchUp(MiningStory):
         self.height = cluster.miner(sim, agent).tree.tip.height
 
     @classmethod
-    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
         back = [
             node
             for node in cluster.running_miners(sim)
@@ -152,7 +152,7 @@ class HashPower(MiningStory):
     hears = (notes.Hashpower, notes.Mined)
 
     @classmethod
-    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
         latest = takewhile(lambda note: note.index >= change.event, reversed(sim.trace.notes))
         is_set = any(isinstance(note.data, notes.Hashpower) for note in latest)
         return cls(sim) if is_set and cluster.hash_power_shares(sim) else None

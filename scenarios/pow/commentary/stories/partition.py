@@ -11,7 +11,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view.followed_fork import FollowedBranch, FollowedFork, MarkedPayment
 from engine.declarations.stories import Story, StoryStop, fitting_text, stage, violation_stop
 from engine.protocols.ledger import Transfer, account_of
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.views.memoize import memoize
 from scenarios.pow.commentary.miner_names import name_miners, name_running
 from scenarios.pow.commentary.stories.base import MiningStory
@@ -62,7 +62,7 @@ class Partition(_TwoSides):
         """The branches that end in the `tips` of the running miners, as of the latest test of a stage."""
 
     @classmethod
-    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
         """Return the story of the largest two sides that the change concerns, if both have an honest miner."""
         honest = {node.id for node in cluster.running_miners(sim) if node.power} - set(cluster.attackers(sim))
         for two in combinations([side for side in sides(sim) if honest.intersection(side)], 2):
@@ -187,7 +187,7 @@ class Heal(_TwoSides):
             self.omit("follows_payment")
 
     @classmethod
-    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
         """Return the story if the change has joined the only two sides, or has not disturbed the story of that."""
         if not change.is_repair or len(sides(sim)) != 1:
             return None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.declarations.stories import Effect, Rule, StoryStop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.pow.commentary.stories.hash_power import describe_rate
 from scenarios.pow.commentary.why.attacks import BLOCK_CHECK
 from scenarios.pow.commentary.why.delays import timestamp_rule
@@ -14,22 +14,22 @@ from scenarios.pow.queries.forks import fork_height_of
 from scenarios.pow.queries.run import PowRun
 
 
-def _detour(sim: PowRun, change: Change) -> StoryStop:
+def _detour(sim: PowRun, change: FaultOrRepair) -> StoryStop:
     brief = "A miner fetches a block from any peer that announces it."
     return StoryStop(f"The running miners are still connected, directly or through others. {brief}", brief)
 
 
-def _delay(sim: PowRun, change: Change) -> StoryStop:
+def _delay(sim: PowRun, change: FaultOrRepair) -> StoryStop:
     brief = "Work decides between branches, so a late block can only cause a fork."
     return StoryStop(f"A miner keeps a block that arrives before its parent. {brief}", brief)
 
 
-def _duplicates(sim: PowRun, change: Change) -> StoryStop:
+def _duplicates(sim: PowRun, change: FaultOrRepair) -> StoryStop:
     brief = "A miner skips a block or a transaction whose hash it already has."
     return StoryStop(f"A duplicate changes no chain. {brief}", brief)
 
 
-def _clock(sim: PowRun, change: Change) -> StoryStop | None:
+def _clock(sim: PowRun, change: FaultOrRepair) -> StoryStop | None:
     nodes = cluster.running_miners(sim)
     if not nodes:
         return None
@@ -40,15 +40,15 @@ def _clock(sim: PowRun, change: Change) -> StoryStop | None:
     return StoryStop(f"{timestamp_rule(nodes[0])} {brief}", brief)
 
 
-def _lies(sim: PowRun, change: Change) -> StoryStop:
+def _lies(sim: PowRun, change: FaultOrRepair) -> StoryStop:
     return StoryStop(BLOCK_CHECK, "A node checks every block and transaction that it receives.")
 
 
-def _pace(sim: PowRun, change: Change) -> StoryStop | None:
+def _pace(sim: PowRun, change: FaultOrRepair) -> StoryStop | None:
     return StoryStop(f"{RATE_RULE} {describe_rate(sim)}", RATE_RULE) if cluster.hash_power_shares(sim) else None
 
 
-def _repair(sim: PowRun, change: Change) -> StoryStop | None:
+def _repair(sim: PowRun, change: FaultOrRepair) -> StoryStop | None:
     trees = [node.tree for node in cluster.running_miners(sim)]
     if not trees:
         return None

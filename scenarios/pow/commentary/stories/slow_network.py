@@ -8,7 +8,7 @@ from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.topology.latency import quantiles
 from engine.runtime.trace.trace import Noted
 from scenarios.pow.checks.formulas import stale_rate
@@ -43,7 +43,7 @@ class SlowNetwork(MiningStory):
         self.height = max([node.tree.tip.height for node in cluster.miners(sim)])
 
     @classmethod
-    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
         """Return the story if a miner has no good link in one direction. Otherwise blocks take a detour."""
         running = list(cluster.hash_power_shares(sim))
         if change.effect not in (Effect.DELAY, Effect.LOSS) or len(running) < 2:
@@ -120,7 +120,7 @@ class Agreement(MiningStory):
         """The time (µs) of the fault, if it is known."""
 
     @classmethod
-    def at_change(cls, sim: PowRun, change: Change) -> Story | None:
+    def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
         if not change.is_repair or len(sides(sim)) != 1 or not cluster.hash_power_shares(sim):
             return None
         if isinstance(change.previous, SlowNetwork | Partition):

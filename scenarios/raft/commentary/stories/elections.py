@@ -10,7 +10,7 @@ from engine.declarations.notes import Note
 from engine.declarations.stories import Effect, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.events import MESSAGE
 from engine.runtime.observers.fault_kinds import HONEST
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import absence_of, can_exchange
 from scenarios.raft.commentary.obstacles import describe_reach
@@ -57,11 +57,11 @@ class Election(RaftStory):
         self._read_timers(sim)
 
     @classmethod
-    def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
+    def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Election | None:
         return cls(sim) if is_election_due(sim) else None
 
     @classmethod
-    def at_cue(cls, sim: RaftRun, change: Change, cue: Noted[notes.Stands]) -> Election | None:
+    def at_cue(cls, sim: RaftRun, change: FaultOrRepair, cue: Noted[notes.Stands]) -> Election | None:
         """Return the story if a server has timed out, and `change` can be the reason."""
         event, candidate = sim.trace.raw_event(cue.index), server_of(sim, cue.agent)
         is_asked_for = sim.trace.is_command(cue.index) or (event and isinstance(event[MESSAGE], TimeoutNow))
@@ -208,7 +208,7 @@ class LeaderStops(Election):
     cues = ()
 
     @classmethod
-    def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
+    def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Election | None:
         leader = _leader_to_replace(sim)
         is_stopped = leader and not sim.lifecycle.is_up(leader.id) and change.separates(leader.id, leader.id)
         return cls(sim, leader) if is_stopped else None
@@ -230,7 +230,7 @@ class LeaderCutOff(Election):
     usual_plan = ("timeout", "vote", "commit", "old_leader", "outcome")
 
     @classmethod
-    def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
+    def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Election | None:
         leader = _leader_to_replace(sim)
         if leader is None or not sim.lifecycle.is_up(leader.id) or could_win(sim, leader):
             return None
@@ -295,7 +295,7 @@ class Disruption(Election):
     usual_plan = ("timeout", "step_down", "vote", "commit", "outcome")
 
     @classmethod
-    def at_change(cls, sim: RaftRun, change: Change) -> Election | None:
+    def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Election | None:
         leader = cluster.current_leader(sim)
         if leader is None or not cluster.can_commit(sim, leader):
             return None

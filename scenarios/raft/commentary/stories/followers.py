@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from engine.base.plural import plural
 from engine.declarations.stories import StoryStop, fitting_brief, stage, violation_stop
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
 from scenarios.common.silence import describe_absence
 from scenarios.raft.commentary.obstacles import describe_reach
@@ -41,7 +41,7 @@ class FollowerLoss(RaftStory):
         self.cause = describe_absence(sim, [server.id for server in lost], leader.id)
 
     @classmethod
-    def at_change(cls, sim: RaftRun, change: Change) -> FollowerLoss | None:
+    def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> FollowerLoss | None:
         leader = cluster.current_leader(sim)
         if leader is None or not cluster.can_commit(sim, leader):
             return None
@@ -100,7 +100,7 @@ class Rejoin(RaftStory):
             self.omit("step_down")
 
     @classmethod
-    def at_change(cls, sim: RaftRun, change: Change) -> Rejoin | None:
+    def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Rejoin | None:
         leader = cluster.current_leader(sim)
         if leader is None or not cluster.can_commit(sim, leader):
             return None

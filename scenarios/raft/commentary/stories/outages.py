@@ -6,7 +6,7 @@ from itertools import pairwise
 
 from engine.base.duration import format_span
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.raft.commentary.obstacles import describe_shortage
 from scenarios.raft.commentary.stories.subject import (
@@ -60,7 +60,7 @@ class NoMajority(Outage):
     usual_plan = ("attempt", "outcome")
 
     @classmethod
-    def at_change(cls, sim: RaftRun, change: Change) -> Story | None:
+    def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Story | None:
         """Return the story only if the servers agree on one set of voters, so that a count explains the outage."""
         servers = [server.id for server in cluster.servers(sim)]
         if not best_connected_loser(sim) or len({server.members.voters for server in running_voters(sim)}) > 1:
@@ -128,7 +128,7 @@ class SlowNetwork(Outage):
         self.round_trip = min([quorum_round_trip(sim, server) for server in running_voters(sim)])
 
     @classmethod
-    def at_change(cls, sim: RaftRun, change: Change) -> Story | None:
+    def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Story | None:
         """Return the story if an election is due, or the next heartbeat outlasts every timeout without PreVote."""
         if not are_votes_late(sim):
             return None
@@ -138,7 +138,7 @@ class SlowNetwork(Outage):
         return story if is_certain or is_election_due(sim) else None
 
     @classmethod
-    def at_cue(cls, sim: RaftRun, change: Change, cue: Noted[notes.Stands]) -> Story | None:
+    def at_cue(cls, sim: RaftRun, change: FaultOrRepair, cue: Noted[notes.Stands]) -> Story | None:
         return cls(sim) if are_votes_late(sim) and not cue.data.tentative else None
 
     def open(self, sim: RaftRun) -> StoryStop:

@@ -10,7 +10,7 @@ from engine.declarations.stories import Effect, Rule, StoryStop, fitting_text
 from engine.runtime.behaviours import describe_intent
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.fault_kinds import NORMAL_SLOWNESS
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
 from scenarios.raft.commentary.obstacles import cut_off_clients, describe_cut_off, describe_reach
 from scenarios.raft.commentary.stories.subject import GUARANTEE, describe_span
@@ -26,7 +26,7 @@ from scenarios.raft.queries.run import RaftRun
 EXECUTED_ONCE = "The servers execute a repeated request only once, by its sequence number."
 
 
-def _silence(sim: RaftRun, change: Change, leader: Server) -> StoryStop | None:
+def _silence(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop | None:
     if not cluster.can_commit(sim, leader):
         if is_election_due(sim) or best_connected_loser(sim):
             return None
@@ -47,7 +47,7 @@ def _silence(sim: RaftRun, change: Change, leader: Server) -> StoryStop | None:
     return StoryStop(f"{brief} It reaches {describe_reach(sim, leader)}, and every running client.", brief)
 
 
-def _loss(sim: RaftRun, change: Change, leader: Server) -> StoryStop:
+def _loss(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     brief = f"{leader.name} resends lost entries, and needs only {plural(leader.members.quorum_size, 'ack')} for each."
     for client in running(sim, Client):
         if sim.network.link_settings(client.id, leader.id).loss or sim.network.link_settings(leader.id, client.id).loss:
@@ -56,7 +56,7 @@ def _loss(sim: RaftRun, change: Change, leader: Server) -> StoryStop:
     return StoryStop(f"{brief} A follower waits a whole election timeout for the next heartbeat.", brief)
 
 
-def _delay(sim: RaftRun, change: Change, leader: Server) -> StoryStop:
+def _delay(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     links = [sim.network.link_settings(leader.id, peer) for peer in leader.members.voters if peer != leader.id]
     if any(link.reorder for link in links):
         brief = "A follower rejects an entry that arrives before its predecessor."
@@ -72,12 +72,12 @@ def _delay(sim: RaftRun, change: Change, leader: Server) -> StoryStop:
     return StoryStop(text, f"{brief}.", tone="warn" if round_trip > leader.min_election_timeout else "plain")
 
 
-def _duplicates(sim: RaftRun, change: Change, leader: Server) -> StoryStop:
+def _duplicates(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     brief = "A duplicate changes nothing: a follower skips the entries that it has."
     return StoryStop(f"{brief} A vote, an ack or a request counts only once.", brief)
 
 
-def _clock(sim: RaftRun, change: Change, leader: Server) -> StoryStop:
+def _clock(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     brief = "Raft orders entries by term and index, and never by a clock."
     if not any(sim.agents[agent].ctx.drift for agent in change.agents):
         return StoryStop(f"{brief} Its timers use a monotonic clock, which does not jump.", brief)
@@ -87,7 +87,7 @@ def _clock(sim: RaftRun, change: Change, leader: Server) -> StoryStop:
     return StoryStop(f"{brief} A wrong rate only changes when timers run out.", brief)
 
 
-def _lies(sim: RaftRun, change: Change, leader: Server) -> StoryStop | None:
+def _lies(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop | None:
     agent = next((sim.agents[one] for one in change.agents if sim.agents[one].mode in BROKEN_RULES), None)
     if agent is None:
         return None
@@ -100,7 +100,7 @@ def _lies(sim: RaftRun, change: Change, leader: Server) -> StoryStop | None:
     return StoryStop(fitting_text(f"{brief} {agent.name} {action}.", brief), brief, tone="warn")
 
 
-def _repair(sim: RaftRun, change: Change, leader: Server) -> StoryStop:
+def _repair(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     for client in [sim.agents[agent] for agent in change.agents if isinstance(sim.agents[agent], Client)]:
         if change.has_restarted(sim, client.id):
             brief = f"{client.name} kept its sequence number and any open request on its disk."
@@ -113,10 +113,10 @@ def _repair(sim: RaftRun, change: Change, leader: Server) -> StoryStop:
     return StoryStop(f"{brief} with {describe_reach(sim, leader)}, and a commit needs {needed:,}.", f"{brief}.")
 
 
-def _with_leader(rule: Callable[[RaftRun, Change, Server], StoryStop | None]) -> Rule:
+def _with_leader(rule: Callable[[RaftRun, FaultOrRepair, Server], StoryStop | None]) -> Rule:
     """Return a rule that applies only while a leader runs."""
 
-    def apply(sim: RaftRun, change: Change) -> StoryStop | None:
+    def apply(sim: RaftRun, change: FaultOrRepair) -> StoryStop | None:
         leader = cluster.current_leader(sim)
         if leader is None or not sim.lifecycle.is_up(leader.id):
             return StoryStop(f"{GUARANTEE}, but there is no leader at present.", tone="warn")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool
@@ -39,7 +39,7 @@ def _count_received(sim: ScalingRun) -> int:
     return cluster.clients(sim).arrived - cluster.count_unaccepted(sim)
 
 
-def _is_spike(sim: ScalingRun, change: Change) -> bool:
+def _is_spike(sim: ScalingRun, change: FaultOrRepair) -> bool:
     """Return whether `change` multiplies a known rate of arrivals, in one pool that can serve them."""
     params, load = sim.params, cluster.clients(sim).load
     has_rate = params.loop == "open" and params.arrivals != "trace" and params.arrival_rate
@@ -150,7 +150,7 @@ class Burst(SpikeStory):
             self.plan = ["backlog", "drain", "outcome"]
 
     @classmethod
-    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
         return cls(sim) if _is_spike(sim, change) else None
 
     def open(self, sim: ScalingRun) -> StoryStop:
@@ -272,7 +272,7 @@ class Overload(SpikeStory):
             self.omit("growth", "shedding")
 
     @classmethod
-    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
         is_excessive = _is_spike(sim, change) and cluster.clients(sim).load.rate(sim.now) > largest_capacity(sim)
         return cls(sim) if is_excessive and can_shed(sim) else None
 
@@ -326,7 +326,7 @@ class CatchUp(SpikeStory):
         self.earliest = min([sim.now, clients.load.next_at or sim.now, *cluster.open_arrivals(sim)])
 
     @classmethod
-    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
         if change.is_repair and isinstance(change.previous, CatchUp) and not change.previous.is_over:
             return change.previous
         clients, has_backlog = cluster.clients(sim), cluster.count_unfinished(sim) > cluster.pool_size(sim)

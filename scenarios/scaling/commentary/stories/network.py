@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.base.commands.values import MILLION
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_text, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from scenarios.common.silence import can_exchange
 from scenarios.scaling.commentary.stories.load import MIN_BACKLOG
@@ -30,7 +30,7 @@ class IdleWorkers(PoolStory):
         self.samples = self.idle_samples = 0  # of ready workers, while tasks are queued
 
     @classmethod
-    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
         coordinator = cluster.coordinator(sim)
         is_lossy = change.effect is Effect.LOSS and (sim.network.default_link.loss or 0) >= MIN_LOSS
         is_slow = change.effect is Effect.DELAY and 2 * sim.network.median_delay > coordinator.dispatcher.slack

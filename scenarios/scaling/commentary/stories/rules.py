@@ -8,7 +8,7 @@ from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Rule, StoryStop, fitting_text
 from engine.runtime.behaviours import count_during_attack
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from scenarios.scaling.commentary.headlines import client_obstacle, coordinator_obstacle, has_backlog
 from scenarios.scaling.commentary.stories.pool import describe_pool
 from scenarios.scaling.commentary.why import attacks, autoscaler, health, status, tasks
@@ -20,7 +20,7 @@ from scenarios.scaling.queries import cluster, counters
 from scenarios.scaling.queries.run import ScalingRun
 
 
-def _silence(sim: ScalingRun, change: Change) -> StoryStop:
+def _silence(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     if obstacle := coordinator_obstacle(sim) or client_obstacle(sim):
         harm = f"{obstacle.headline.texts[-1].capitalize()}."
         return StoryStop(
@@ -52,34 +52,34 @@ def _describe_outage(sim: ScalingRun) -> str:
     return f"{rule} The clients and the coordinator still have {waiting}."
 
 
-def _loss(sim: ScalingRun, change: Change) -> StoryStop:
+def _loss(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     if cluster.clients(sim).id in change.agents:
         return StoryStop(tasks.client_resend_rule(sim.params), "The clients resend a task that has no answer.")
     return StoryStop(tasks.resend_rule(cluster.managers(sim)[0]), "A lost task or result is sent again.")
 
 
-def _delay(sim: ScalingRun, change: Change) -> StoryStop:
+def _delay(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     brief = "Late messages delay the tasks, but each task counts once."
     return StoryStop(status.delay_rule(cluster.managers(sim)[0]), brief)
 
 
-def _duplicates(sim: ScalingRun, change: Change) -> StoryStop:
+def _duplicates(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     text = "An agent skips a task whose number it knows, and only the first result of a task counts."
     return StoryStop(text, "Each task has a number, so a copy of it or of its result is ignored.")
 
 
-def _clock(sim: ScalingRun, change: Change) -> StoryStop:
+def _clock(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     brief = "No agent compares its clock with another's."
     return StoryStop(f"{brief} Heartbeats and leases measure only durations, on a monotonic clock.", brief)
 
 
-def _pace(sim: ScalingRun, change: Change) -> StoryStop | None:
+def _pace(sim: ScalingRun, change: FaultOrRepair) -> StoryStop | None:
     if not all(isinstance(sim.agents[agent], Worker) for agent in change.agents):
         return None
     return StoryStop(health.ejection_rule(cluster.managers(sim)[0], "slow"), "Only a very slow worker can be ejected.")
 
 
-def _lies(sim: ScalingRun, change: Change) -> StoryStop | None:
+def _lies(sim: ScalingRun, change: FaultOrRepair) -> StoryStop | None:
     worker = sim.agents[change.agents[0]]
     if not isinstance(worker, Worker):
         return None
@@ -102,7 +102,7 @@ def _lies(sim: ScalingRun, change: Change) -> StoryStop | None:
     return None
 
 
-def _repair(sim: ScalingRun, change: Change) -> StoryStop:
+def _repair(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     health, queued = cluster.coordinator(sim).health, cluster.count_queued(sim)
     brief = f"The pool has {describe_pool(sim)}, and {plural(queued, 'task')} queued."
     final = " An ejected worker cannot rejoin." if any(agent in health.ejected for agent in change.agents) else ""

@@ -9,7 +9,7 @@ from engine.base.duration import SECOND, format_moment, format_span
 from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
-from engine.runtime.stories.change import Change
+from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, is_silent
@@ -48,7 +48,7 @@ def unfinished_task(sim: ScalingRun, worker: int) -> int:
     return next(iter(_unfinished_tasks(sim, worker)), NO_TASK)
 
 
-def _separated_workers(sim: ScalingRun, change: Change) -> list[int]:
+def _separated_workers(sim: ScalingRun, change: FaultOrRepair) -> list[int]:
     """Return the ready workers of the coordinator that `change` separates from it."""
     ready = [] if sim.params.lead_count else cluster.records_in_state(sim, "ready")
     return [record.id for record in ready if change.separates(record.id, COORDINATOR)]
@@ -96,7 +96,7 @@ class WorkerStory(PoolStory):
         """The sentence for the last stop, if the fault has affected no task."""
 
     @classmethod
-    def at_cue(cls, sim: ScalingRun, change: Change, cue: Noted[Any]) -> Story | None:
+    def at_cue(cls, sim: ScalingRun, change: FaultOrRepair, cue: Noted[Any]) -> Story | None:
         """Begin at the removal of a worker that has the fault, if that was not certain at first."""
         worker = sim.ids[cue.data.worker]
         if change.is_repair or worker not in change.agents or sim.params.lead_count or has_obstacle(sim):
@@ -219,7 +219,7 @@ class SilentWorker(WorkerStory):
     usual_plan = ("suspicion", "expiry", "retry", "replace", "outcome")
 
     @classmethod
-    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
         silent = [worker for worker in _separated_workers(sim, change) if is_silent(sim, worker, COORDINATOR)]
         if not silent or coordinator_obstacle(sim) or change.separates(COORDINATOR, cluster.clients(sim).id):
             return None
@@ -317,7 +317,7 @@ class ReturningWorker(WorkerStory):
         self.duplicates = counters.DUPLICATES.value(sim)
 
     @classmethod
-    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
         workers = [one.id for one in cluster.workers(sim) if change.reconnects(one.id, COORDINATOR)]
         workers = [worker for worker in workers if can_exchange(sim, worker, COORDINATOR)]
         if not change.is_repair or not workers or sim.params.lead_count:
@@ -372,7 +372,7 @@ class LateWorker(WorkerStory):
     usual_plan = ("overdue", "removal", "replace", "outcome")
 
     @classmethod
-    def at_change(cls, sim: ScalingRun, change: Change) -> Story | None:
+    def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
         if change.is_repair or sim.params.lead_count or has_obstacle(sim):
             return None
         modes = ("hoarder", "slow") if 0 < sim.params.eject < SLOWDOWN else ("hoarder",)

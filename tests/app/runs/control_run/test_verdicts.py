@@ -7,7 +7,7 @@ import pytest
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.faults import name_faults
 from app.runs.control_run.report import fault_costs
-from app.runs.control_run.verdicts import Effect, Verdict
+from app.runs.control_run.verdicts import Setback, Verdict
 from app.runs.control_run.wording import describe, list_faults
 from app.runs.live.pacing.driver import Driver
 from app.ui.guides.walkthrough import Walkthrough
@@ -154,7 +154,10 @@ def test_the_control_is_shown_until_the_run_has_recovered(script, seconds, is_sh
 
 
 def test_the_text_has_only_the_worst_effect_that_luck_does_not_explain():
-    effects = (Effect("less work", "", "11 fewer blocks mined"), Effect("delay", "", "mean latency 2 s instead of 1 s"))
+    effects = (
+        Setback("less work", "", "11 fewer blocks mined"),
+        Setback("delay", "", "mean latency 2 s instead of 1 s"),
+    )
     verdict = Verdict(0, 0, ("crash r1", "loss 5%", "crash r1"), True, effects)
     assert describe(verdict) == "Slower: 11 fewer blocks mined"
     assert describe(verdict._replace(has_luck=True)) == "Slower: mean latency 2 s instead of 1 s"

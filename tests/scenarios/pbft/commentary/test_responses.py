@@ -10,7 +10,7 @@ from engine.views.framing import Framer
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.queries import cluster
-from tests.scenarios.pbft.commentary.test_stories import agent, arrival_of, check_claims, noted, transcript
+from tests.scenarios.pbft.story_claims import agent, arrival_of, check_claims, noted, transcript
 from tests.support.countdowns import drawn_lines
 from tests.support.told_stories import play_through, start_demo
 

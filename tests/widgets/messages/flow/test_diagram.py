@@ -5,7 +5,7 @@ import re
 import pytest
 
 from app.ui.screens.live.controls.view_filter import filter_view
-from engine.base.viewdata.passages import Obstacle
+from engine.base.viewdata.passages import Hindrance
 from engine.runtime.events import MESSAGE
 from engine.views.framing import Framer
 from scenarios.pow.protocol.messages import Inv
@@ -191,7 +191,7 @@ def test_messages_to_an_agent_that_the_user_has_removed_are_lost():
 
 def test_faults_with_the_same_short_name_are_counted():
     view = view_at("messaging", 4.14, "at 2.26s partition a-04 > *; at 3.49s partition * > a-01", seed=17331)
-    texts = cause_texts(view.faults, {Obstacle.PARTITION, Obstacle.LOSS})
+    texts = cause_texts(view.faults, {Hindrance.PARTITION, Hindrance.LOSS})
     assert "2 partitions; 10% loss" in texts and not any("partition; partition" in text for text in texts)
 
 
