@@ -10,6 +10,8 @@ class FrameInputs(Struct, frozen=True, kw_only=True):
 
     watched: int | None = None
     """The agent whose messages the sequence diagram always includes."""
+    named_item: str = ""
+    """The item that the selected message or line of Events is about, such as `request 5 of c-1`."""
     message_filter: str = ""
     """A text that an agent's name must contain for a lane in the sequence diagram, and that filters the pending view;
     empty for all.

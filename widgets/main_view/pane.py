@@ -280,6 +280,8 @@ class MainViewPane(Pane):
         self._title = self.PANE_TITLE
         self._warning: tuple[str, ...] = ()
         self._has_more_when_zoomed = False
+        self.follows_selection = False
+        """Whether the view is about the user's selection, in any pane."""
         super().__init__(self._body, number=number, name=name, id=id, classes=classes)
 
     @property
@@ -344,6 +346,7 @@ class MainViewPane(Pane):
         """Draw `view`. While the run `is_playing`, rows are reassigned less often. `pace` times moving messages."""
         self._title, self._warning = view.title or self.PANE_TITLE, view.warning
         self._has_more_when_zoomed = bool(view.zoomed_parts)
+        self.follows_selection = view.follows_selection
         self._body.show(view, is_playing=is_playing, pace=pace)
         self._update_title_bar()
 

@@ -24,6 +24,7 @@ from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
 from scenarios.pbft.screen import votes
+from scenarios.pbft.screen.diagram.following import selected_request
 from scenarios.pbft.screen.diagram.view import titled_diagram
 from scenarios.pbft.screen.versions import Versions
 
@@ -134,7 +135,7 @@ def node_style(sim: PbftRun, agent: Agent) -> tuple[Tone, str]:
 # --- main view ------------------------------------------------------------------------------------
 
 
-def main_view(sim: PbftRun) -> StageView:
+def main_view(sim: PbftRun, selected: str = "") -> StageView:
     """Return the diagram of one request, where that can show the run.
 
     The vote matrix, the committed chain and the sequence diagram replace it elsewhere, and in the zoomed pane, which
@@ -152,9 +153,14 @@ def main_view(sim: PbftRun) -> StageView:
     is_manual, may_have_forked = sim.holds.holds_everything, bool(sim.invariant_checker.broken)
     if is_manual or may_have_forked or sim.params.replicas > MAX_DIAGRAM_REPLICAS:
         return view
-    title, diagram = titled_diagram(sim, versions(sim))
+    names_request = selected.startswith(("request ", "seq ", "batch "))
+    request = selected_request(sim, selected) if names_request else None
+    title, diagram = titled_diagram(sim, versions(sim), request)
     parts = (GridWithDiagram.of(grid, diagram), chain, messages)
-    return replace(view, title=title, parts=parts, large_parts=parts)
+    view = replace(view, title=title, parts=parts, large_parts=parts)
+    if request:
+        return view.following(request.id.describe(sim))
+    return view.following(selected, is_missing=True) if names_request else view
 
 
 def _useful_heights(replicas: int, clients: int) -> tuple[int, ...]:

@@ -1,11 +1,15 @@
-"""Chooses the request that the diagram follows when no story has one."""
+"""Finds the request that the diagram follows: the selected one, or a recent one when no story has any."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import NamedTuple
 
 from engine.base.duration import NEVER
 from engine.declarations.stories import screen_time
+from engine.protocols.replicated import Batch, short_digest
+from engine.runtime.events import TIME
+from engine.runtime.trace.ring import CAPACITY
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.queries import cluster, waiting
@@ -43,6 +47,27 @@ def requests_since(sim: PbftRun, start: int) -> list[Followed]:
 def find_request(sim: PbftRun, request: RequestId, start: int) -> Followed | None:
     """Return the times of a `request` that was still open at `start` (µs), or None if the trace has lost them."""
     return next((one for one in requests_since(sim, start - 1) if one.id == request), None)
+
+
+def selected_request(sim: PbftRun, selected: str) -> Followed | None:
+    """Return the request that `selected` names, or the first of the batch that it names, if the trace has all of it."""
+    batch = next((batch for names, batch in _batches(sim) if selected in names), ())
+    name = RequestId.of(batch[0]).describe(sim) if batch else selected
+    oldest = sim.trace.raw_event(sim.trace.total - CAPACITY + 1)
+    start = oldest[TIME] if oldest else -1
+    requests = [one for one in requests_since(sim, start) if one.sent > start or one.answered == NEVER]
+    return next((one for one in requests if one.id.describe(sim) == name), None)
+
+
+def _batches(sim: PbftRun) -> Iterator[tuple[tuple[str, ...], Batch]]:
+    """Yield the executed batches and then the proposed ones, each with the keys that select it."""
+    for replica in sorted(cluster.correct_replicas(sim), key=lambda one: -one.last_executed)[:1]:
+        for block in [entry.block for entry in reversed(replica.chain)]:
+            yield (f"seq {block.seq}", f"batch {short_digest(block.digest)}"), block.batch
+    for replica in cluster.replicas(sim):
+        for seq, slot in replica.log.items():
+            if slot.pre_prepare:
+                yield (f"seq {seq}", f"batch {short_digest(slot.digest)}"), slot.batch
 
 
 def followed_request(sim: PbftRun) -> Followed | None:

@@ -26,12 +26,12 @@ from scenarios.pbft.screen.versions import Versions
 MAX_CHAIN_ENTRIES = 24
 
 
-def titled_diagram(sim: PbftRun, versions: Versions) -> tuple[str, PhaseDiagram]:
-    """Return the title of the main view, and the diagram of the story's subject or else of a recent request."""
+def titled_diagram(sim: PbftRun, versions: Versions, selected: Followed | None) -> tuple[str, PhaseDiagram]:
+    """Return the title of the main view, and the diagram of the `selected` request, the story's, or a recent one."""
     log = sim.fault_log.stories
     story = log.current
-    if not isinstance(story, RequestStory):
-        return "One request", _without_subject(sim, versions)
+    if selected or not isinstance(story, RequestStory):
+        return "One request", _request_diagram(sim, versions, selected or followed_request(sim))
     figure, view = _figure(sim, story, sim.now - log.stops[-1].time), cluster.current_view(sim)
     is_replaced = story.blames_primary and cluster.primary_of(sim, view) != story.primary
     title = "A new primary" if is_replaced else story.title
@@ -39,7 +39,7 @@ def titled_diagram(sim: PbftRun, versions: Versions) -> tuple[str, PhaseDiagram]
         return title, _logs(sim, story)
     request = story.request and find_request(sim, story.request, story.since)
     if request is None:
-        return title, _without_subject(sim, versions)
+        return title, _request_diagram(sim, versions, followed_request(sim))
     traffic = Traffic(sim, min(request.sent, story.start))
     if figure is Figure.VIEW_CHANGE:
         started = story.new_view.data.view if story.new_view and not story.follows_views() else view
@@ -59,9 +59,8 @@ def _figure(sim: PbftRun, story: RequestStory, elapsed: int) -> Figure:
     return coming if elapsed > delay else story.figure(story.stops)
 
 
-def _without_subject(sim: PbftRun, versions: Versions) -> PhaseDiagram:
-    """Return the phases of a recent request, or the view change that it waits for."""
-    request = followed_request(sim)
+def _request_diagram(sim: PbftRun, versions: Versions, request: Followed | None) -> PhaseDiagram:
+    """Return the phases of `request`, or the view change that it waits for."""
     traffic = Traffic(sim, request.sent if request else NEVER)
     case = NormalCase(sim, traffic, request, versions)
     if request and request.answered == NEVER:
@@ -162,7 +161,7 @@ def _lane(sim: PbftRun, agent: int, role: str, side: int) -> DiagramLane:
 
 
 def _chain(sim: PbftRun, followed: int = 0) -> tuple[LogEntry, ...]:
-    """Return the latest sequence numbers that a correct replica has executed."""
+    """Return the latest sequence numbers that a correct replica has executed, or those around `followed`."""
     newest = max([replica.last_executed for replica in cluster.correct_replicas(sim)])
-    shown = range(1, newest + 1)[-MAX_CHAIN_ENTRIES:]
+    shown = range(1, min(newest, (followed or newest) + MAX_CHAIN_ENTRIES // 2) + 1)[-MAX_CHAIN_ENTRIES:]
     return tuple([LogEntry(seq, state="followed" if seq == followed else "executed") for seq in shown])

@@ -22,7 +22,7 @@ from widgets.main_view.shared.versions import tag_ink
 
 SENT, DELIVERED, IN_FLIGHT, WALL = "●", "▶", "▷", "═"
 _CHAIN_LABEL = "committed seq "
-_MIN_CHAIN_CELLS = 30
+_MIN_CHAIN_CELLS = 32
 _LEGEND = (
     LegendEntry(SENT, "plain", "sent"),
     LegendEntry(DELIVERED, "plain", "arrived"),

@@ -49,12 +49,14 @@ def _timer_line(timer: Countdown, width: int) -> Line:
 
 
 def put_entries(sheet: Sheet, entries: Sequence[LogEntry], x: int, y: int, width: int) -> list[Hotspot]:
-    """Draw the last `entries` that fit in `width` cells, and mark the gaps between their sequence numbers."""
+    """Draw the last `entries` that fit in `width` cells, or else those around the followed one."""
     if not entries:
         return []
     size = len(f"[#{entries[-1].seq}]")
-    shown = entries[-max(1, (width + 1) // (size + 1)) :]
-    return _put_row(sheet, shown, x, y, size, has_names=False)
+    count = max(1, (width + 1) // (size + 1))
+    followed = next((index for index, entry in enumerate(entries) if entry.state == "followed"), len(entries))
+    first = max(0, min(len(entries) - count, followed - count // 2))
+    return _put_row(sheet, entries[first : first + count], x, y, size, has_names=False)
 
 
 def put_log(sheet: Sheet, entries: Sequence[LogEntry], x: int, y: int, width: int) -> list[Hotspot]:

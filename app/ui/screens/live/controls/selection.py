@@ -14,6 +14,7 @@ from app.ui.screens.live.shown_run import ShownRun
 from engine.base.duration import brief_duration
 from engine.base.viewdata.formatting import WHOLE_RUN
 from engine.base.viewdata.main_view import OpenedCall
+from engine.declarations.items import item_names
 from engine.runtime.trace.trace import TraceEvent, event_label
 from engine.simulation import Simulation
 from engine.tools.explanation.histories.created_items import CreatedItem
@@ -58,6 +59,7 @@ class SelectionController:
         self.traced: TraceTarget | None = None
         """The target whose causes the panes currently number. Changing the selection clears it."""
         self._created: CreatedItem | None = None
+        self._named: tuple[object, str] = (None, "")  # a selection, and the item that it named when it was made
         if run.session.found and run.sim.events and (event := run.find_event(run.sim.events)):
             self.marked_agent = run.sim.ids.get(event.agent)  # so that `w` explains the violation that a hunt found
 
@@ -137,6 +139,17 @@ class SelectionController:
         if word == "message" and number.isdigit():
             return mention_in_message(sim, find_message(sim, int(number)))
         return mention_in_message(sim, sim.trace.raw_event(item.event)) if item.kind == "event" else None
+
+    @property
+    def named_item(self) -> str:
+        """The item that the selected line of Events or message is about, even after that has left the trace; or ""."""
+        sim, line = self._run.sim, self._panes.events.selected_line
+        selection = self.item, line and line.note
+        if selection != self._named[0]:
+            mention = self.mention
+            name = item_names(mention.payload, sim.name_of(mention.author), sim.name_of).items[0] if mention else ""
+            self._named = selection, name
+        return self._named[1]
 
     @property
     def offered_item(self) -> CreatedItem | None:
@@ -303,6 +316,12 @@ class SelectionController:
         self._clear_trace()
         self.end_offer()
         return had_item
+
+    def release_main_view(self) -> None:
+        """Clear the selection if the main view follows it, so that the view returns to the story's subject."""
+        if any(view.follows_selection for view in self._panes.main_views):
+            self.deselect_items()
+            self._host.draw(everything=True)
 
     def clear(self) -> bool:
         """Clear the trace or, if there is none, the selected item. Return False if there was neither."""
