@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
+from functools import cache
 from itertools import accumulate
 from typing import Any
 
@@ -32,9 +33,10 @@ class Distribution:
     def of(cls, values: Iterable[float]) -> Distribution:
         """Return the distribution of `values`. For many values, this is much faster than `add`."""
         distribution, ordered = cls(), sorted(values)
+        micros = [int(value * 1_000_000) for value in ordered]
         while distribution.count < len(ordered):
             bucket = _bucket_of(ordered[distribution.count])
-            end = bisect_right(ordered, bucket, distribution.count + 1, key=_bucket_of)
+            end = bisect_left(micros, _bucket_start(bucket + 1), distribution.count + 1)
             distribution.buckets[bucket], distribution.count = end - distribution.count, end
         if ordered:
             distribution.total, distribution.lowest, distribution.highest = math.fsum(ordered), ordered[0], ordered[-1]
@@ -128,12 +130,18 @@ def _bucket_of(value: float) -> int:
     return shift * _SUB_BUCKETS + (micro >> shift)
 
 
-def _bucket_midpoint(bucket: int) -> float:
-    if bucket < 2 * _SUB_BUCKETS:
-        return bucket / 1_000_000
+@cache
+def _bucket_start(bucket: int) -> int:
+    """Return the lowest value of `bucket`, in millionths."""
     shift, rest = divmod(bucket - _SUB_BUCKETS, _SUB_BUCKETS)
-    return (((rest + _SUB_BUCKETS) << shift) + (1 << shift) / 2) / 1_000_000
+    return bucket if shift < 1 else (rest + _SUB_BUCKETS) << shift
+
+
+@cache
+def _bucket_midpoint(bucket: int) -> float:
+    start, end = _bucket_start(bucket), _bucket_start(bucket + 1)
+    return (start if end == start + 1 else (start + end) / 2) / 1_000_000
 
 
 def _bucket_width(bucket: int) -> float:
-    return (1 if bucket < 2 * _SUB_BUCKETS else 1 << (bucket - _SUB_BUCKETS) // _SUB_BUCKETS) / 1_000_000
+    return (_bucket_start(bucket + 1) - _bucket_start(bucket)) / 1_000_000

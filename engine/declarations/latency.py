@@ -41,8 +41,10 @@ def distribution_with_open(
 ) -> Distribution:
     """Return the `finished` latencies, with the ages of the open units if those raise the percentile `share`."""
     finished = finished or Distribution()
+    if not arrivals:
+        return finished
     value, now = finished.percentile(share) or 0.0, sim.now
-    if not arrivals or (now - min(arrivals)) / SECOND <= value:
+    if (now - min(arrivals)) / SECOND <= value:
         return finished
     ages = sorted([(now - arrival) / SECOND for arrival in arrivals])
     rank = finished.rank(value) + bisect_right(ages, value)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from itertools import takewhile
 
+from engine.views.memoize import memoize
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import found_at
@@ -19,6 +20,7 @@ def missing_since(sim: PowRun, node: Miner) -> list[int]:
     return [found_at(sim, block) for block in takewhile(lambda block: block.id not in tree.records, blocks)]
 
 
+@memoize()
 def open_deliveries(sim: PowRun) -> list[int]:
     """Return the times of `missing_since` for all running miners."""
     return [time for node in cluster.running_miners(sim) for time in missing_since(sim, node)]

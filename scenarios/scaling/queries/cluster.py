@@ -146,6 +146,7 @@ def routing(sim: ScalingRun) -> str:
     return managers(sim)[0].dispatcher.routing
 
 
+@memoize()
 def open_arrivals(sim: ScalingRun) -> list[int]:
     """Return when each unfinished task was due (µs), including those that the coordinator has not accepted."""
     accepted = coordinator(sim).intake.accepted
@@ -158,13 +159,15 @@ def count_unfinished(sim: ScalingRun) -> int:
     return len(coordinator(sim).open) + count_unaccepted(sim)
 
 
+@memoize()
 def waiting_arrivals(sim: ScalingRun) -> list[int]:
     """Return when each task that has not started arrived (µs), in the queueing model, which ignores network delay."""
     first, now = coordinator(sim), sim.now
-    ids = [task.id for task in first.open.values() if task.worker == NO_WORKER]
+    tasks = first.open
+    ids = [task.id for task in tasks.values() if task.worker == NO_WORKER]
     for manager in managers(sim):
         ids += [task.id for task in manager.open.values() if task.worker == NO_WORKER or task.start > now]
     resent = [
         one.arrived for task, one in clients(sim).pending.items() if one.waited and task not in first.intake.accepted
     ]
-    return [first.open[task].arrived for task in dict.fromkeys(ids) if task in first.open] + resent
+    return [tasks[task].arrived for task in dict.fromkeys(ids) if task in tasks] + resent
