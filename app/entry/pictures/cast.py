@@ -44,12 +44,12 @@ def write_cast(file: TextIO, span: TimeSpan, request: ExportRequest, progress: P
     before: Frame = []
     key_events = _KeyEvents(span, animation.moments[0])
 
-    def on_frame(number: int, lines: Frame) -> None:
+    def on_frame(lines: Frame, _shown_s: float) -> None:
         nonlocal before
         text = encode_frame_changes(before, lines)
-        time = round(number / animation.fps, 3)
-        if text or not number:
-            _write(file, [time, "o", (START if not number else "") + text])
+        time = round(animation.duration_s, 3)
+        if text:
+            _write(file, [time, "o", text if before else START + text])
         if labels := key_events.take_new():
             _write(file, [time, "m", clean(abbreviate_list(labels))])
         before = lines

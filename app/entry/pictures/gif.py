@@ -32,28 +32,27 @@ Change = dict[tuple[int, int], CellStyle]
 def write_gif(file: BinaryIO, span: TimeSpan, request: ExportRequest, progress: Progress) -> str:
     """Write the animation that `request` asks for to `file`, and return a description of it."""
     animation = Animation(span, request)
-    gif = GifAnimation(animation.size, animation.fps)
-    animation.run(lambda _, lines: gif.add(lines), lambda share, text: progress(CAPTURE_SHARE * share, text))
+    gif = GifAnimation(animation.size)
+    animation.run(gif.add, lambda share, text: progress(CAPTURE_SHARE * share, text))
     gif.write(file, lambda share, text: progress(CAPTURE_SHARE + (1 - CAPTURE_SHARE) * share, text))
     return with_font_warning(animation.summary(), gif.characters(), "asciicast")
 
 
 class GifAnimation:
-    """Collects screens of `size` (columns, rows), `fps` per second, and writes them as a GIF."""
+    """Collects screens of `size` (columns, rows), and writes them as a GIF."""
 
-    def __init__(self, size: tuple[int, int], fps: int) -> None:
+    def __init__(self, size: tuple[int, int]) -> None:
         self._size = size
-        self._fps = fps
-        self._frames = 0
+        self._duration_s = 0.0
         self._previous: Frame = []
-        self._changes: list[tuple[int, Change]] = []  # Each with the number of its frame.
+        self._changes: list[tuple[float, Change]] = []  # Each with its time in seconds.
 
-    def add(self, lines: Frame) -> None:
-        """Append a frame."""
+    def add(self, lines: Frame, shown_s: float) -> None:
+        """Append a frame, which is shown for `shown_s` seconds."""
         if change := _changed_cells(self._previous, lines):
-            self._changes.append((self._frames, change))
+            self._changes.append((self._duration_s, change))
         self._previous = lines
-        self._frames += 1
+        self._duration_s += shown_s
 
     def characters(self) -> Iterator[str]:
         """Yield the character of each cell that is painted."""
@@ -65,7 +64,7 @@ class GifAnimation:
             self._size, Palette(Counter(cell_style for _, change in changes for cell_style in change.values()))
         )
         file.write(painter.encode_header())
-        ends = [number / self._fps for number, _ in changes[1:]] + [self._frames / self._fps + LAST_FRAME_S]
+        ends = [start for start, _ in changes[1:]] + [self._duration_s + LAST_FRAME_S]
         elapsed = 0  # Hundredths of a second.
         for index, ((_, change), end) in enumerate(zip(changes, ends, strict=True)):
             delay = min(MAX_DELAY_CS, max(1, round(100 * end) - elapsed))

@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from app.runs.live.pacing.runs import Runs
 from app.runs.rewinding.branches import DigestMark
+from engine.runtime.stories.log import ToldStop
 
 Progress = Callable[[float, str], None]
 PROGRESS_S = 0.1
@@ -26,6 +27,21 @@ class TimeSpan:
         while not self.history.seek_step(index=self.end.events, now=min(moment, self.end.now), budget_s=PROGRESS_S):
             on_progress()
         self.runs.follow()
+
+    def go_to_stop(self, moment: int) -> ToldStop | None:
+        """Run forward to the next stop of a story and return it. Return None if `moment` (µs) comes first."""
+        sim, stories = self.sim, self.sim.fault_log.stories
+        count = stories.count
+        while stories.count == count:
+            until = min(moment, stories.next_time)
+            if not self.run_events(until, 1):  # any event may be a fault, which is the first stop of its story
+                self.go_to(until)
+                if stories.count == count and (until == moment or sim.now < until):
+                    return None
+        told = stories.stops[-1]
+        if sim.now < told.time:  # a stop is found 1 µs before its time, and precedes any command of that time
+            self.history.seek_step(index=self.end.events, now=told.time, given=self.history.position.given)
+        return told
 
     def skip_to(self, moment: int) -> None:
         """Run the events before `moment` (µs), so that the next event is the first one at or after it."""

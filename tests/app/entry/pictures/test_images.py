@@ -6,6 +6,7 @@ import io
 import json
 import re
 from collections import Counter
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
@@ -14,7 +15,7 @@ import pyte
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from PIL import Image
+from PIL import Image, ImageSequence
 from rich.style import Style
 from textual.strip import Segment, Strip
 
@@ -29,11 +30,15 @@ from app.entry.pictures.png import SCALE
 from app.runs.export.request import ExportError, ExportRequest, view_with
 from app.runs.export.time_span import TimeSpan
 from app.runs.live.pacing.runs import Runs
+from app.runs.live.pacing.story_pacer import reading_time_s
 from app.runs.rewinding.branches import DigestMark
 from engine.base.duration import MILLISECOND, SECOND
+from engine.runtime.stories.log import ToldStop
 from engine.simulation import Simulation
 from scenarios.launch import launch
+from tests.support.demos import recorded_demo
 from tests.support.glyphs import drawn_glyphs
+from tests.support.told_stories import press_through, start_demo
 from widgets.kit.clickable import TARGET
 
 SMALL = (80, 24)
@@ -63,7 +68,7 @@ def frames_of(**options: Any) -> tuple[Animation, list[Frame]]:
     """Return an animation and the frames that it captures."""
     animation = Animation(TimeSpan(Runs(run(), lambda: 0.0), end()), ExportRequest("cast", "", **options))
     frames: list[Frame] = []
-    animation.run(lambda number, lines: frames.append(lines), silent)
+    animation.run(lambda lines, shown_s: frames.append(lines), silent)
     return animation, frames
 
 
@@ -107,6 +112,52 @@ def test_an_animation_stops_at_the_end_of_the_recording() -> None:
     span = TimeSpan(Runs(run(), lambda: 0.0), end())
     span.go_to(9 * SECOND)
     assert (span.sim.events, span.sim.now, span.sim.digest) == end()
+
+
+# --- the stops of a story --------------------------------------------------------------------------
+
+
+def replay_of(name: str, seed: int, presses: int) -> tuple[TimeSpan, list[ToldStop]]:
+    """Return the replay of a demo's first stops under `N`, which ends at the last of them, and those stops."""
+    driver = start_demo(name, seed)
+    stops = [told for told, _, _ in islice(press_through(driver), presses)]
+    history, sim = driver.history, driver.sim
+    last = DigestMark(sim.events, sim.now, sim.digest)
+    history.seek_start(history.branch, index=0)
+    return TimeSpan(Runs(history, lambda: 0.0), last), stops
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("name", "presses"), [("pbft", 7), ("market", 4), ("raft", 3)])
+def test_an_animation_holds_one_frame_at_the_moment_of_each_stop(name: str, presses: int) -> None:
+    span, stops = replay_of(name, 3, presses)
+    shot = Animation(span, ExportRequest("gif", "", since=stops[0].time, fps=1, size=(140, 42)))
+    frames: list[tuple[int, float, str]] = []
+    shot.run(lambda lines, shown_s: frames.append((span.sim.now, shown_s, " ".join(text_of(lines[1:3])))), silent)
+    held = [frame for frame in frames if frame[1] != 1]
+    assert [frame[:2] for frame in held] == [(told.time, reading_time_s(told)) for told in stops]
+    for (_, _, status), told in zip(held, stops, strict=True):
+        assert told.stop.text[:40] in status
+    assert len(frames) == len(shot.moments) + len(stops)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("speed", "is_held"), [("1", True), ("2", False)])
+def test_the_exported_files_wait_at_the_stops_unless_the_speed_is_high(speed, is_held, run_cli, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("faults").write_text("at 3s crash r0")
+    run_cli("run pbft --preset demo --seed 3 --script faults --until 4 --record run.swarm")
+    sim = recorded_demo("pbft", 3, "at 3s crash r0")[0]
+    sim.run(until=4)
+    waits = [reading_time_s(told) for told in sim.fault_log.stories.stops if is_held]
+    for form in ("gif", "cast"):
+        run_cli(f"export run.swarm --to {form} --from 2.9s --speed {speed} --fps 2 --size 80x24")
+    with Image.open("run.gif") as image:
+        delays = [frame.info["duration"] / 1000 for frame in ImageSequence.Iterator(image)]
+    assert len([delay for delay in delays if delay >= 2]) == len(waits) and bool(waits) == is_held
+    playing_s = json.loads(Path("run.cast").read_text(encoding="utf-8").splitlines()[-1])[0]
+    assert playing_s == pytest.approx(sum(waits) + (2 if is_held else 1.5), abs=0.01)
+    assert sum(delays) == pytest.approx(playing_s + LAST_FRAME_S, abs=0.02)
 
 
 # --- SVG ------------------------------------------------------------------------------------------
