@@ -32,8 +32,10 @@ class FrameInputs(Struct, frozen=True, kw_only=True):
     """The metrics that a tutorial quotes. They show their whole-run values, as its text does."""
     is_zoomed: bool = False
     """Whether the main view fills the screen."""
+    shows_zoomed_parts: bool = False
+    """Whether the user has switched the zoomed main view to its other parts."""
     main_view_size: tuple[int, int] = (0, 0)
-    """The columns and rows of the main view, without its title bar."""
+    """The columns and rows of the main view while it is not zoomed, without its title bar."""
 
 
 DEFAULT_INPUTS = FrameInputs()

@@ -1,4 +1,4 @@
-"""The main view of each side: the same table of who holds the unfinished tasks. Zoomed, each side has its own chart."""
+"""The main view of each side: the same table of who holds the unfinished tasks. Each side also has its own chart."""
 
 from __future__ import annotations
 

@@ -195,8 +195,8 @@ def test_the_drawn_cells_agree_with_the_run_for_many_seeds(name):
 
 
 def test_zooming_gives_each_side_its_own_chart():
-    framer = SidesFramer(*demo_sides("delegation", 1))
-    assert [view.title for view in framer.main_views(["", ""], FrameInputs(is_zoomed=True))] == [
+    framer, inputs = SidesFramer(*demo_sides("delegation", 1)), FrameInputs(is_zoomed=True, shows_zoomed_parts=True)
+    assert [view.title for view in framer.main_views(["", ""], inputs)] == [
         "Central: Gantt chart",
         "Hierarchy: Delegation tree",
     ]
@@ -207,7 +207,9 @@ async def test_the_title_bar_names_the_keys_that_show_more():
     async with open_live_screen({}, scenario="voting") as (screen, pilot):
         assert "copeland" not in screen_text(screen.app).split("Press 1, then z, to see more")[1]
         await press(pilot, "1", "z")
-        assert "Show more" not in screen_text(screen.app) and "pairwise votes" in screen_text(screen.app)
+        assert "Show more" not in screen_text(screen.app) and "v Next view" in screen_text(screen.app)
+        await press(pilot, "v")
+        assert "pairwise votes" in screen_text(screen.app)
 
 
 @pytest.mark.integration

@@ -12,7 +12,7 @@ from textual.message import Message
 from engine.base.viewdata.main_view import MainViewPart, OpenedCall, StageView
 from widgets.kit.cached_drawing import CachedDrawing
 from widgets.kit.glyphs import TONE
-from widgets.kit.pane import Pane
+from widgets.kit.pane import NEXT_VIEW_HINT, Pane
 from widgets.kit.text import Line, cells, clean, clip, first_fitting
 from widgets.kit.viewport import Hotspot, Viewport, item_at
 from widgets.main_view.shared.navigation import SCROLL_COLUMNS, Navigator, Shown
@@ -276,78 +276,45 @@ class MainViewPane(Pane):
     def __init__(
         self, *, number: int | None = 1, name: str | None = None, id: str | None = None, classes: str | None = None
     ) -> None:
-        self._body = MainViewBody()
+        self.body = MainViewBody()
         self._title = self.PANE_TITLE
         self._warning: tuple[str, ...] = ()
-        self._has_more_when_zoomed = False
+        self.is_alone = False
+        """Whether the main views fill the screen."""
+        self.has_more = False
+        """Whether the zoomed pane has other parts to show."""
         self.follows_selection = False
         """Whether the view is about the user's selection, in any pane."""
-        super().__init__(self._body, number=number, name=name, id=id, classes=classes)
+        super().__init__(self.body, number=number, name=name, id=id, classes=classes)
 
     @property
     def selected(self) -> str:
         """The key of the selected item, or ""."""
-        return self._body.selected
+        return self.body.selected
 
     @property
     def viewport(self) -> Viewport:
         """The scroll position, the zoom level and the selection. Setting it posts no message."""
-        return self._body.viewport
+        return self.body.viewport
 
     @viewport.setter
     def viewport(self, viewport: Viewport) -> None:
-        self._body.viewport = viewport
-
-    @property
-    def selection_owner(self) -> int | None:
-        """The id of the agent that owns the selected item, or None."""
-        return self._body.selection_owner
-
-    @property
-    def selection_details(self) -> tuple[str, ...]:
-        """The title of the selected item, followed by its lines of details."""
-        return self._body.selection_details
-
-    @property
-    def takes_focus(self) -> bool:
-        """Whether the pane should have the focus when the screen opens."""
-        return self._body.takes_focus
-
-    @property
-    def opens_items(self) -> bool:
-        """Whether enter opens the selected item."""
-        return self._body.opens_items
-
-    def open_selection(self) -> OpenedCall | None:
-        """Return what enter shows for the selected item, or None."""
-        return self._body.open_selection()
-
-    def move_selection(self, rows: int) -> None:
-        """Select the item `rows` further down."""
-        self._body.action_move(0, rows)
-
-    def highlight_agent(self, agent: str) -> None:
-        """Highlight the agent with this name, which is selected in another pane."""
-        self._body.highlight_agent(agent)
+        self.body.viewport = viewport
 
     def clear_selection(self) -> None:
         """Clear the selection without posting a message."""
-        self._body.clear_selection()
+        self.body.clear_selection()
 
     def select(self, key: str) -> None:
         """Select the item with this key without posting a message."""
-        self._body.select(key)
-
-    def select_match(self, text: str, direction: int) -> bool:
-        """Select the next or previous item whose key contains `text`. See `MainViewBody.select_match`."""
-        return self._body.select_match(text, direction)
+        self.body.select(key)
 
     def show(self, view: StageView, *, is_playing: bool = False, pace: Pace | None = None) -> None:
         """Draw `view`. While the run `is_playing`, rows are reassigned less often. `pace` times moving messages."""
         self._title, self._warning = view.title or self.PANE_TITLE, view.warning
-        self._has_more_when_zoomed = bool(view.zoomed_parts)
+        self.has_more = bool(view.zoomed_parts)
         self.follows_selection = view.follows_selection
-        self._body.show(view, is_playing=is_playing, pace=pace)
+        self.body.show(view, is_playing=is_playing, pace=pace)
         self._update_title_bar()
 
     def on_resize(self) -> None:
@@ -380,11 +347,11 @@ class MainViewPane(Pane):
         self._show_corner([[(text, "warn!")]])
 
     def _update_hint(self) -> None:
-        hint = self._body.hint if self.has_focus_within else ""
-        if self.selected or not self._has_more_when_zoomed:
+        hint = self.body.hint if self.has_focus_within else ""
+        if self.selected or not self.has_more:
             self.set_hint(hint)
-        elif self.has_focus_within:
-            more = "{zoom} Show more"
+        elif self.has_focus_within or self.is_alone:
+            more = NEXT_VIEW_HINT if self.is_alone else "{zoom} Show more"
             self.set_hint(" · ".join(filter(None, (hint, more))), more)
         else:
             self.set_hint("Press {stage}, then {zoom}, to see more", "{stage}, then {zoom}, zooms in")

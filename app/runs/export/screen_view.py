@@ -59,6 +59,7 @@ class ScreenView(Struct, frozen=True):
 
     focus: tuple[int, int, bool] | None = None
     """The focused pane, the pane that stands in for a hidden one, and the zoom."""
+    shows_zoomed_parts: bool = False
     filters: Mapping[int, str] = {}
     metrics_view: str = ""
     wants_summary: bool | None = None

@@ -252,7 +252,7 @@ LIVE: tuple[Action, ...] = (
         "v",
         "switch_view",
         "View",
-        "Switch the view of Messages, or of Metrics or Events if it has the focus",
+        "Switch the view of Messages, or of Metrics, Events or the zoomed main view if it has the focus",
         NAVIGATION,
         13,
     ),

@@ -19,7 +19,7 @@ GUIDE = Guide(
         "reassigned. The bar counts a task as soon as its worker finishes it, and it is `reported` when the "
         "result reaches the top.\n\n"
         "Press {stage} again to select the other side. Agents, Messages and Metrics show the selected side. {zoom} "
-        "shows a Gantt chart of the central side, and the delegation tree of the hierarchy."
+        "and then {face} show a Gantt chart of the central side, and the delegation tree of the hierarchy."
     ),
     symbols={
         "● ○": "a running task, and a waiting one",

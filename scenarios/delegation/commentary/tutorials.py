@@ -98,7 +98,7 @@ LATENCY = Experiment(
         "tasks, and it finishes first."
     ),
     script="at 4s latency 1s",
-    keys="the scheduler's workers are idle between tasks; {stage} and {zoom} show the gaps in a Gantt chart",
+    keys="the scheduler's workers are idle between tasks; {stage}, {zoom} and {face} show the gaps in a Gantt chart",
     speed=2.0,
     strict=True,
     steps=(

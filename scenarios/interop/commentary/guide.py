@@ -24,7 +24,7 @@ GUIDE = Guide(
         "Each row is the route of a task: from the client to an agent, and on to the server that does the work. "
         "Below it are the protocol by which the client found the agent, and the agent's skill. At the right is the "
         "oldest open order, with the time until its next attempt.\n\n"
-        "Press {stage} and then {zoom} for the sequence diagram and the latest messages. Select a message there to "
+        "Press {stage}, {zoom} and {face} for the sequence diagram and the latest messages. Select a message there to "
         "read its JSON. This is the body that the protocol sends over HTTP."
     ),
     symbols={

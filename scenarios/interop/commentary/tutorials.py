@@ -112,7 +112,7 @@ EXPERIMENTS = (
         script="at 1.5s submit pay-invoice\nat 2.2s submit translate",
         strict=True,
         steps=FOUR_PROTOCOLS,
-        then="Zoom the main view for the sequence diagram, and select a message to read its JSON.",
+        then="Zoom the main view and switch to its sequence diagram. Select a message to read its JSON.",
     ),
     Experiment(
         name="runs-twice",

@@ -54,7 +54,9 @@ def routes(sim: InteropRun) -> TextTable:
         skills = _text(",".join(server.skills))
         rows.append((TableCell(), _discovery(sim, client, server), skills, TableCell(), TableCell(), _text(remark)))
     others = ROWS_PER_ROUTE * max(0, len(remote) - MAX_ROUTES)
-    return TextTable("", tuple(rows), ("", "task", "agent", "call", "server", "work"), MIN_WIDTHS, others)
+    return TextTable(
+        "", tuple(rows), ("", "task", "agent", "call", "server", "work"), MIN_WIDTHS, others, fills_pane=True
+    )
 
 
 def _text(text: str, tone: Tone = "dim") -> TableCell:

@@ -19,7 +19,7 @@ GUIDE = Guide(
     ),
     main_view=(
         "The main view shows the tasks with their providers, the newest inference, and any contradiction. An inferred "
-        "edge is dotted, and runs below the path of facts that it follows from. Press {stage} and then {zoom} for "
+        "edge is dotted, and runs below the path of facts that it follows from. Press {stage}, {zoom} and {face} for "
         "the graph of all facts, as paths from left to right. A wide pane shows that graph at once.\n\n"
         "Select a fact with the arrow keys, and press {why} for its proof tree. With an agent "
         "selected, {why} proves that agent's newest inference. An inference has the lowest confidence of the "

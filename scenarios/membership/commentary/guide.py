@@ -19,7 +19,7 @@ GUIDE = Guide(
     main_view=(
         "Each row is a member: the truth about it, and what the views of the running members say. The timeout is the "
         "time that a suspect has left to refute the first suspicion.\n\n"
-        "Press {stage} and then {zoom} for the matrix, in which each row is one member's view. A crash fills a "
+        "Press {stage}, {zoom} and {face} for the matrix, in which each row is one member's view. A crash fills a "
         "column, and an overloaded member fills its own row. Under a column's name is the truth; `stop` means frozen. "
         "Beside the matrix are the healthy instances in the commonest view, and those that each client uses. Select "
         "a cell to see its record. {why} traces the event that last changed it, or the member's start."

@@ -59,7 +59,7 @@ MINORITY_RANK, FAILURE_RANK, DISPUTE_RANK, STEADY_RANK = 55, 50, 45, 20
 
 
 def main_view(sim: MembershipRun) -> StageView:
-    """Return what the group believes about each member. Zoomed, it has each view and the healthy instances."""
+    """Return what the group believes about each member. The other view has each view and the healthy instances."""
     group = census_without_frozen(sim)
     table, views = _beliefs(sim, group), (_matrix(sim, group), _routing(sim, group))
     return StageView(
@@ -93,7 +93,8 @@ def _beliefs(sim: MembershipRun, group: Census) -> TextTable:
     drawn = "".join([text for row in rows for text, _ in row[2].pieces])
     legend = "  ".join([f"{cell.glyph} {cell.meaning}" for cell in BAR_CELLS if cell.glyph in drawn])
     headings = "member", "truth", f"views:  {legend}"
-    return TextTable("", tuple(rows), headings, (0, len("frozen"), BAR_WIDTH), len(group.members) - len(rows))
+    widths = 0, len("frozen"), BAR_WIDTH
+    return TextTable("", tuple(rows), headings, widths, len(group.members) - len(rows), fills_pane=True)
 
 
 def _probe_remark(sim: MembershipRun, member: int, worst: int) -> tuple[tuple[str, Tone], ...]:

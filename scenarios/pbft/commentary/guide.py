@@ -35,9 +35,10 @@ GUIDE = Guide(
         "chain of committed sequence numbers. After a fault it stays on the request that the status line names, and "
         "shows the resend, the timers and the view change, or the logs of a replica that catches up. A view is one "
         "replica's numbered turn as primary.\n\n"
-        "The zoomed pane shows all requests: a vote matrix, the chain of blocks, a sequence diagram and, in a large "
-        "terminal, the latencies. They also replace the phase diagram in manual mode, after a violation, and where "
-        "the replicas do not fit."
+        "Click a sequence number, or select a message or a line of Events, to follow its request instead.\n\n"
+        "Press {stage}, {zoom} and {face} for all requests: a vote matrix, the chain of blocks, a sequence diagram "
+        "and, in a large terminal, the latencies. They also replace the phase diagram in manual mode, after a "
+        "violation, and where the replicas do not fit."
     ),
     symbols={
         "! △": "in the sequence diagram: a client retransmits, or a replica times out",

@@ -138,8 +138,8 @@ def node_style(sim: PbftRun, agent: Agent) -> tuple[Tone, str]:
 def main_view(sim: PbftRun, selected: str = "") -> StageView:
     """Return the diagram of one request, where that can show the run.
 
-    The vote matrix, the committed chain and the sequence diagram replace it elsewhere, and in the zoomed pane, which
-    adds the latencies.
+    The vote matrix, the committed chain and the sequence diagram replace it elsewhere. With the latencies, they are
+    also the other view of the zoomed pane.
     """
     grid, chain, messages = vote_matrix(sim), chain_view(sim, cluster.replica_group(sim)), sequence_diagram(sim)
     view = StageView(

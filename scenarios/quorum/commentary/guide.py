@@ -25,15 +25,15 @@ GUIDE = Guide(
         "`stale` if a newer write replaces it. "
         "`a, lacks b` means that the replica has `a`, but not the concurrent write `b`. "
         "A `hint` is a copy that a node keeps for another node. Select a key or a node for details.\n\n"
-        "Press {stage} and then {zoom} for the ring, each node's share of it, and the vector clocks, which have an "
+        "Press {stage}, {zoom} and {face} for the ring, each node's share of it, and the vector clocks, which have an "
         "entry for each client. A key's replicas are the next `n` nodes clockwise. Labels that would overlap are "
         "moved apart in the same order, and tokens have no labels if there are too many."
     ),
     symbols={
         "✓ ✗": "the call has reached its quorum, or has timed out",
         "◀": "the key that the status line follows",
-        "⠤⠤ ■ ◆": "when zoomed: the ring, a node's token on it, and a key",
-        "● ○ ◇": "when zoomed: an up-to-date version, a stale one, and a hint",
+        "⠤⠤ ■ ◆": "in the other view: the ring, a node's token on it, and a key",
+        "● ○ ◇": "in the other view: an up-to-date version, a stale one, and a hint",
     },
     charts=(VIOLATION,),
 )

@@ -53,7 +53,7 @@ def answer_table(sim: QuorumRun, ring: HashRing) -> TextTable:
         mark = _text("◀", "accent") if key.name == followed else TableCell()
         rows.append((TableCell(((key.name, "plain"),), key.key), mark, *cells))
     headings = "latest call", "result, time", "replicas that it asked"
-    return TextTable("", tuple(rows), headings, MIN_WIDTHS, hidden)
+    return TextTable("", tuple(rows), headings, MIN_WIDTHS, hidden, fills_pane=True)
 
 
 def _client_row(sim: QuorumRun, client: Client, answers: Mapping[int, Answer]) -> Row:

@@ -10,7 +10,7 @@ GUIDE = Guide(
     ),
     main_view=(
         "The sequence diagram shows the latest messages between clients, nodes and services. After a violation, the "
-        "main view lists the operations that prove it. While it is zoomed, it lists the clients' requests. Press "
+        "main view lists the operations that prove it. Press {stage}, {zoom} and {face} for the clients' requests, and "
         "{stderr} to read the selected node's standard error."
     ),
     symbols={

@@ -20,7 +20,7 @@ GUIDE = Guide(
     main_view=(
         "The line below the poll's status has each voter's first choice. Each chart counts the same ballots under "
         "one rule, and the first rule decides.\n\n"
-        "Press {stage} and then {zoom} for all rules, the rankings and the messages. The matrix there shows "
+        "Press {stage}, {zoom} and {face} for all rules, the rankings and the messages. The matrix there shows "
         "head-to-head results; a Condorcet winner beats every rival."
     ),
     symbols={

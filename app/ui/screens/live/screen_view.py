@@ -38,6 +38,7 @@ def describe_screen(screen: LiveScreen, *, with_moment: bool, with_copy: bool) -
     metric = panes.metrics.selected_metric
     return ScreenView(
         focus=screen.pane_layout.pane_focus,
+        shows_zoomed_parts=screen.pane_layout.shows_zoomed_parts,
         filters=dict(screen.filters.texts),
         metrics_view=panes.metrics.view_name,
         wants_summary=panes.metrics.wants_summary,
@@ -83,6 +84,7 @@ def apply_view(screen: LiveScreen, view: ScreenView) -> None:
     """Give `screen` the focus, the filters, the view of Events and the selections of `view`."""
     if view.focus is not None:
         screen.pane_layout.return_to(PaneFocus(*view.focus))
+    screen.pane_layout.shows_zoomed_parts = view.shows_zoomed_parts
     screen.selection.has_chosen_agent = view.has_chosen_agent
     screen.filters.texts = dict(view.filters)
     screen.filters.restore()

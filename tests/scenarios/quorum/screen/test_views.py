@@ -23,7 +23,8 @@ def test_the_view_shows_what_each_node_holds():
 
 
 def rows(sim):
-    return [" ".join(line.split()) for line in text_lines(compose(sim.scenario.stage(sim).parts, 78, 12))]
+    lines = text_lines(compose(sim.scenario.stage(sim).parts, 78, 12))
+    return [" ".join(line.split()) for line in lines if line.strip()]
 
 
 def test_the_default_view_shows_which_replicas_answered_and_what_they_hold():

@@ -27,7 +27,8 @@ def draw_rule(part: Election, rule: RuleRow, width: int, height: int) -> Picture
     room = height - len(lines)
     ranked = sorted(range(len(part.candidates)), key=lambda index: (index != rule.winner, -rule.scores[index]))
     shown = sorted(ranked if len(ranked) <= room else ranked[: max(1, room - 1)])
-    lines += [_bar(part, rule, index, width) for index in shown]
+    gap: list[Line] = [[]] * (room >= 3 * len(shown))
+    lines += [line for index in shown for line in (*gap, _bar(part, rule, index, width))]
     if len(shown) < len(ranked):
         lines.append([(f"{OMITTED} {len(ranked) - len(shown)} more", "dim")])
     return Picture(lines[:height], [Hotspot(0, 2 * rule.is_binding, cells(name), rule.name)])

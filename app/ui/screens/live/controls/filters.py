@@ -126,7 +126,7 @@ class FilterController:
         current, panes = self._layout.current, self._panes
         if current == MAIN_VIEW:
             text = self._filter_text(current).casefold()
-            return any(view.select_match(text, direction) for view in panes.main_views)
+            return any(view.body.select_match(text, direction) for view in panes.main_views)
         if current == MESSAGES and panes.messages.view_name == "network":
             return panes.messages.network.select_adjacent_agent(direction)
         children = panes.by_number[current].query("*")

@@ -181,7 +181,7 @@ class SelectionController:
         actions = (fault, *explain)
         if item.kind == "main view":
             lines = self.main_view_description(item.key)
-            if self._panes.main_view_with_selection(item.key).opens_items and not is_traced:
+            if self._panes.main_view_with_selection(item.key).body.opens_items and not is_traced:
                 actions = ("inspect", *([LIST_ID] if self._host.can_break_calls else []), "why")
                 return SelectionSummary(lines[0], " ".join(lines[1:2]), actions, name, enter_label="Open", main_keys=2)
             return SelectionSummary(lines[0], " ".join(lines[1:2]), actions, name, is_traced)
@@ -210,14 +210,14 @@ class SelectionController:
 
     def main_view_description(self, key: str) -> tuple[str, ...]:
         """Return the name of the selected main-view item `key`, followed by the lines that describe it."""
-        return self._panes.main_view_with_selection(key).selection_details
+        return self._panes.main_view_with_selection(key).body.selection_details
 
     def open_call(self) -> OpenedCall | None:
         """Return the call that is selected in the main view, with its messages, or None."""
         item = self.item
         if item is None or item.kind != "main view":
             return None
-        return self._panes.main_view_with_selection(item.key).open_selection()
+        return self._panes.main_view_with_selection(item.key).body.open_selection()
 
     # Changing the selection
 
@@ -241,7 +241,7 @@ class SelectionController:
         self._panes.agents.select(agent)
         self._panes.messages.network.selected = agent
         for view in self._panes.main_views:
-            view.highlight_agent(self._run.agent_name(agent))
+            view.body.highlight_agent(self._run.agent_name(agent))
 
     def _replace_marked_agent(self, gone: int, present: list[int]) -> None:
         """Mark the nearest agent with the role of the agent `gone`, or else the nearest of any role, and say so."""
@@ -278,7 +278,7 @@ class SelectionController:
         self.deselect_items(except_in=view)
         agent = sim.ids.get(key)
         if agent is None:
-            agent = view.selection_owner
+            agent = view.body.selection_owner
         else:
             self.has_chosen_agent = True
         if agent is not None and agent not in sim.lifecycle.left:

@@ -75,12 +75,14 @@ class LayoutController:
         self.current = AGENTS
         """The number of the pane that has the focus, or that gets it back from a prompt or the timeline."""
         self.is_zoomed = False
+        self.shows_zoomed_parts = False
+        """Whether the user has switched the zoomed main view to its other parts."""
         self.tells_stories = False
         """Whether a fault can start a story, for which the status line keeps a second row where there is room."""
         self.shows_all_parts = False
         """Whether side-by-side main views have room for all their parts."""
         self.main_view_size = (0, 0)
-        """The columns and rows of each main view, without the rows of its frame."""
+        """The columns and rows of each main view while it is not zoomed, without the rows of its frame."""
 
     def copy_from(self, other: LayoutController) -> None:
         """Start with the layout of another screen."""
@@ -98,16 +100,19 @@ class LayoutController:
         host, panes = self._host, self._panes
         host.set_class(self.is_zoomed, "-zoomed")
         size = host.tutorial.place_panel(host.app.size) if host.tutorial else host.app.size
-        width, height = self._place_panes(size)
-        is_in_a_row = width >= MIN_COLUMNS_PER_SIDE * len(panes.main_views)
-        self.shows_all_parts = is_in_a_row and height >= MIN_ROWS_FOR_ALL_PARTS
+        area, (width, height) = self._place_panes(size)
+        shown = area if self.is_zoomed else Size(width, height)
         sides = len(panes.main_views)
+        is_in_a_row = shown.width >= MIN_COLUMNS_PER_SIDE * sides
+        self.shows_all_parts = is_in_a_row and shown.height >= MIN_ROWS_FOR_ALL_PARTS
+        self.shows_zoomed_parts &= self.is_zoomed
         self._set_main_view_size(*((width // sides, height) if is_in_a_row else (width, height // sides)))
         panes.main_view_container.set_class(is_in_a_row, "-beside")
         for view in panes.main_views[1:]:
             view.has_left_rule = is_in_a_row
         for view in panes.main_views:
             view.display = panes.is_shown(MAIN_VIEW)
+            view.is_alone = self.is_zoomed
         panes.metrics.prefers_charts = PRESETS[self._preset].first == METRICS
         for number, pane in panes.by_number.items():
             pane.zoomed = self.is_zoomed and number == self.current
@@ -132,8 +137,8 @@ class LayoutController:
             self._row_needs = RowNeeds(heights, agents, len(self._panes.main_views), is_narrow, name_width)
             self.arrange()
 
-    def _place_panes(self, size: Size) -> Size:
-        """Place the panes on a screen of `size`, and return the size of the main view."""
+    def _place_panes(self, size: Size) -> tuple[Size, Size]:
+        """Place the panes on a screen of `size`. Return the size of their area, and that of the unzoomed main view."""
         terminal = size_class(*size, small=self._host.has_class("-narrow"))
         is_tall = size.height >= MIN_ROWS_FOR_TALL_STATUS_LINE and size.width < MIN_COLUMNS_FOR_STORY
         status_rows = 2 if is_tall and self.tells_stories and self._host.tutorial is None else 1
@@ -150,15 +155,15 @@ class LayoutController:
             self._substitute = self.current
             division = self._division(area)
         sizes = self._saved_layout.sizes.get(self._preset, {})
+        regions = lay_out(division, area.region, sizes, frame_rows(terminal)).regions
         if self.is_zoomed:
             division = ((1, self.current),)
             sizes = {}
         self._panes.container.set_division(division, sizes, frame_rows(terminal))
-        regions = lay_out(division, area.region, sizes, frame_rows(terminal)).regions
         for number, region in regions.items():
-            self._panes.by_number[number].has_left_rule = region.x > 0
+            self._panes.by_number[number].has_left_rule = region.x > 0 and not self.is_zoomed
         main_view = regions.get(MAIN_VIEW)
-        return main_view.size if main_view else Size()
+        return area, main_view.size if main_view else Size()
 
     def _division(self, area: Size) -> Division:
         """Return how the current preset divides `area`. The pending view needs a wide Messages pane."""
@@ -256,10 +261,13 @@ class LayoutController:
         self.go_to_pane(MESSAGES)
         self._host.draw(everything=True)
 
-    def switch_messages_view(self) -> None:
-        """Switch the Messages pane to its next view. If the preset hides the pane, go to it instead."""
+    def switch_view(self) -> None:
+        """Switch Messages or the zoomed main view to its next view. If the preset hides Messages, go to it instead."""
         if self._panes.is_shown(MESSAGES):
             self._panes.messages.action_next_view()
+        elif self.is_zoomed and self.current == MAIN_VIEW and any(one.has_more for one in self._panes.main_views):
+            self.shows_zoomed_parts = not self.shows_zoomed_parts
+            self._host.draw(everything=True)
         elif self.is_zoomed:
             self._host.refuse("This pane has only one view.")
         else:

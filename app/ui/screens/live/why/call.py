@@ -70,7 +70,7 @@ class CallScreen(ModalScreen[None]):
         """Show the latest state of the selected call, and the keys that apply to it."""
         if not self.is_current:
             return
-        call = self._pane.open_selection() or self._viewer.call
+        call = self._pane.body.open_selection() or self._viewer.call
         self._viewer.show(call)
         title = Text(f" {clean(call.row.title)} ")
         box = self.query_one("#call-box")
@@ -95,7 +95,7 @@ class CallScreen(ModalScreen[None]):
         self.app.push_screen(HelpScreen(CALL, unavailable=self._unavailable_actions(), pane=CallViewer))
 
     def action_next_call(self, direction: int) -> None:
-        self._pane.move_selection(direction)
+        self._pane.body.action_move(0, direction)
         self._show()
 
     def action_next_message(self, direction: int) -> None:

@@ -56,8 +56,8 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
     """Return the positions of all elements that a single event must not move."""
     lines = screen_text(screen.app).splitlines()
     main_view, rule = within(screen.panes.main_view, lines)[1:], "".join(within(screen.panes.messages, lines)[:1])
-    has_legend = not isinstance(screen.panes.main_view._body._view.parts[0], SpaceTime | Spread)  # their labels move
-    has_rows = isinstance(screen.panes.main_view._body._view.parts[0], Lifelines | Journeys)
+    has_legend = not isinstance(screen.panes.main_view.body._view.parts[0], SpaceTime | Spread)  # their labels move
+    has_rows = isinstance(screen.panes.main_view.body._view.parts[0], Lifelines | Journeys)
     rank = screen.renderer.headline.rank
     head = main_view[0].partition(" │ ")[0]  # of its first chart
     figures = [metric.name for metric in screen.panes.metrics.charts._order]
@@ -79,7 +79,7 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
             if re.search(TICK, axis) and "now" not in axis
         ],
         **{f"task {name}": place for name, *place in tasks},
-        **{f"row {item.key}": "in sight" for item in screen.panes.main_view._body._items if has_rows and item.x <= 1},
+        **{f"row {item.key}": "in sight" for item in screen.panes.main_view.body._items if has_rows and item.x <= 1},
         **{f"figure {name}": at for at, name in enumerate(figures)},
         "columns of the metrics": screen.panes.metrics.table._widths,
         "figures in sight": screen.panes.metrics.charts.counts,

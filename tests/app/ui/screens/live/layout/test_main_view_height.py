@@ -74,7 +74,7 @@ async def test_only_the_first_height_of_a_users_view_counts(tmp_path):
     async with open_live_screen({}, scenario=scenario, size=(120, 36)) as (screen, pilot):
         assert screen.panes.main_view.size.height == 8
         await play_to(screen, pilot, 1, everything=True)
-        assert screen.panes.main_view._body._view.height == 18 and screen.panes.main_view.size.height == 8
+        assert screen.panes.main_view.body._view.height == 18 and screen.panes.main_view.size.height == 8
 
 
 async def test_an_invalid_height_is_reported_in_the_pane(tmp_path):

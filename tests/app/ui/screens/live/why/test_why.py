@@ -331,7 +331,7 @@ async def test_each_kind_of_item_in_the_main_view_has_a_cause(scenario: str) -> 
             history.advance(round(14 * screen.run.scenario.default_speed * SECOND), NEVER)
         screen.draw(everything=True)
         await press(pilot, "1")
-        main_view = screen.panes.main_view._body
+        main_view = screen.panes.main_view.body
         kinds = {re.sub(r"[0-9a-f]{8,}|\d+", "", item.key): item.key for item in reversed(main_view._items)}
         moving = [item.key for item in main_view._items if item.key.startswith("message ")][-1:]  # if there is one
         unexplained = []
