@@ -195,7 +195,7 @@ class StoryLog:
         for place, story in sorted(self._cued.items()):
             story.follow(sim)
             if stop := story.stages()[0].find(story, sim):
-                follows_first_stop = self.latest is not None and self.stops[-1].is_opening and self.latest.stops == 1
+                follows_first_stop = self.has_conclusion and self.stops[-1].is_opening  # otherwise that has no number
                 self.latest, self._place, self._unnumbered = story, place, int(not follows_first_stop)
                 self._cued = {other: cued for other, cued in self._cued.items() if other < place}
                 self._tell(story, stop, sim.now + 1)

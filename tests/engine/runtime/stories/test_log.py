@@ -30,11 +30,11 @@ def test_one_response_is_told_for_every_fault_that_provokes_it(fault):
     assert first.startswith("1/3 ") and others == ["2/3 The client retries.", "3/3 All is well."]
 
 
-def test_a_cue_continues_the_first_stop():
+def test_a_cued_story_counts_from_one_after_a_first_stop_without_a_number():
     assert told(run("at 2.5s loss 60%", 8))[:3] == [
         "1/1 The network loses 60% of the messages.",
-        "2/3 The client retries.",
-        "3/3 All is well.",
+        "1/2 The client retries.",
+        "2/2 All is well.",
     ]
 
 
