@@ -26,7 +26,7 @@ from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import NEVER, SECOND, format_span
 from engine.base.errors import CommandError
 from engine.base.viewdata.guide import FaultToTry
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.guides import suggested_faults
 from scenarios.launch import read_script
 from scenarios.registry import REAL_TIME_SCENARIOS
@@ -303,8 +303,8 @@ class Walkthrough:
         lines, target, trial = step.command.splitlines() or [""], "", None
         inputs, asked_at, stops, has_added_work = self._inputs(), sim.now, self._stories.count, False
         if lead_in:
-            yield self._run_until(partial(lead_in.is_ready, sim), sim.now + round(lead_in.timeout * SECOND))
-        before, goal = self._events(), lead_in.goal if lead_in and lead_in.is_ready(sim) else ""
+            yield self._run_until(partial(self._is_ready, lead_in), sim.now + round(lead_in.timeout * SECOND))
+        before, goal = self._events(), lead_in.goal if lead_in and self._is_ready(lead_in) else ""
         try:
             for number, line in enumerate(lines, 1):
                 if lacks_target(self._kind, self._sims, line):
@@ -347,6 +347,9 @@ class Walkthrough:
 
     def _count_fault_changes(self) -> int:
         return sum([sim.fault_log.spans.changes for sim in self._sims])
+
+    def _is_ready(self, lead_in: LeadIn) -> bool:
+        return all(map(lead_in.is_ready, self._sims))
 
     def _has_target(self, command: str) -> bool:
         return not lacks_target(self._kind, self._sims, command)

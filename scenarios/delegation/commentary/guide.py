@@ -4,8 +4,13 @@ from collections.abc import Iterator
 
 from engine.base.viewdata.chart_guides import BAR_CHART, DELEGATION_TREE, GANTT_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of, nth_name
+from scenarios.delegation.queries.progress import is_early_in_batch
+
+LEAD_IN_TIMEOUT_S = 300
+OUTAGE_TASKS = 3  # the mean task sizes for which the top is down
 
 GUIDE = Guide(
     summary=(
@@ -34,19 +39,22 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     if len(names_of(sim, "worker")) < 2:
         return
-    yield FaultToTry(
+    lead_in = LeadIn(is_early_in_batch, LEAD_IN_TIMEOUT_S, "a new batch") if sim.scenario.is_endless else None
+    later = f"time > {{start.time + {OUTAGE_TASKS * sim.params.size:f}}}"
+    yield StoryStep(
         title="Crash the top",
         command="crash scheduler,root",
-        effect="Central workers stopped after one task each; the teams kept working.",
-        causes="Central: scheduler crashed; Hierarchy: root crashed and returned",
-        stops="Central: started",
+        effect="The central workers are idle, but the teams keep working. Only the teams got their tasks in advance.",
+        causes=f"Central: worker state:idle and {later}; Hierarchy: root crashed and any worker state:busy",
+        lead_in=lead_in,
     )
     worker = nth_name(sim, "worker", 2)
-    yield FaultToTry(
+    yield StoryStep(
         title="Crash a worker",
         command=f"crash {worker}",
-        effect="The scheduler reassigns at most one task, and the lead a whole share.",
+        effect=f"Both sides give up on {worker}. The scheduler reassigns at most one task, and the lead a whole share.",
         causes=f"Central: worker-dead about {worker}; Hierarchy: member-lost about {worker}",
+        lead_in=lead_in,
     )
     if lead := nth_name(sim, "lead", 1):
         yield FaultToTry(

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from math import ceil
+
 from engine.declarations.counters import Count
 from engine.simulation import Simulation
 from scenarios.hierarchy.protocol.member import Member
+from scenarios.hierarchy.protocol.root import Root
 from scenarios.hierarchy.queries import counters as hierarchy_counters
 from scenarios.hierarchy.queries.cluster import root_of
 from scenarios.scheduling.protocol.worker import Worker as CentralWorker
@@ -13,6 +16,7 @@ from scenarios.scheduling.queries.cluster import scheduler_of
 
 CENTRAL_TOP_MESSAGES = central_counters.WORK_MESSAGES  # The scheduler sends or receives them all.
 HIERARCHY_TOP_MESSAGES = Count("top messages")
+EARLY_SHARE = 0.15  # of the tasks of a job
 
 
 def central_unreported(sim: Simulation) -> int:
@@ -28,6 +32,15 @@ def hierarchy_unreported(sim: Simulation) -> int:
 def central_waiting(sim: Simulation) -> int:
     """Count the tasks that are ready, and that the scheduler has not assigned."""
     return sum([record.is_ready and record.task.status == "pending" for record in scheduler_of(sim).tasks.values()])
+
+
+def is_early_in_batch(sim: Simulation) -> bool:
+    """Return whether the teams have just begun their job or, on the central side, a task waits for each worker."""
+    root = sim.agents[0]
+    if not isinstance(root, Root):
+        return central_waiting(sim) >= len(scheduler_of(sim).workers)
+    finished = hierarchy_unreported(sim) + len(root.values)
+    return root.job is not None and 0 < finished <= ceil(EARLY_SHARE * len(root.job.tasks))
 
 
 def central_finished(sim: Simulation) -> int:

@@ -47,12 +47,24 @@ def test_the_last_stop_compares_what_the_sides_did_in_the_outage(seed, monkeypat
     told = read(r"^In the outage of ([\d.]+) s, the central side finished (\d+) tasks?, and the hierarchy (\d+)$", text)
     counts = [sum([start < time <= end for time in side.values()]) for side in (central, hierarchy)]
     assert list(map(float, told)) == [pytest.approx((end - start) / SECOND, abs=0.051), *counts]
-    assert counts[0] <= 9
+    assert counts[0] <= 9 and counts[1] >= 2 * counts[0]
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_teams_are_at_work_when_the_status_line_says_so(seed):
+    driver = start_demo("delegation", seed)
+    driver.go_to_time(round(STARTS_S[seed % len(STARTS_S)] * SECOND))
+    walkthrough = Walkthrough(driver)
+    walkthrough.advance()
+    walkthrough.advance()
+    central, hierarchy = [history.sim for history in driver.runs.histories]
+    assert walkthrough.effect[1] == "seen" and not any(worker.task for worker in central.alive(CentralWorker))
+    assert sum(bool(worker.running) for worker in hierarchy.alive(TeamWorker)) >= 5
 
 
 async def test_the_status_line_ends_each_fault_with_a_comparison():
     top, worker, lead = [stops[-1].status for stops in await stories("delegation", seed=1)]
     central, hierarchy = map(int, read(r"^Tasks done in the outage: central (\d+), hierarchy (\d+)$", top))
-    assert hierarchy > 3 * central
+    assert hierarchy > 2 * central
     assert int(*read(r"^Tasks done in the outage: .*; reassigned: 1 and (\d+)$", worker)) > 1
     assert lead.startswith("Tasks done: central ")  # Only the hierarchy had that outage.
