@@ -9,7 +9,7 @@ from scenarios.common.agent_names import names_of
 from scenarios.market.commentary.stories import Halt, has_busy_book
 from scenarios.market.queries.run import MarketRun
 
-LEAD_IN_TIMEOUT_S = 60
+LEAD_IN_TIMEOUT_S = 180
 
 GUIDE = Guide(
     summary=(
@@ -60,14 +60,14 @@ def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
             title="Crash the best buyers",
             command=f"crash {','.join(buyers[: len(buyers) // 2 + 1])}",
             effect=(
-                "Efficiency falls once a whole period has closed without them. That can take 30 seconds. These "
-                "buyers have the highest values."
+                "Efficiency, the share of the possible gains that the traders realize, has fallen. The crashed buyers "
+                "valued the good most, and missed a whole period."
             ),
             causes="closed 2 times and (efficiency < 70% or (time > 100s and efficiency < {start.efficiency - 0.005}))",
         )
     yield FaultToTry(
         title="Spoof the book",
         command=f"byzantine {sellers[0]} spoof",
-        effect=f"{sellers[0]} places fake bids and cancels them.",
+        effect=f"{sellers[0]} places fake bids to raise the price, and cancels them before they can trade.",
         causes="cancelled > {start.cancelled}",
     )

@@ -21,12 +21,11 @@ from scenarios.market.protocol import notes
 from scenarios.market.protocol.book import RestingOrder
 from scenarios.market.protocol.messages import HOST
 from scenarios.market.protocol.trader import Trader
-from scenarios.market.queries.cluster import maker_of, traders_of
+from scenarios.market.queries.cluster import maker_of
 from scenarios.market.queries.equilibrium import schedules_of
 from scenarios.market.queries.run import MarketRun
 
-OUTAGE_SHOWN_S = 2  # on the screen
-MAX_ORDER_WAIT_S = 6  # on the screen; traders send no orders between two periods
+OUTAGE_SHOWN_S = 8  # on the screen; long enough for a busy market to trade
 BUSY_BOOK_ORDERS = 2  # on each side
 
 
@@ -36,17 +35,13 @@ def has_busy_book(sim: MarketRun) -> bool:
     bids, asks = period.book.bids.orders, period.book.asks.orders
     if not (period.is_open and period.accounts and equilibrium) or min(len(bids), len(asks)) < BUSY_BOOK_ORDERS:
         return False
-    is_young = 2 * period.quotes < sim.params.quotes and len(period.accounts) <= equilibrium.quantity
+    is_young = 4 * period.quotes < sim.params.quotes and len(period.accounts) < equilibrium.quantity
     return is_young and not bids[0].price < equilibrium.price < asks[0].price
 
 
 def _orders(sim: MarketRun) -> list[RestingOrder]:
     book = maker_of(sim).period.book
     return [*book.bids.orders, *book.asks.orders]
-
-
-def _orders_sent(sim: MarketRun) -> int:
-    return sum([trader.sequence for trader in traders_of(sim)])
 
 
 def _is_halted(sim: MarketRun) -> bool:
@@ -62,7 +57,6 @@ class Halt(Story):
         super().__init__(sim)
         self.orders, self.fault = _orders(sim), fault
         self.accounts = dict(maker_of(sim).period.accounts)
-        self.sent = _orders_sent(sim)
 
     @classmethod
     def at_change(cls, sim: MarketRun, change: FaultOrRepair) -> Story | None:
@@ -87,23 +81,21 @@ class Halt(Story):
         brief = fitting_brief(f"{self.change.cause}, so no new order can trade.", harm)
         return StoryStop(fitting_text(f"{self.change.cause}. {harm}", harm), brief, names_harm=True)
 
-    @stage("Wait for new orders", "No trader sent an order")
+    @stage("Watch the outage", "The outage did not last")
     def halt(self, sim: MarketRun) -> StoryStop | None:
-        sent, waited = _orders_sent(sim) - self.sent, sim.now + 1 - self.start
-        if waited < screen_time(sim, OUTAGE_SHOWN_S if sent else MAX_ORDER_WAIT_S):
-            return None
-        new = f"{plural(sent, 'new order') if sent else 'no order'} in {format_span(waited)}"
+        return self._outage(sim) if sim.now + 1 - self.start >= screen_time(sim, OUTAGE_SHOWN_S) else None
+
+    def restate(self, sim: MarketRun) -> StoryStop | None:
+        return self._outage(sim) if self.is_over else None
+
+    def _outage(self, sim: MarketRun) -> StoryStop:
+        brief = f"Trading has been halted for {format_span(sim.now + 1 - self.start)}."
         effect = f"nothing new can trade until {'a trader can reach it' if sim.lifecycle.is_up(HOST) else 'it runs'}"
         if self.orders and not sim.lifecycle.is_up(HOST):
             repair = "restarts" if sim.lifecycle.is_down(HOST) else "thaws"
             effect = f"its {plural(len(self.orders), 'stored order')} (*) cannot trade until it {repair}"
-        return StoryStop(
-            f"Traders sent {new}{', and none was accepted' if sent else ''}. Only the market maker matches orders, "
-            f"so {effect}.",
-            f"{new}, but nothing trades without maker." if sent else "Nothing trades without maker.",
-            tone="warn",
-            names_harm=True,
-        )
+        rule = f"Only the market maker accepts and matches orders, and it has no backup, so {effect}."
+        return StoryStop(f"{brief} {rule}", brief, tone="warn", names_harm=True)
 
 
 class Resumption(Story):
