@@ -15,6 +15,7 @@ from scenarios.common.silence import can_exchange, describe_absence, is_silent
 from scenarios.common.tasks import Task
 from scenarios.scheduling.protocol import notes
 from scenarios.scheduling.protocol.messages import SCHEDULER, Assign
+from scenarios.scheduling.protocol.scheduler import SLOW_FACTOR
 from scenarios.scheduling.protocol.worker import Worker
 from scenarios.scheduling.queries.cluster import scheduler_of
 from scenarios.scheduling.queries.history import Outcome, recent_runs
@@ -84,7 +85,9 @@ class LostTask(Story):
         self.reclaimed_at, taken = noted.time, f", and takes {self.task} back"
         if not isinstance(noted.data, notes.WorkerDead):
             text = noted.data.event_text.format(worker=self.worker_name, consequence=taken)
-            return StoryStop(text, fitting_brief(text, f"{self.task} is taken from {self.worker_name}."), noted)
+            rule = f" Its heartbeats show that the task takes over {SLOW_FACTOR:g} times as long as planned."
+            brief = fitting_brief(text, f"{self.task} is taken from {self.worker_name}.")
+            return StoryStop(text + rule if isinstance(noted.data, notes.WorkerSlow) else text, brief, noted)
         silence = f"{self.worker_name} was silent for over {sim.params.max_missed:,} heartbeat"
         delay = "" if self.cue else f" {format_span(noted.time - self.start)} after the {self.change.noun}"
         return StoryStop(
@@ -110,12 +113,13 @@ class LostTask(Story):
             return self._lack_of_workers(sim)
         name, delay = sim.names[completed.data.worker], completed.time - self.planned_end
         timing = f"{format_span(abs(delay))} {'later' if delay >= 0 else 'earlier'} than first planned"
-        kept = f"the {self.change.noun} lost no task"
         if self.cue:  # the scheduler no longer has its first plan
-            timing, kept = f"{format_span(completed.data.response)} after its arrival", "that task was not lost"
-        cost = f"{self.task} ended {timing}."
+            timing = f"{format_span(completed.data.response)} after its arrival"
+        cost = (
+            f"{self.task} ended {timing}{', and missed its deadline' if self.subject.is_late(completed.time) else ''}."
+        )
         return violation_stop(sim, cost) or StoryStop(
-            f"{name} completed {self.task}, so {kept}, and the scheduler has accepted no result twice. {cost}",
+            f"{name} completed {self.task}, and the scheduler accepted its result exactly once. {cost}",
             f"{name} completed {self.task} once, {timing}.",
             completed,
             "good",

@@ -49,21 +49,23 @@ def worker_status(sim: SchedulingRun, worker: Worker) -> tuple[str, str, Tone]:
     return (f"runs {worker.task.id}", "runs", "plain") if worker.started_at is not None else ("fetching", "", "dim")
 
 
-def gantt_chart(sim: SchedulingRun, window: int) -> Gantt:
-    """Return a row for each worker or, with one worker and periodic tasks, for each of those tasks."""
+def gantt_chart(sim: SchedulingRun, window: int, selected: str = "") -> Gantt:
+    """Return a row for each worker or periodic task. The `selected` task, or else a story's, has its own colour."""
     scheduler = scheduler_of(sim)
     now = cluster.elapsed(sim)
     step = window // SCROLL_STEPS
     future = 0 if scheduler.is_finished or (_is_known_in_advance(sim) and now < window) else FUTURE_STEPS * step
     start = max(0, ceil_div(now + future - window, step) * step)
     workers = [agent for agent in sim.agents[1 : 1 + CHARTED_WORKERS] if isinstance(agent, Worker)]
-    bars = _bars(sim, workers, start)
+    story = sim.fault_log.stories.current
+    subject = selected or (story.subject.id if isinstance(story, LostTask) else "")
+    bars = _bars(sim, workers, start, subject)
     title = POLICY_TITLES.get(scheduler.policy, f"{scheduler.policy} schedule")
     if sim.params.minimizes_cost and scheduler.policy != "work-stealing":
         title += ", preferring cheap workers"
     if late := _count_late_results(sim, start, now):
         title += f"; {plural(late, 'result')} not received in time"
-    if story := _lost_task(sim):
+    if isinstance(story, LostTask) and not selected:
         title = f"following {story.task}; {title}"
     if sim.params.source == "periodic" and len(sim.agents) == 2:
         return Gantt(title, _periodic_rows(sim, bars[1], now), start, start + window, now, scheduler=SCHEDULER)
@@ -83,11 +85,6 @@ def gantt_chart(sim: SchedulingRun, window: int) -> Gantt:
         note = f"{unfinished:,} waiting"
     rows.append(GanttRow("queue", (), _deadlines(waiting[:MAX_QUEUED], now), note=note, has_bars=False))
     return Gantt(title, tuple(rows), start, start + window, now, len(sim.agents) - 1 - len(workers), SCHEDULER)
-
-
-def _lost_task(sim: SchedulingRun) -> LostTask | None:
-    story = sim.fault_log.stories.current
-    return story if isinstance(story, LostTask) else None
 
 
 def _count_late_results(sim: SchedulingRun, since: int, now: int) -> int:
@@ -126,7 +123,9 @@ def window_length(params: SchedulingParams, fleet: Fleet, file_tasks: Sequence[T
     return int(next(length for length in lengths if length >= wanted))
 
 
-def _bars(sim: SchedulingRun, workers: list[Worker], since: int) -> dict[int, list[tuple[TaskRecord, GanttBar]]]:
+def _bars(
+    sim: SchedulingRun, workers: list[Worker], since: int, subject: str
+) -> dict[int, list[tuple[TaskRecord, GanttBar]]]:
     """Return the bars of each worker that end after `since`, with their tasks: past, current and then planned ones."""
     scheduler = scheduler_of(sim)
     records = _records_by_number(sim)
@@ -135,8 +134,9 @@ def _bars(sim: SchedulingRun, workers: list[Worker], since: int) -> dict[int, li
     def add(worker: int, record: TaskRecord, start: int, end: int, state: BarState, *, has_label: bool = True) -> None:
         task = record.task
         label = task.id if has_label else ""
+        tone = "warn" if task.id == subject else _tone(sim, record)
         for period in running_periods(sim, worker, start, end):
-            bar = GanttBar(KEY_PREFIX + task.id, label, *period, state, _tone(sim, record), task.deadline, worker)
+            bar = GanttBar(KEY_PREFIX + task.id, label, *period, state, tone, task.deadline, worker)
             bars[worker].append((record, bar))
 
     for run in history.recent_runs(sim):
@@ -164,9 +164,7 @@ def _bars(sim: SchedulingRun, workers: list[Worker], since: int) -> dict[int, li
 
 
 def _tone(sim: SchedulingRun, record: TaskRecord) -> Tone:
-    """Return a task's colour. The jobs of a periodic task share one, and the subject of a story has its own."""
-    if (story := _lost_task(sim)) and story.subject.id == record.task.id:
-        return "warn"
+    """Return a task's colour. The jobs of a periodic task share one."""
     return TONES[(record.task.priority if sim.params.source == "periodic" else record.number) % len(TONES)]
 
 

@@ -31,7 +31,8 @@ from scenarios.scheduling.queries.arrivals import unadmitted
 from scenarios.scheduling.queries.cluster import scheduler_of
 from scenarios.scheduling.queries.history import CHARTED_WORKERS
 from scenarios.scheduling.queries.run import SchedulingRun
-from scenarios.scheduling.screen.gantt import gantt_chart, worker_status
+from scenarios.scheduling.screen.details import detail
+from scenarios.scheduling.screen.gantt import KEY_PREFIX, gantt_chart, worker_status
 
 LISTED_TASKS = 30
 LISTED_STEALS = 4
@@ -91,7 +92,7 @@ def node_style(sim: SchedulingRun, agent: Agent) -> tuple[Tone, str]:
     return ("good", "") if agent.task else ("dim", "")
 
 
-def main_view(sim: SchedulingRun, fleet: Fleet, window: int) -> StageView:
+def main_view(sim: SchedulingRun, fleet: Fleet, window: int, selected: str) -> StageView:
     """Return the Gantt chart, above the queue and a part that suits the workload and the policy."""
     parts: tuple[MainViewPart, ...]
     if sim.params.source == "periodic" and theory.is_textbook_model(sim.params, fleet.specs(sim.params.workers)):
@@ -102,7 +103,9 @@ def main_view(sim: SchedulingRun, fleet: Fleet, window: int) -> StageView:
         parts = (_run_times(sim, fleet), _queue(sim))
     else:
         parts = (_costs(sim, fleet), _queue(sim))
-    return StageView("Gantt chart", (gantt_chart(sim, window), *parts))
+    task = selected.removeprefix(KEY_PREFIX) if selected.startswith(KEY_PREFIX) and detail(sim, selected) else ""
+    view = StageView("Gantt chart", (gantt_chart(sim, window, task), *parts))
+    return view.following(selected) if task else view
 
 
 def _costs(sim: SchedulingRun, fleet: Fleet) -> Bars:

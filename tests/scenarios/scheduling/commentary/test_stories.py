@@ -3,6 +3,7 @@
 import pytest
 
 from engine.base.duration import SECOND
+from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
@@ -23,7 +24,7 @@ def test_the_story_follows_the_task_that_the_worker_was_running(seed):
     crash, worker, scheduler = sim.now, sim.ids["w-2"], scheduler_of(sim)
     start = [note for note in notes_since(sim, 0, notes.Started) if note.agent == worker][-1]
     assert (start.data.task, (crash - start.time) / SECOND) == (task, pytest.approx(float(lost), abs=0.051))
-    planned_end = start.time + scheduler.tasks[task].task.size
+    planned_end, deadline = start.time + scheduler.tasks[task].task.size, scheduler.tasks[task].task.deadline
     assert f"{task} lost" in main_view_text(sim)
 
     _, text = next(stops)
@@ -41,6 +42,20 @@ def test_the_story_follows_the_task_that_the_worker_was_running(seed):
     [completed] = [note for note in notes_since(sim, 0, notes.Completed) if note.data.task == task]
     assert (completed.time - planned_end) / SECOND == pytest.approx(float(delay), abs=0.2)
     assert safety_holds(sim) and f"following {task}" in main_view_text(sim)
+    assert ("missed its deadline" in text) == (completed.time > deadline)
+
+
+def test_a_selected_task_replaces_that_of_the_story():
+    sim, text = next(first_story("scheduling", 1, "Crash a worker"))
+    (task,) = read(r"into (\w+),", text)
+
+    def marked(view):
+        return {bar.key for row in view.parts[0].rows for bar in row.bars if bar.tone == "warn"}
+
+    view = Framer(sim).main_view("task t1")
+    assert view.title.endswith("following the selected task t1") and marked(view) == {"task t1"}
+    assert task not in view.parts[0].title
+    assert marked(Framer(sim).main_view("w-1")) == marked(Framer(sim).main_view("task t999")) == {f"task {task}"}
 
 
 @pytest.mark.parametrize(
@@ -49,8 +64,8 @@ def test_the_story_follows_the_task_that_the_worker_was_running(seed):
         ("at 12s freeze w-2", "w-2 is frozen during t12"),
         ("at 12s partition w-2 > *", "w-2 cannot reach scheduler during t12"),
         ("at 12s partition * > w-2", "suspends w-2 for confirming no assignment"),
-        ("at 12s loss 100% w-2 - scheduler", "the link failure lost no task"),
-        ("at 10s byzantine w-2 straggler", "suspends w-2 for being slow"),
+        ("at 12s loss 100% w-2 - scheduler", "after the link failure"),
+        ("at 10s byzantine w-2 straggler", "takes over 1.5 times as long as planned"),
         ("at 12s crash w-2; at 13s freeze w-1; at 13.5s thaw w-1; at 14s loss 5%", "w-2 was silent"),
     ],
 )
