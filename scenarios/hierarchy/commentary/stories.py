@@ -110,7 +110,7 @@ class LeadReplaced(Story):
         name, missed = sim.names[self.successor], f"{self.lead} missed {sim.params.max_missed:,} heartbeats"
         return StoryStop(
             f"{missed}, so {name} moves up and reports to {sim.names[change.data.lead]}. The team needs no election: "
-            "its oldest member is always next in line.",
+            "its oldest member, which has the lowest number, is always next in line.",
             f"{missed}, so {name}, the oldest, moves up.",
             change,
         )
@@ -145,16 +145,15 @@ class LeadReplaced(Story):
         done = self.first(notes.JobDone, lambda note: note.data.job == self.job)
         if done is None:
             return StoryStop(f"Job {self.job:,} is not done.", is_ending=True) if has_obstacle(sim) else None
-        scope, cost = "In the team", f"The team had no lead for {format_span(self.outage)}."
-        brief_cost = f"No lead for {format_span(self.outage)}."
-        if not self.outage:
-            scope = "Since the takeover in the team"
-            cost = brief_cost = f"The job took {format_span(done.data.duration)}."
+        took = f"took {format_span(done.data.duration)}"
+        scope, cost = "Since the takeover in the team", f"The job {took}."
+        if self.outage:
+            scope, cost = "In the team", f"The team had no lead for {format_span(self.outage)}, and the job {took}."
         repeats = f"{plural(len(self.repeated), 'finished task') if self.repeated else 'no finished task'} ran again"
         outcome = f"Job {self.job:,} is correct; {repeats}."
         return violation_stop(sim, cost) or StoryStop(
             f"Job {self.job:,} is done, and its result is correct. {scope} of {self.lead}, {repeats}. {cost}",
-            fitting_brief(f"{outcome} {brief_cost}", outcome),
+            fitting_brief(f"{outcome} It {took}.", outcome),
             done,
             "warn" if self.repeated else "good",
         )

@@ -43,10 +43,13 @@ def test_the_story_follows_the_team_to_the_end_of_its_job(seed, monkeypatch):
     assert [node.name for node in org_chart(sim).nodes[1:] if not node.is_linked] == ["lead-1"]
 
     _, text = next(stops)
-    (outage,) = read(rf"^Job {number} is done, and its result is correct.* no finished task .* ([\d.]+) s\.", text)
+    outage, duration = read(
+        rf"^Job {number} is done, .* no finished task .* for ([\d.]+) s, .* took ([\d.]+) s\.", text
+    )
     [done], [took_over] = (notes_since(sim, crash, kind) for kind in (notes.JobDone, notes.TookOver))
     assert done.data.total == sum(map(value_of, job.tasks)) and {runs[task] for task in tasks} == {1}
     assert (took_over.time - crash) / SECOND == pytest.approx(float(outage), abs=0.051)
+    assert done.data.duration / SECOND == pytest.approx(float(duration), abs=0.051)
     assert org_chart(sim).title == f"job {number} is done; root prepares job {number + 1}"
     assert org_chart(sim).nodes[0].text == f"{len(job.tasks)}/{len(job.tasks)}"
 
