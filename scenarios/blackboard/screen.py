@@ -53,8 +53,8 @@ MESSAGE_KINDS = (
 )
 
 
-def main_view(sim: BlackboardRun) -> StageView:
-    """Return the main view: the board with its agenda, and the sequence diagram."""
+def main_view(sim: BlackboardRun, selected: str = "") -> StageView:
+    """Return the board with its agenda, and the sequence diagram. A `selected` entry replaces a story's."""
     is_sudoku = sim.params.problem == "sudoku"
     title, problem = "Sudoku" if is_sudoku else "Identification", board_of(sim).topic.epoch
     board = Blackboard(
@@ -64,10 +64,15 @@ def main_view(sim: BlackboardRun) -> StageView:
         beliefs=None if is_sudoku else _beliefs(sim),
         host=BOARD,
     )
-    story = sim.fault_log.stories.current
+    story, chosen = sim.fault_log.stories.current, None
     if isinstance(story, WrongEntry) and story.entry and board.find(f"entry {story.entry.number}"):
         board = replace(board, subject=story.entry.number, dependents=story.dependents)
-    return StageView("Blackboard", (board, spacetime(sim, sim.present()[:MAX_LANES])))
+        if chosen := board.find(selected):
+            known = board_of(sim).contents.entries | _recently_retracted(sim)
+            dependents = tuple(with_dependents(dict(sorted(known.items())), chosen.number))[1:]
+            board = replace(board, subject=chosen.number, dependents=dependents)
+    view = StageView("Blackboard", (board, spacetime(sim, sim.present()[:MAX_LANES])))
+    return view.following(selected) if chosen else view
 
 
 def _recently_retracted(sim: BlackboardRun) -> dict[int, Entry]:

@@ -28,7 +28,7 @@ GUIDE = Guide(
     symbols={
         "·": "an empty cell",
         "= ≠": "an entry that places a digit in a cell, or excludes it",
-        "[ ]": "the wrong guess that the status line follows; the list has the entries that rest on it",
+        "[ ]": "a story's wrong guess, or the entry selected during it; the list has the entries that rest on it",
         "?": "a guess",
         "!": "the entries of a contradiction",
         "✗": "entries that were just retracted",
@@ -63,7 +63,7 @@ def faults_to_try(sim: BlackboardRun) -> Iterator[FaultToTry]:
         yield FaultToTry(
             title="Crash the controller",
             command="crash controller",
-            effect="No source is activated, so work stops.",
+            effect="Work stops. A source posts only when the controller gives it a turn.",
             stops="posted",
             then=FaultToTry(
                 title="Restart the controller",

@@ -24,8 +24,9 @@ def headlines(sim: BlackboardRun) -> Iterator[Headline]:
     contents = board_of(sim).contents
     if not contents.is_open:
         return
-    if stopped := [sim.names[agent] for agent in (BOARD, CONTROLLER) if not sim.lifecycle.is_up(agent)]:
-        yield Obstacle((f"The {stopped[0]} is not running",), "warn", OUTAGE_RANK)
+    if stopped := [agent for agent in (BOARD, CONTROLLER) if not sim.lifecycle.is_up(agent)]:
+        texts = (f"The {sim.names[stopped[0]]} is not running",)
+        yield Obstacle(texts, "warn", OUTAGE_RANK, agent=stopped[0], consequence="No source gets another turn")
     elif not can_exchange(sim, BOARD, CONTROLLER):
         yield Obstacle(("The controller is cut off from the board",), "warn", OUTAGE_RANK)
     elif sim.params.problem == "sudoku":

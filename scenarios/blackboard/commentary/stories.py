@@ -90,8 +90,8 @@ class WrongEntry(Story):
 
     def open(self, sim: BlackboardRun) -> StoryStop:
         return StoryStop(
-            f"{self.name} now changes the digit of each guess. The board does not check an entry, but records which "
-            "entries support it.",
+            f"{self.name} now changes the digit of each guess. The board does not check an entry, but records the "
+            "earlier entries that it rests on.",
             f"{self.name} now falsifies its guesses; the board checks none.",
         )
 
@@ -128,10 +128,10 @@ class WrongEntry(Story):
         if blame is None or blame.retracts != self.entry.number:
             return None
         built = f"{plural(len(self.dependents), 'entry')} built on {text}" if self.dependents else text
-        culprit = "latest guess behind it" if self.entry.kind == "guess" else "first digit without a valid proof"
+        culprit = "latest guess there" if self.entry.kind == "guess" else "first digit without a valid proof"
         return StoryStop(
-            f"With {built}, the grid reached a contradiction (!). The checker traces its support back, and blames "
-            f"the {culprit}.",
+            f"With {built}, the entries marked ! cannot all be true. The checker will trace what they rest on, and "
+            f"blame the {culprit}.",
             f"Contradiction (!), with {built}.",
             tone="warn",
         )
@@ -148,7 +148,7 @@ class WrongEntry(Story):
         root, by = changes[0].retracted[0], sim.names[changes[0].author]
         retracted = {entry.number: entry for entry in changes[0].retracted}
         self.dependents = tuple(with_dependents(retracted, self.entry.number))[1:]
-        self.lifetime = sim.now + 1 - self.posted_at
+        self.lifetime, self.heard = sim.now + 1 - self.posted_at, {}
         rule = "The board removes every entry that rests on a retracted one, directly or not."
         cascade = f" and {plural(len(self.dependents), 'dependent entry')}" if self.dependents else ""
         brief = f"{by} retracted {text}{cascade}."
@@ -156,14 +156,17 @@ class WrongEntry(Story):
             brief = f"{by} retracted {root.text}, and with it the wrong {text}."
         return StoryStop(f"{brief} {rule}", brief)
 
-    @stage("Check the board", "The board was not checked")
-    def verdict(self, sim: BlackboardRun) -> StoryStop:
+    @stage("Wait for the next entry", "No source posted another entry")
+    def verdict(self, sim: BlackboardRun) -> StoryStop | None:
         assert self.entry is not None
+        posted: Noted[Any] | None = self.first(notes.Posted) or self.first(notes.Guessed)
+        if posted is None:
+            return None
         lost = plural(len(self.dependents), "entry") if self.dependents else "no entry"
-        cost = f"In {format_span(self.lifetime)} on the board, it wasted {lost} of other work."
+        cost = f"In {format_span(self.lifetime)} on the board, it wasted {lost}."
         return violation_stop(sim, cost) or StoryStop(
-            f"No entry rests on {self.entry.text} any more: each remaining entry has all its support on the board. "
-            f"{cost}",
+            f"Work continues: {sim.names[posted.data.author]} posted {posted.data.text}. No entry rests on the wrong "
+            f"{self.entry.text} any more. {cost}",
             f"Nothing rests on {self.entry.text} any more; it wasted {lost}.",
             tone="good",
         )

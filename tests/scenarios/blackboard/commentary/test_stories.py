@@ -4,10 +4,12 @@ import re
 
 import pytest
 
+from engine.views.framing import Framer
 from scenarios.blackboard.protocol.entries import with_dependents
 from scenarios.blackboard.protocol.sudoku.grid import grid_of
 from scenarios.blackboard.queries.cluster import board_of
 from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by, whole_story
+from tests.support.stories import stories
 from tests.support.told_stories import check_rewinds_and_replay, start_demo
 
 
@@ -38,6 +40,7 @@ def test_a_wrong_guess_is_retracted_with_its_dependents(seed):
     entries = board_of(sim).contents.entries
     assert not doomed.keys() & entries.keys()
     assert all(number in entries for entry in entries.values() for number in entry.support)
+    assert f"posted {notes_of(sim, 'posted')[-1].data.text}." in stop.text
     assert f"wasted {retracted.dependents} entries" in stop.text and stop.tone == "good"
     assert [stop.text for stop in stops] == ["guesser is honest again."]
 
@@ -63,6 +66,25 @@ def test_other_faults_end_in_a_retraction_too(script, phrase):
 @pytest.mark.parametrize("script", ["at 2s crash rows", "at 1s crash checker;at 2s byzantine guesser wrong"])
 def test_other_faults_have_no_story(script):
     assert told_by("blackboard", script, 5) == []
+
+
+@pytest.mark.integration
+def test_a_selected_entry_replaces_the_wrong_guess():
+    sim, stops = first_story("blackboard", 1)
+    next(stop for stop in stops if "cannot all be true" in stop.text)
+    usual = Framer(sim).main_view().parts[0]
+    chosen = usual.dependents[0]
+    view = Framer(sim).main_view(f"entry {chosen}")
+    assert view.title.endswith(f"following the selected entry {chosen}") and view.parts[0].subject == chosen
+    assert (chosen, *view.parts[0].dependents) == tuple(with_dependents(board_of(sim).contents.entries, chosen))
+    assert Framer(sim).main_view("naked").parts[0].subject == usual.subject
+
+
+@pytest.mark.slow
+async def test_an_early_effect_replaces_the_first_stop():
+    _, flood, controller = [[stop.status for stop in stops] for stops in await stories("blackboard", seed=7)]
+    assert "is now Byzantine (flood)" in flood[0] and "The guesser claims every turn" in flood[1]
+    assert any("Work resumes" in status for status in controller)
 
 
 @pytest.mark.integration
