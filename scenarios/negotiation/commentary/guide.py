@@ -7,7 +7,7 @@ from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.negotiation.commentary.stories import ExpiringLease, is_worker_awaited
 from scenarios.negotiation.queries.run import NegotiationRun
 
-LEAD_IN_JOBS = 40  # the mean durations of a job for which `N` waits for a holder that blocks another process
+LEAD_IN_JOBS = 80  # the mean durations of a job for which `N` waits for a holder that blocks another process
 
 GUIDE = Guide(
     summary=(
@@ -19,7 +19,7 @@ GUIDE = Guide(
         "An arrow leads from a waiting process to each holder of the resource that it needs. A red cycle is a "
         "deadlock. An orange one is not a deadlock, because a resource on it has another holder that can still "
         "finish. Processes that wait for the same holders share one line. The bars show each owner's record of its "
-        "holders.\n\n"
+        "holders, and count down the lease of a silent one.\n\n"
         "With `demands`, the banker's table or the fair shares appear instead. In `bargaining` mode, each bar is "
         "one offer."
     ),
@@ -37,26 +37,28 @@ def faults_to_try(sim: NegotiationRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     if sim.params.mode == "bargaining":  # it has no leases
         return
-    if sim.params.mode == "resources" and sim.params.policy != "first-come":  # in a deadlock, no process works
-        lead_in = LeadIn(is_worker_awaited, LEAD_IN_JOBS * sim.params.hold, "a job that waits for a holder")
-        has_story = sim.params.policy == "detect" and not sim.params.has_demands
+    lead_in = LeadIn(is_worker_awaited, LEAD_IN_JOBS * sim.params.hold, "a job that waits for a holder")
+    has_lead_in = sim.params.policy == "detect" and not sim.params.has_demands and sim.scenario.is_endless
+    has_workers = sim.params.mode == "resources" and sim.params.policy != "first-come"  # none works in a deadlock
+    if has_workers:
         yield StoryStep(
             title="Crash a holder",
             command="crash 1 of state:working",
             effect="The resources of {target} stay reserved until its lease expires.",
             causes="lease-expired",
             story=ExpiringLease,
-            lead_in=lead_in if has_story and sim.scenario.is_endless else None,
+            lead_in=lead_in if has_lead_in else None,
         )
-    yield FaultToTry(
-        title="Cut off the holders",
-        command="partition",
-        effect="A holder cannot renew its lease, and gives up. The owner then frees the resource.",
-        causes="lease-lost and lease-expired",
+    yield StoryStep(
+        title="Cut off a holder" if has_workers else "Cut off the holders",
+        command="partition 1 of state:working | *" if has_workers else "partition",
+        effect="A holder can neither renew its lease nor end it. The owner frees the resource when the lease expires.",
+        causes="lease-expired",
+        lead_in=lead_in if has_workers and has_lead_in else None,
     )
     yield FaultToTry(
         title="Hoard resources",
         command="byzantine p* hoarder",
-        effect="The processes keep renewing their leases, so no job finishes.",
+        effect="No job finishes. The hoarders keep renewing their leases, so none expires.",
         stops="finished",
     )

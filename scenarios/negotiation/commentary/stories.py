@@ -12,7 +12,7 @@ from scenarios.common.silence import can_exchange, describe_absence, is_silent
 from scenarios.negotiation.protocol import notes
 from scenarios.negotiation.protocol.amounts import format_amounts
 from scenarios.negotiation.protocol.first_come import FirstComeOwner
-from scenarios.negotiation.protocol.process import Process
+from scenarios.negotiation.protocol.process import WORK, Process
 from scenarios.negotiation.queries.run import NegotiationRun
 from scenarios.negotiation.queries.wait_for import current_deadlocks
 
@@ -20,9 +20,10 @@ MAX_NAME_LENGTH = 12  # of a resource, or of a job from a file
 
 
 def is_worker_awaited(sim: NegotiationRun) -> bool:
-    """Return whether a job waits for a resource that the first working process has to itself."""
+    """Return whether a job waits for a resource that the first working process has to itself, and will soon release."""
     holder = next((process for process in sim.alive(Process) if process.speed), None)
-    return holder is not None and _blocked_owner(sim, holder) is not None
+    owner = holder and _blocked_owner(sim, holder)
+    return bool(holder and owner and 4 * holder.ctx.remaining_work(WORK) < owner.table.leases.length)
 
 
 def _blocked_owner(sim: NegotiationRun, holder: Process) -> FirstComeOwner | None:
@@ -45,7 +46,7 @@ class ExpiringLease(Story):
     hears = (notes.LeaseExpired, notes.Acquired, notes.Finished, notes.LeaseLost)
 
     def __init__(self, sim: NegotiationRun, holder: int, owner: FirstComeOwner, waiter: Process | None) -> None:
-        """Without a `waiter`, the story begins at the expiry, and follows the next job that gets the resource."""
+        """Without a `waiter`, the story begins at the expiry, and follows the next other job that gets it."""
         super().__init__(sim)
         self.holder, self.holder_name, self.is_cued = holder, sim.names[holder], waiter is None
         self.owner, self.resource = owner.id, abbreviate(owner.name, MAX_NAME_LENGTH)
@@ -82,6 +83,7 @@ class ExpiringLease(Story):
         """Forget the notes of other processes, which would soon reach the limit in a large run."""
         grants = [note for note in self.take(notes.Acquired) if note.data.amounts.keys() & self.capacity.keys()]
         if self.is_cued and self.stops == 1:
+            grants = [note for note in grants if note.agent != self.holder]
             if not grants:
                 self.take(notes.Finished)
                 return
@@ -109,8 +111,8 @@ class ExpiringLease(Story):
             return None
         length = format_span(self.lease)
         return self._withdrawal(sim) or StoryStop(
-            f"{self.holder_name} no longer renews its lease. The owner cannot tell a crashed holder from a slow one, "
-            f"so {self.waiter_name} must wait until the lease of {length} on {self.resource} ends.",
+            f"A lease reserves {self.resource} for {length} at a time, and no renewal from {self.holder_name} arrives. "
+            f"The owner cannot tell a crashed holder from a slow one, so {self.waiter_name} must wait until it ends.",
             f"{self.holder_name} no longer renews its {length} lease. {self.waiter_name} must wait for its end.",
         )
 
@@ -142,7 +144,7 @@ class ExpiringLease(Story):
         if self.is_cued:
             cost = f"The lease kept {self.resource} for {self.holder_name} during {delay} of silence."
         without = "" if self.is_cued else f" without {self.holder_name}"
-        guarantee = "The running processes never held more of a resource than there is."
+        guarantee = "No resource was ever used beyond its capacity."
         return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{done}{without}. {guarantee} {cost}", f"{done}. {guarantee} {cost}"),
             fitting_brief(f"{done}; {self.resource} was stuck {delay}, never over-allocated.", f"{done}."),

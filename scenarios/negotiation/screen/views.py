@@ -16,6 +16,7 @@ from engine.base.viewdata.main_view import (
     Bars,
     CycleStatus,
     StageView,
+    Wait,
     WaitEdge,
     WaitGraph,
     WaitNode,
@@ -25,8 +26,10 @@ from engine.base.viewdata.panes import AgentRow, Headline
 from engine.base.viewdata.story_lines import Obstacle
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
+from engine.views.parts.countdowns import deadline_countdown
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
+from scenarios.common.silence import is_silent
 from scenarios.negotiation.commentary.stories import ExpiringLease
 from scenarios.negotiation.protocol.amounts import format_amount, format_amounts, format_vector, total
 from scenarios.negotiation.protocol.banker import Banker, completion_order, need
@@ -197,7 +200,15 @@ def _allocation_row(sim: NegotiationRun, resource: str, owner_id: int) -> Alloca
         text=f"{format_amount(used)}/{format_amount(capacity)}",
         queue=abbreviate_list(queue, MAX_QUEUE_NAMES),
         expired=abbreviate_list(expired),
+        waits=tuple([_lease_wait(sim, owner, one.agent) for one in holders if is_silent(sim, one.agent, owner_id)]),
     )
+
+
+def _lease_wait(sim: NegotiationRun, owner: Owner, process: int) -> Wait:
+    leases = owner.table.leases
+    end = leases.held[process].expires
+    texts = f"lease of {sim.names[process]} ends in", "lease"
+    return Wait(texts, deadline_countdown(owner, end - leases.length, end))
 
 
 def _lease_left(owner: Owner, session: Session) -> int:

@@ -65,7 +65,7 @@ def faults_to_try(sim: WorkflowRun) -> Iterator[FaultToTry]:
         yield FaultToTry(
             title="Crash the orchestrator",
             command="crash orch",
-            effect="No execution advances.",
+            effect="No execution advances. Only the orchestrator starts steps and records their results.",
             stops="state-entered",
             then=FaultToTry(
                 title="Restart the orchestrator",
@@ -79,7 +79,7 @@ def faults_to_try(sim: WorkflowRun) -> Iterator[FaultToTry]:
         yield FaultToTry(
             title="Crash the service",
             command="crash service",
-            effect="Workers repeat their calls, and no effect is applied.",
+            effect="No effect is applied. Each worker repeats its call, with the same idempotency key.",
             stops="effect-applied",
             then=FaultToTry(
                 title="Restart the service",

@@ -65,7 +65,7 @@ class LostStep(Story):
         self.past_visits = set(range(len(execution.states))) - {thread.visit for thread in execution.threads.values()}
         names = [abbreviate(name, MAX_NAME_LENGTH) for name in _finished_steps(execution)]
         self.finished = " and ".join(names) if len(names) <= MAX_NAMED_STEPS else f"the {len(names):,} earlier steps"
-        self.has_run_twice = False
+        self.repeater = ""  # the worker whose call has got the stored result
 
     @classmethod
     def at_change(cls, sim: WorkflowRun, change: FaultOrRepair) -> Story | None:
@@ -88,9 +88,9 @@ class LostStep(Story):
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.data.execution == self.execution]
 
     def open(self, sim: WorkflowRun) -> StoryStop:
-        fault = f"{describe_absence(sim, [self.worker], ORCHESTRATOR)} during {self.step}."
+        fault = f"{describe_absence(sim, [self.worker], ORCHESTRATOR)} during step {self.step}."
         fate = "has not arrived" if sim.lifecycle.is_alive(self.worker) else "is lost"
-        text = f"{fault} The service has applied that step's effect, but its result {fate}."
+        text = f"{fault} The service has applied its effect, but the result {fate}."
         kept = f" The history records {self.finished} as done." if self.finished else ""
         return StoryStop(fitting_text(text + kept, text), fitting_brief(f"{fault} Its result {fate}.", fault))
 
@@ -121,11 +121,11 @@ class LostStep(Story):
             return StoryStop(f"{brief} The service had not run that step yet, so it applies the effect.", brief, effect)
         if repeat is None or self.token in orchestrator_of(sim).queue.tasks:
             return self.pass_on(sim) if self._completion() else self._failure(sim)
-        self.has_run_twice = True
-        rerun = f"{sim.names[repeat.data.worker]} runs {self.step} again"
+        self.repeater = sim.names[repeat.data.worker]
+        rerun = f"{self.repeater} runs {self.step} again"
         return StoryStop(
-            f"{rerun}. Its call has the same idempotency key, so the service returns the stored result, and does not "
-            "repeat the effect.",
+            f"{rerun}. Its call has the same idempotency key as the first, so the service returns the stored result, "
+            "and does not repeat the effect.",
             fitting_brief(f"{rerun}; the service skips the effect.", f"{rerun}."),
             repeat,
         )
@@ -139,7 +139,7 @@ class LostStep(Story):
         if self.first(notes.TaskCompleted, lambda note: note.data.visit in self.past_visits):
             return StoryStop(f"{self.step} is done, but a finished step ran again.", tone="bad")
         losses = sum([note.data.state == self.state for note in self.notes(notes.WorkerLost)])
-        runs = "ran twice, and " if self.has_run_twice and losses == 1 else ""
+        runs = "ran twice, and " if self.repeater and losses == 1 else ""
         done = f"{self.step} is done: it {runs}had its effect once."
         kept = f"No worker repeated {self.finished}. " if self.finished else ""
         return violation_stop(sim, cost) or StoryStop(

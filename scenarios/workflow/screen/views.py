@@ -38,7 +38,7 @@ def _with_subject(sim: WorkflowRun, graph: StateGraph) -> StateGraph:
     story = sim.fault_log.stories.current
     if not isinstance(story, LostStep):
         return graph
-    orchestrator = orchestrator_of(sim)
+    orchestrator, graph = orchestrator_of(sim), replace(graph, captions=_runs(sim, story))
     if summary := orchestrator.ended.get(story.execution):
         return replace(graph, title=f"{graph.title}: {summary.name} {details.status_text(summary)}")
     if (task := orchestrator.find_task(story.token)) is None:
@@ -51,6 +51,20 @@ def _with_subject(sim: WorkflowRun, graph: StateGraph) -> StateGraph:
     focus = next((index for index, node in enumerate(graph.nodes) if node.label == story.state), graph.focus)
     nodes = [replace(node, tone="warn") if node.label == story.state else node for node in graph.nodes]
     return replace(graph, title=title, nodes=tuple(nodes), focus=focus)
+
+
+def _runs(sim: WorkflowRun, story: LostStep) -> tuple[tuple[str, Tone], ...]:
+    """Return a line for each run of the story's step, if the first one is known to have had the effect."""
+    is_open = orchestrator_of(sim).find_task(story.token) is not None
+    if not (story.repeater or (is_open and story.start == story.change.time)):
+        return ()
+    first = f"run 1 on {story.worker_name} ── new key ───▶ service applies effect ──✕ no result arrives"
+    second = f"run 2 on {story.repeater} ── same key ──▶ service skips effect ────▶ stored result"
+    return (
+        (f"Each run of {story.step} calls the service with an idempotency key:", "plain"),
+        (first, "warn"),
+        (second, "good") if story.repeater else ("", "plain"),
+    )
 
 
 def agent_row(sim: WorkflowRun, agent: Agent) -> AgentRow:

@@ -83,6 +83,7 @@ class StateGraph(MainViewPart, frozen=True):
         edges: The transitions.
         focus: The index of the node to keep in view if the graph is larger than the pane.
         more: The number of states that are not included.
+        captions: The lines below the graph, with their tones.
     """
 
     title: str
@@ -90,6 +91,7 @@ class StateGraph(MainViewPart, frozen=True):
     edges: tuple[GraphEdge, ...]
     focus: int = 0
     more: int = 0
+    captions: tuple[tuple[str, Tone], ...] = ()
 
     def explain(self, key: str, event: int, finder: CauseFinder) -> Explanation:
         """Return the event at which the state `key` was last entered."""

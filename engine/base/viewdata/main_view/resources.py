@@ -8,6 +8,7 @@ from msgspec import Struct
 
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.main_view.part import MainViewPart
+from engine.base.viewdata.main_view.timers import Wait
 
 CycleStatus = Literal["none", "cycle", "deadlock"]
 """Whether a node or edge lies on a cycle. A `cycle` may still dissolve by itself, and a `deadlock` will not."""
@@ -99,6 +100,7 @@ class AllocationRow(Struct, frozen=True):
         health: The health of its owner.
         key: The selection key, such as its owner's name; empty if it cannot be selected.
         expired: The agents whose leases have expired while the owner was stopped, as text.
+        waits: The leases that their holders cannot renew.
     """
 
     name: str
@@ -109,6 +111,7 @@ class AllocationRow(Struct, frozen=True):
     health: Health = Health.UP
     key: str = ""
     expired: str = ""
+    waits: tuple[Wait, ...] = ()
 
 
 class Allocations(MainViewPart, frozen=True):

@@ -17,7 +17,7 @@ pytestmark = pytest.mark.integration
 def test_the_story_follows_the_step_that_the_worker_was_running(seed):
     stops = first_story("workflow", seed, "Crash a worker")
     sim, text = next(stops)
-    state, number = read(r"^w-1 crashed during (\w+) of e-(\d+)\. The service has applied", text)
+    state, number = read(r"^w-1 crashed during step (\w+) of e-(\d+)\. The service has applied", text)
     crash, orchestrator, step = sim.now, orchestrator_of(sim), f"{state} of e-{number}"
 
     def states_of(kind):
@@ -28,6 +28,7 @@ def test_the_story_follows_the_step_that_the_worker_was_running(seed):
     kept = " and ".join(finished) if len(finished) <= 2 else f"the {len(finished)} earlier steps"
     assert finished and f"The history records {kept} as done." in text
     assert f"{step} waits for w-1, which is down" in main_view_text(sim)
+    assert "run 1 on w-1" in main_view_text(sim) and "run 2" not in main_view_text(sim)
 
     _, text = next(stops)
     assert f"takes {step} back" in text and orchestrator.is_declared_dead(sim.ids["w-1"])
@@ -35,7 +36,9 @@ def test_the_story_follows_the_step_that_the_worker_was_running(seed):
     _, text = next(stops)
     (successor,) = read(rf"^(w-[2-6]) runs {step} again", text)
     assert orchestrator.holders[task.token] == sim.ids[successor] and state in states_of(notes.Deduplicated)
-    assert f"{step} on {successor}" in main_view_text(sim)
+    assert f"{step} on {successor}" in main_view_text(sim) and f"run 2 on {successor} ── same key" in main_view_text(
+        sim
+    )
 
     _, text = next(stops)
     (delay,) = read(rf"^{step} is done: .* No worker repeated {kept}\. The result came ([\d.]+) s", text)
@@ -47,7 +50,7 @@ def test_the_story_follows_the_step_that_the_worker_was_running(seed):
 @pytest.mark.parametrize(
     ("script", "phrase"),
     [
-        ("at 10.8s freeze w-1", "w-1 is frozen during Pick of e-4"),
+        ("at 10.8s freeze w-1", "w-1 is frozen during step Pick of e-4"),
         ("at 10.8s partition w-1 | *", "4.4 s after the partition"),
         ("at 10.8s partition * > w-2", "The service had not run that step yet"),
         ("at 10.8s loss 100% w-1 - orch", "w-1 has no link to orch"),
@@ -64,7 +67,7 @@ def test_other_faults_take_a_step_from_its_worker_too(script, phrase):
 
     assert phrase in text and "is lost" not in text
     assert count(notes.WorkerLost) == count(notes.EffectApplied) == count(notes.TaskCompleted) == 1
-    assert ("it ran twice" in text) == bool(count(notes.Deduplicated))
+    assert ("it ran twice" in text) == ("run 2" in main_view_text(sim)) == bool(count(notes.Deduplicated))
 
 
 def test_the_story_ends_if_the_orchestrator_has_no_worker():

@@ -62,15 +62,19 @@ def _shape(part: StateGraph) -> Shape:
 
 def natural_height(part: StateGraph) -> int:
     """Return the lines in which the title and the graph are not cramped."""
-    return _HEADING_ROWS + graph_layout.natural_height(_shape(part))
+    return _HEADING_ROWS + graph_layout.natural_height(_shape(part)) + len(part.captions)
 
 
 def draw(part: StateGraph, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw the title and as much of the graph as fits in `height` lines of `width` cells."""
     if height <= _HEADING_ROWS or not part.nodes:
         return Picture([], [])
-    layout = graph_layout.lay_out(_shape(part), width, height - _HEADING_ROWS)
-    sheet = Sheet(width, min(height - _HEADING_ROWS, layout.bounds.height))
+    captions = [
+        [(clean(text), tone)] for text, tone in part.captions if height >= MIN_PRIMARY_HEIGHT + len(part.captions)
+    ]
+    room = height - _HEADING_ROWS - len(captions)
+    layout = graph_layout.lay_out(_shape(part), width, room)
+    sheet = Sheet(width, min(room, layout.bounds.height))
     dx, dy = _offset(part, layout, sheet, viewport.selected)
     for x, y, glyph, ink in _edge_cells(layout, part.edges):
         sheet.put(x + dx, y + dy, glyph, ink)
@@ -90,7 +94,7 @@ def draw(part: StateGraph, width: int, height: int, viewport: Viewport) -> Pictu
     legend = (*UNREACHED_LEGEND, *GRAPH_LEGEND) if has_unreached else GRAPH_LEGEND
     put_title(heading, f"{part.title}: {total - hidden} of {total:,} states" if hidden else part.title, legend)
     put_legend(heading, _token_legend(part, sheet), 1, 0, width)
-    return Picture([clip_line(line, width) for line in (*heading.lines(), *sheet.lines())], items)
+    return Picture([clip_line(line, width) for line in (*heading.lines(), *sheet.lines(), *captions)], items)
 
 
 def _token_legend(part: StateGraph, sheet: Sheet) -> list[LegendEntry]:
