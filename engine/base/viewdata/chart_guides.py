@@ -65,6 +65,7 @@ PHASE_DIAGRAM = ChartGuide(
     {
         "●": "a message is sent",
         "▶ ▷ ✕": "it is delivered, is still in flight, or is lost",
+        "2": "in place of an arrowhead: the message has arrived twice",
         "■ □": "a vote or a reply that the agent has, or still needs; the pre-prepare is the primary's prepare vote",
         "A B": "one of two requests that were given the same sequence number, or a vote for it",
         "✗": "a false message",

@@ -136,9 +136,8 @@ def _view_change_headline(sim: PbftRun, changing: list[Replica]) -> ExplainedHea
 
 
 def _outvoted_headline(sim: PbftRun, outvoted: list[Replica]) -> ExplainedHeadline:
-    view = current_view(sim)
-    brief = f"Only {abbreviate_list([replica.name for replica in outvoted])} left view {view}"
-    headline = Headline((f"{brief}, so a quorum continues in that view", brief), "warn", OUTVOTED_RANK)
+    brief = f"Only {abbreviate_list([replica.name for replica in outvoted])} voted for a new primary"
+    headline = Headline((f"{brief}, so a quorum continues in view {current_view(sim)}", brief), "warn", OUTVOTED_RANK)
     return ExplainedHeadline(headline, partial(status.outvoted, replica=outvoted[0]))
 
 

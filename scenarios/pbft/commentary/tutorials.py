@@ -51,7 +51,7 @@ CRASH = Experiment(
             when="new-view",
             seen=(
                 f"{{who}} took over after {{took}}, when {NEEDS.view_change} of {NEEDS.replicas} replicas voted to end "
-                f"view 0, r0's turn. The primary of view v is replica {rules.describe_primary()}."
+                f"view 0, r0's turn. The primary of view v is replica {rules.PRIMARY}."
             ),
             ask=Question(
                 text="Which replica becomes primary?",

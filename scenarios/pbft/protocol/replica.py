@@ -94,7 +94,7 @@ class Replica(Participant):
         Field("view", "its current view number (v)"),
         Field(
             "primary",
-            f"the primary of that view, {rules.describe_primary()}",
+            f"the primary of that view, {rules.PRIMARY}",
             lambda agent: agent.primary_of(agent.view),
             "agent",
         ),

@@ -111,13 +111,9 @@ ROUNDS = describe_sizes({"prepare": PREPARE, "commit": COMMIT})
 # The primary
 
 PRIMARY_RULE = "The replicas take turns as primary."
+PRIMARY = "v mod n"
 
 
 def primary_of(view: int, replicas: int) -> int:
     """Return the id of the primary of `view`."""
     return view % replicas
-
-
-def describe_primary(view: int | str = "v", replicas: int | str = "n") -> str:
-    """Return the formula of `primary_of`, with numbers or symbols, as in `5 mod 4`."""
-    return f"{view} mod {replicas}"

@@ -9,7 +9,7 @@ from scenarios.pbft.protocol import notes
 from scenarios.pbft.queries import cluster
 from tests.support.told_stories import play_through, start_demo
 
-AGREEMENT = "The honest replicas (?:agree|executed requests in the same order)"
+AGREEMENT = "The honest replicas (?:agree|executed requests in the same order)|rather than let the logs differ"
 
 
 def noted(sim, kind):
@@ -65,6 +65,14 @@ def check_result(sim, client, timestamp, waited, view):
     assert format_span(answer.time - arrival_of(sim, *request)) == waited
     executions = [note for note in noted(sim, notes.Executed) if request in [one[:2] for one in note.data.requests]]
     assert int(view) in [note.data.view for note in executions if sim.agents[note.agent].mode == "honest"]
+
+
+def check_empty_queues(sim, longest):
+    assert not any(one.backlog for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) and not sim.network.cuts)
+    answers = noted(sim, notes.Answered)
+    start = sim.fault_log.stories.latest.start
+    waits = [one.time - arrival_of(sim, one.agent, one.data.timestamp) for one in answers if one.time > start]
+    assert format_span(max(waits)) == longest
 
 
 def check_agreement(sim):
@@ -124,6 +132,7 @@ CLAIMS = {
     r"(\S+) resent the request to all": check_resent,
     r", and (r\d.*) voted for view (\d+)\..* made (\w+) the primary": check_new_view,
     r"(\S+) has the result of request (\d+) after ([\d.]+ s).*\. It committed in view (\d+)": check_result,
+    r"queues are empty .* Requests waited up to ([\d.]+ s)": check_empty_queues,
     AGREEMENT: check_agreement,
     r"The log of (\w+)[a-z, ]* ends at seq (\d+), .* up to seq (\d+)": check_gap,
     r"(\w+) copied seq (?:\d+ to )?(\d+) from ([^.]*)\.": check_copied,

@@ -37,6 +37,7 @@ class PhaseArrow(Struct, frozen=True):
 
     passage: Passage
     tag: str = ""
+    has_arrived_twice: bool = False
 
 
 class LogEntry(Struct, frozen=True):

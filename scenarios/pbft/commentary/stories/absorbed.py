@@ -131,7 +131,9 @@ def _repair(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     count = f"{len(voters)} of {sim.params.replicas} replicas"
     brief = f"{count} vote in view {view}, and a quorum needs {sim.params.quorum}."
     if outvoted := waiting.outvoted_replicas(sim):
-        return StoryStop(f"{brief} {outvoted[0].name} has left that view, and votes again only in the next.", brief)
+        return StoryStop(
+            f"{brief} {outvoted[0].name} has asked for the next view, and votes only once that starts.", brief
+        )
     if restarted := [one.name for one in cluster.clients(sim) if change.has_restarted(sim, one.id)]:
         kept = f"{restarted[0]} kept its timestamp and its queue on disk."
         return StoryStop(f"{kept} So no replica takes a new request for a repeat.", kept)

@@ -93,6 +93,11 @@ def served_clients(sim: PbftRun) -> list[Client]:
     return [one for one in running_clients(sim) if not waiting.client_isolation(sim, one.id)]
 
 
+def count_queued(sim: PbftRun) -> int:
+    """Return the number of requests that the served clients have yet to send."""
+    return sum([len(client.backlog) for client in served_clients(sim)])
+
+
 def oldest_request(clients: Collection[Client]) -> RequestId | None:
     """Return the request that one of `clients` has waited for longest, or None."""
     oldest = min([one for one in clients if one.pending], key=lambda one: one.sent_at, default=None)

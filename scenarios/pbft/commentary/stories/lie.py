@@ -147,6 +147,6 @@ class Lie(RequestStory):
             f"{heir} had to propose {self.kept} again, because {names} had prepared it.",
         )
 
-    @stage("Wait for the result", "The request was not answered")
-    def commit(self, sim: PbftRun) -> StoryStop | None:
-        return self.find_answer(sim)
+    @stage("Let the queues empty", "The clients' queues did not empty")
+    def drain(self, sim: PbftRun) -> StoryStop | None:
+        return self.find_empty_queues(sim)

@@ -124,9 +124,10 @@ class LostPrimary(RequestStory):
         ):
             return None
         client, primary = sim.names[self.request.client], sim.names[self.primary]
+        patience = format_span(timers[0].duration)
         return StoryStop(
             f"After {_timeout(sim)} without a result, {client} resent the request to all replicas. A backup forwards "
-            f"it to {primary}, and votes for a new view if it is not executed in {format_span(timers[0].duration)}.",
+            f"it to {primary}, and votes to replace {primary} if it is not executed in {patience}.",
             f"{client} resent request {self.request.timestamp} to all replicas, so the backups started timers.",
             self.resend,
         )
@@ -141,6 +142,10 @@ class LostPrimary(RequestStory):
     def commit(self, sim: PbftRun) -> StoryStop | None:
         had_primary = self.execution and self.execution.data.view == self.view
         return self.find_answer(sim, without="" if had_primary else group.list_replicas(sim, self.absent))
+
+    @stage("Let the queues empty", "The clients' queues did not empty")
+    def drain(self, sim: PbftRun) -> StoryStop | None:
+        return self.find_empty_queues(sim)
 
 
 def _timeout(sim: PbftRun) -> str:

@@ -97,11 +97,11 @@ class NoQuorum(RequestStory):
         shortage = self.describe_shortage(sim)
         waited = f"{client.name} has waited {format_span(sim.now - client.arrivals[0])}"
         text = f"{shortage}, and electing a primary needs {quorum} votes too. {waited}."
-        stop = group.with_guarantee(sim, text, f"{shortage}.")
-        if stop.tone == "bad":
-            return stop
-        brief = fitting_brief(f"{shortage}, so a view change fails. The logs agree.", f"{shortage}.")
-        return stop._replace(brief=brief, tone="warn", names_harm=True)
+        if sim.invariant_checker.broken:
+            return group.with_guarantee(sim, text, f"{shortage}.")
+        text = fitting_text(f"{text} PBFT stops until a quorum is back, rather than let the logs differ.", text)
+        brief = fitting_brief(f"{shortage}, so a view change fails too. PBFT has stopped.", f"{shortage}.")
+        return StoryStop(text, brief, tone="warn", is_ending=True, names_harm=True)
 
 
 class TooFewReplicas(NoQuorum):

@@ -44,7 +44,7 @@ class Recovery(RequestStory):
                 request = request or group.oldest_request(clients)
             elif request is None and (stall_of(sim) or CatchUp.at_change(sim, change) is None):
                 request = group.oldest_request([one for one in waiting.late_clients(sim) if one in clients])
-        elif previous is None or previous.is_over or isinstance(previous, (LostBackup, CatchUp)):
+        elif previous is None or previous.is_over or previous.answer or isinstance(previous, (LostBackup, CatchUp)):
             return None
         elif previous.side == waiting.working_replicas(sim) and request == previous.request:
             return None if change.effect is Effect.LIES else previous
@@ -62,7 +62,7 @@ class Recovery(RequestStory):
             return describe_loss(sim, lost)
         cause, waits = self.change.cause, f"{self.request.describe(sim).capitalize()} still waits"
         brief = fitting_brief(f"{cause}. {waits}.", self.change.brief)
-        if queued := sum([len(client.backlog) for client in group.served_clients(sim)]):
+        if queued := group.count_queued(sim):
             waits += f", and {queued:,} more {'is' if queued == 1 else 'are'} queued"
         if self.change.is_repair and _returned_replicas(sim, self.change):
             count = f"{len(self.side)} of {sim.params.replicas} replicas"
@@ -91,6 +91,10 @@ class Recovery(RequestStory):
     @stage("Follow the request", "The request was not answered")
     def commit(self, sim: PbftRun) -> StoryStop | None:
         return self.find_answer(sim)
+
+    @stage("Let the queues empty", "The clients' queues did not empty")
+    def drain(self, sim: PbftRun) -> StoryStop | None:
+        return self.find_empty_queues(sim)
 
 
 class CatchUp(RequestStory):

@@ -6,6 +6,7 @@ from enum import Enum, auto
 from typing import ClassVar
 
 from engine.base.duration import MILLISECOND, format_span
+from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.notes import Note
 from engine.declarations.stories import Story, StoryStop
@@ -15,7 +16,6 @@ from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client
-from scenarios.pbft.protocol.rules import describe_primary
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
@@ -51,6 +51,9 @@ class RequestStory(Story):
         self.request: RequestId | None = None
         self.arrival: int | None = None
         """The time (µs) at which the request arrived at its client, which may have queued it."""
+        self.longest_wait = 0
+        """The longest time (µs) from the arrival of any request to its result."""
+        self._arrivals: dict[tuple[int, int], int] = {}  # of the requests that were pending at the last `follow`
         self.resend: Noted[notes.AsksAll] | None = None
         self.execution: Noted[notes.Executed] | None = None
         """The first execution of the request by an honest replica since the start."""
@@ -86,6 +89,9 @@ class RequestStory(Story):
         for answer in self.take(notes.Answered):
             if (answer.agent, answer.data.timestamp) == self.request:
                 self.answer = answer
+            arrival = self._arrivals.get((answer.agent, answer.data.timestamp), answer.time - answer.data.waited)
+            self.longest_wait = max(self.longest_wait, answer.time - arrival)
+        self._arrivals = {(one.id, one.timestamp): one.arrivals[0] for one in cluster.clients(sim) if one.pending}
 
     def follows_views(self) -> bool:
         """Return whether a view that starts now is part of the story."""
@@ -126,18 +132,17 @@ class RequestStory(Story):
     def describe_new_view(self, sim: PbftRun) -> StoryStop:
         """Say how the latest view started."""
         assert self.new_view is not None
-        view, heir, params = self.new_view.data.view, sim.names[self.new_view.agent], sim.params
-        votes, formula = params.quorums.view_change, describe_primary(replicas=params.replicas)
+        view, heir, votes = self.new_view.data.view, sim.names[self.new_view.agent], sim.params.quorums.view_change
         failed = f"View {view - 1} failed too" if view > self.view + 1 else f"View {self.view} timed out"
         return StoryStop(
             f"{failed}, and {group.list_replicas(sim, self.voters)} voted for view {view}. A quorum of "
-            f"{votes} votes made {heir} the primary, because the replicas take turns: view v has replica {formula}.",
+            f"{votes} votes made {heir} the primary. A view is one replica's turn as primary, and {heir} is next.",
             f"{failed}. {votes} votes made {heir} the primary; replicas take turns.",
             self.new_view,
         )
 
     def find_answer(self, sim: PbftRun, without: str = "") -> StoryStop | None:
-        """Return the last stop, once the client has its result. `without` names the replicas that took no part."""
+        """Return the stop at which the client has its result. `without` names the replicas that took no part."""
         answer, request = self.answer, self.request
         if answer is None or request is None or not group.has_settled(sim, answer.time, group.is_moving(sim, request)):
             return None
@@ -147,5 +152,22 @@ class RequestStory(Story):
         text += f", including {format_span(queued)} in its queue." if queued >= NOTABLE_QUEUE_TIME else "."
         if self.execution:
             text += f" It committed in view {self.execution.data.view}{without and ' without '}{without}."
-        stop = group.with_guarantee(sim, text, f"{client} has its result after {waited}.")
-        return stop._replace(note=answer)
+        brief = f"{client} has its result after {waited}."
+        if "drain" in self.plan and (backlog := group.count_queued(sim)):
+            return StoryStop(f"{text} The clients still have {plural(backlog, 'request')} queued.", brief, answer)
+        self.omit("drain")
+        return group.with_guarantee(sim, text, brief)._replace(note=answer)
+
+    def find_empty_queues(self, sim: PbftRun) -> StoryStop | None:
+        """Return the last stop, once the client has its result and no request is queued or late."""
+        if (
+            self.answer is None
+            or group.count_queued(sim)
+            or {*waiting.late_clients(sim)} & {*group.served_clients(sim)}
+        ):
+            return None
+        elapsed = f"{format_span(sim.now - self.start)} after the {'repair' if self.change.is_repair else 'fault'}"
+        cost = f"Requests waited up to {format_span(self.longest_wait)}."
+        return group.with_guarantee(
+            sim, f"Service is back, and the clients' queues are empty {elapsed}. {cost}", f"Service is back. {cost}"
+        )

@@ -85,9 +85,11 @@ class Timeout(RequestStory):
         outvoted = [replica.id for replica in waiting.outvoted_replicas(sim)]
         if not outvoted or sim.now - self.start < WATCHED_TIMEOUTS * sim.params.timeout_us:
             return None
-        alone = f"Only {group.list_replicas(sim, outvoted)} left view {self.view}"
-        rule = f"The others follow only once {sim.params.quorums.join} have left, so they continue as a quorum."
-        return group.with_guarantee(sim, f"{alone}. {rule}", f"{alone}, so the others continue.")
+        alone, primary = f"Only {group.list_replicas(sim, outvoted)} voted for a new primary", sim.names[self.primary]
+        rule = (
+            f"The others would join at {sim.params.quorums.join} such votes, so {primary} stays, and a quorum works on."
+        )
+        return group.with_guarantee(sim, f"{alone}. {rule}", f"{alone}, so {primary} stays.")
 
     @stage("Follow the request", "The request was not answered")
     def commit(self, sim: PbftRun) -> StoryStop | None:

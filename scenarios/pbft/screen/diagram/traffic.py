@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 from typing import Any, NamedTuple
 
@@ -63,14 +63,16 @@ def own(messages: Iterable[Sent]) -> list[Sent]:
 def arrows(messages: Iterable[Sent], tag_of: Callable[[Any], str] = lambda message: "") -> tuple[PhaseArrow, ...]:
     """Return an arrow for each sender and receiver: the first copy that arrived, or else the latest one."""
     best: dict[tuple[int, int], Sent] = {}
+    arrivals: Counter[tuple[tuple[int, int], int]] = Counter()  # by link and time of sending
     for one in messages:
         link = one.source, one.event[TARGET]
+        arrivals[link, one.time] += bool(one.position) and one.event[KIND] == Kind.DELIVER
         if link not in best or not (best[link].position and best[link].event[KIND] == Kind.DELIVER):
             best[link] = one
-    return tuple([_arrow(one, tag_of(one.message)) for _, one in sorted(best.items())])
+    return tuple([_arrow(one, tag_of(one.message), arrivals[link, one.time]) for link, one in sorted(best.items())])
 
 
-def _arrow(sent: Sent, tag: str) -> PhaseArrow:
+def _arrow(sent: Sent, tag: str, arrivals: int) -> PhaseArrow:
     passage = to_passage(sent.event, sent.position)
     is_yet_to_be_lost = passage.fate == "lost" and not sent.position
-    return PhaseArrow(replace(passage, fate="moving") if is_yet_to_be_lost else passage, tag)
+    return PhaseArrow(replace(passage, fate="moving") if is_yet_to_be_lost else passage, tag, arrivals > 1)

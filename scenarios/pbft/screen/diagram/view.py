@@ -161,7 +161,7 @@ def _lane(sim: PbftRun, agent: int, role: str, side: int) -> DiagramLane:
 
 
 def _chain(sim: PbftRun, followed: int = 0) -> tuple[LogEntry, ...]:
-    """Return the latest sequence numbers that a correct replica has executed, or those around `followed`."""
+    """Return the latest sequence numbers that a correct replica has executed, and those around `followed`."""
     newest = max([replica.last_executed for replica in cluster.correct_replicas(sim)])
-    shown = range(1, min(newest, (followed or newest) + MAX_CHAIN_ENTRIES // 2) + 1)[-MAX_CHAIN_ENTRIES:]
-    return tuple([LogEntry(seq, state="followed" if seq == followed else "executed") for seq in shown])
+    shown = [*range(1, min(newest, (followed or newest) + MAX_CHAIN_ENTRIES // 2))[-MAX_CHAIN_ENTRIES:], newest]
+    return tuple([LogEntry(seq, state="followed" if seq == followed else "executed") for seq in shown if seq])

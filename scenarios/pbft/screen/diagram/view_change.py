@@ -11,7 +11,6 @@ from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import request_timeout
 from scenarios.pbft.protocol.replica import Replica
-from scenarios.pbft.protocol.rules import describe_primary
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 from scenarios.pbft.screen.diagram.following import Followed
@@ -69,7 +68,7 @@ def phases(sim: PbftRun, traffic: Traffic, request: Followed, view: int) -> tupl
         PhaseColumn(
             ("NEW-VIEW", "NEW"),
             "accent",
-            (f"from {sim.names[heir]} ({describe_primary(view, params.replicas)})", f"from {sim.names[heir]}"),
+            (f"from {sim.names[heir]}, next in turn", f"from {sim.names[heir]}"),
             arrows=arrows(new_views),
             states=tuple(_new_view_states(honest, view, heir)),
             word_width=TIMER_CELLS,

@@ -157,5 +157,5 @@ def test_the_diagram_and_its_title_have_the_new_primary_from_its_first_moment():
     assert Framer(driver.sim).main_view().title == "The primary is missing"
     while not noted(driver.sim, notes.NewView):
         driver.sim.run(events=1)
-    assert "from r1 (1 mod 4)" in "".join(drawn_lines(driver.sim, WIDE)[:4])
+    assert "from r1" in "".join(drawn_lines(driver.sim, WIDE)[:4])
     assert Framer(driver.sim).main_view().title == "A new primary"

@@ -6,16 +6,17 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.views.framing import Framer
-from tests.scenarios.pbft.story_claims import AGREEMENT, CLAIMS, check_claims, transcript
+from scenarios.pbft.protocol import notes
+from tests.scenarios.pbft.story_claims import AGREEMENT, CLAIMS, check_claims, noted, transcript
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 
 pytestmark = pytest.mark.integration
 
 STOPS_OF_FAULTS = {
-    "Crash the primary": [5, 3],
-    "Partition the replicas": [3, 3],
+    "Crash the primary": [6, 3],
+    "Partition the replicas": [3, 4],
     "Let the primary lie": [6, 2],
-    "Crash a backup": [2, 3, 3],
+    "Crash a backup": [2, 3, 4],
 }
 FAULTS_AND_REPAIRS = (
     "crash primary",
@@ -36,10 +37,11 @@ FAULTS_AND_REPAIRS = (
 def follow_fault(title, seed):
     """Return whether the fault's stories reached all their stops, and the checks that their sentences needed."""
     driver, endings, checks = start_demo("pbft", seed), [], set()
-    for told, _, _ in press_through(driver, title):
+    for told, story, _ in press_through(driver, title):
         checks |= check_claims(driver.sim, told.stop.text)
         if told.is_last:
-            endings.append((told.number, bool(re.search(AGREEMENT, told.stop.text))))
+            has_no_queue = "has the result" in told.stop.text and "drain" in dir(story)  # so it omits a stop
+            endings.append((told.number + has_no_queue, bool(re.search(AGREEMENT, told.stop.text))))
     return endings == [(stops, True) for stops in STOPS_OF_FAULTS[title]], checks
 
 
@@ -59,9 +61,27 @@ def test_most_seeds_reach_the_last_stop(title):
     "fault, cause", [("partition r0 | *", "is cut off"), ("freeze r0", "is frozen"), ("leave r0", "has left")]
 )
 def test_any_loss_of_the_primary_has_its_story(fault, cause):
-    texts = transcript(f"at 3s {fault}", 7)
-    assert texts[0].startswith(f"1/5 The primary r0 {cause}.")
-    assert texts[-1].startswith("5/5") and "in view 1 without r0" in texts[-1]
+    texts = transcript(f"at 3s {fault}", 9)
+    assert texts[0].startswith(f"1/6 The primary r0 {cause}.")
+    assert "in view 1 without r0" in texts[4] and texts[-1].startswith("6/6 Service is back")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", range(200, 206))
+@pytest.mark.parametrize("title", ["Crash the primary", "Partition the replicas", "Let the primary lie"])
+def test_a_suggested_fault_delays_requests_that_the_control_run_does_not(title, seed):
+    driver, control = start_demo("pbft", seed), start_demo("pbft", seed)
+    list(press_through(driver, title))
+    control.go_to_time(driver.sim.now)
+    is_late = [any(note.data.late for note in noted(one.sim, notes.Answered)) for one in (driver, control)]
+    assert is_late == [True, False]
+
+
+def test_a_fault_while_the_queues_empty_has_its_own_story():
+    driver = start_demo("pbft", 4, "at 3s crash r0", f=2)
+    next(told for told, _, _ in play_through(driver, 9) if "still have" in told.stop.text)
+    driver.sim.apply("crash r1")
+    assert driver.sim.fault_log.stories.stops[-1].stop.text.startswith("The primary r1 has crashed")
 
 
 def test_a_second_crash_ends_the_first_story_at_once():
@@ -71,7 +91,7 @@ def test_a_second_crash_ends_the_first_story_at_once():
 
 def test_an_early_restart_keeps_the_request():
     texts = transcript("at 3s crash r0; at 4.5s restart r0", 7)
-    assert "c-2 sent request 5" in texts[1] and "c-2 has the result of request 5" in texts[-1]
+    assert "c-2 sent request 5" in texts[1] and "c-2 has the result of request 5" in texts[-2]
 
 
 def test_a_failed_view_change_is_not_credited_with_the_result():
@@ -94,10 +114,10 @@ def test_rewinds_and_replays_tell_the_same_story(seed):
     check_rewinds_and_replay("pbft", seed, FAULTS_AND_REPAIRS)
 
 
-def test_a_departure_ends_with_the_first_result_of_the_new_view():
+def test_a_departure_ends_once_the_new_view_has_served_the_queues():
     driver = start_demo("pbft", 18153, "at 2s leave primary")
     told = next(told for told, _, _ in press_through(driver, start_s=8) if told.is_last)
-    assert told.time < 6 * SECOND and "in view 1 without r0" in told.stop.text
+    assert told.time < 6 * SECOND and "Service is back" in told.stop.text
 
 
 def test_events_has_each_view_that_starts_under_loss():

@@ -12,6 +12,8 @@ from scenarios.pbft.queries import cluster
 from tests.support.app import open_live_screen, play_to, press, screen_text
 from tests.support.countdowns import drawn_lines, drawn_picture, random_states
 from tests.support.told_stories import press_through, start_demo
+from tests.widgets.main_view.support import text_lines
+from widgets.main_view.layout import compose
 
 pytestmark = pytest.mark.integration
 
@@ -163,3 +165,12 @@ async def test_a_selected_message_has_its_details_beside_the_diagram(size):
         await press(pilot, "1", "down", "right")
         text = screen_text(pilot.app)
     assert "PREPARE" in text and re.search(r"│ [A-Z-]+ \S+ → r\d", text)
+
+
+def test_each_message_that_has_arrived_twice_is_marked():
+    counts = []
+    for script in ("", "at 1s duplicate 100%"):
+        sim = at(4, script)
+        lines = text_lines(compose(Framer(sim).main_view("seq 8").parts[:1], 138, 20))
+        counts.append((len(re.findall("[╭├╰]2", "".join(lines))), "2 arrived twice" in lines[-1]))
+    assert counts == [(0, False), (1 + 3 + 9 + 12 + 4, True)]

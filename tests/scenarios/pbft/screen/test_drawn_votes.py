@@ -194,7 +194,7 @@ def test_a_replica_that_changes_the_view_alone_is_not_a_view_change():
     sim.run(until=7)
     assert cluster.replicas(sim)[3].view_pending and cluster.current_view(sim) == 0
     [line] = sim.scenario.headlines(sim)
-    assert line.texts[0] == "Only r3 left view 0, so a quorum continues in that view"
+    assert line.texts[0] == "Only r3 voted for a new primary, so a quorum continues in view 0"
 
 
 @pytest.mark.integration

@@ -59,7 +59,8 @@ async def test_a_click_on_a_block_shows_its_votes_until_a_key_gives_the_subject_
         await click_text(screen, pilot, f" {seq} ")
         text = screen_text(screen.app)
         assert "following the selected request" in text and f"[{seq}]" in text and "PREPARE" in text, text
-        assert status_line(screen) == sentence
+        newest = max(one.last_executed for one in cluster.replicas(screen.sim))
+        assert re.search(rf"committed seq .*#{newest}\b", text) and status_line(screen) == sentence
         await press(pilot, key)
         assert "selected" not in screen_text(screen.app)
 

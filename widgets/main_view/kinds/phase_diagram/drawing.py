@@ -20,9 +20,9 @@ from widgets.main_view.kinds.phase_diagram.plan import arrows_width, plan_column
 from widgets.main_view.shared.numbering import put_numbers
 from widgets.main_view.shared.versions import tag_ink
 
-SENT, DELIVERED, IN_FLIGHT, WALL = "●", "▶", "▷", "═"
+SENT, DELIVERED, IN_FLIGHT, TWICE, WALL = "●", "▶", "▷", "2", "═"
 _CHAIN_LABEL = "committed seq "
-_MIN_CHAIN_CELLS = 32
+_MIN_CHAIN_CELLS = 34
 _LEGEND = (
     LegendEntry(SENT, "plain", "sent"),
     LegendEntry(DELIVERED, "plain", "arrived"),
@@ -31,6 +31,7 @@ _LEGEND = (
     LegendEntry(marks.VOTE, "good!", "vote"),
 )
 _FALSE_ENTRY = LegendEntry(FALSE_MESSAGE, "bad!", "false")
+_TWICE_ENTRY = LegendEntry(TWICE, "warn!", "arrived twice")
 _COPIED_ENTRY = LegendEntry("+", "warn!", "copied")
 _STOPPED = (Health.CRASHED, Health.FAILED, Health.FROZEN)
 
@@ -169,6 +170,8 @@ class _Drawing:
             legend[-1] = _COPIED_ENTRY
         elif any(arrow.tag == FALSE_MESSAGE for phase in phases for arrow in phase.arrows):
             legend.insert(0, _FALSE_ENTRY)
+        if any(arrow.has_arrived_twice for phase in phases for arrow in phase.arrows):
+            legend.insert(0, _TWICE_ENTRY)
         end = max(_MIN_CHAIN_CELLS, sheet.width - sum([entry.width for entry in legend]))
         sheet.put(0, y, _CHAIN_LABEL if self.diagram.chain else "committed nothing yet", "dim")
         self.items += marks.put_entries(sheet, self.diagram.chain, len(_CHAIN_LABEL), y, end - len(_CHAIN_LABEL))
@@ -186,4 +189,6 @@ def _arrowhead(arrow: PhaseArrow, ink: str, *, has_tag: bool) -> tuple[str, str]
     tag = arrow.tag if has_tag else ""
     if arrow.passage.fate != "arrived":
         return IN_FLIGHT, tag_ink(tag) if tag else ink
-    return (tag, f"{tag_ink(tag)}!") if tag else (DELIVERED, ink)
+    if tag:
+        return tag, f"{tag_ink(tag)}!"
+    return (TWICE, "warn!") if arrow.has_arrived_twice else (DELIVERED, ink)

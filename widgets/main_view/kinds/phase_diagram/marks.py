@@ -49,14 +49,14 @@ def _timer_line(timer: Countdown, width: int) -> Line:
 
 
 def put_entries(sheet: Sheet, entries: Sequence[LogEntry], x: int, y: int, width: int) -> list[Hotspot]:
-    """Draw the last `entries` that fit in `width` cells, or else those around the followed one."""
+    """Draw the last `entries` that fit in `width` cells, or else those around the followed one and the last."""
     if not entries:
         return []
     size = len(f"[#{entries[-1].seq}]")
-    count = max(1, (width + 1) // (size + 1))
+    count = max(1, (width + 1 - len(f"{OMITTED} ")) // (size + 1))
     followed = next((index for index, entry in enumerate(entries) if entry.state == "followed"), len(entries))
-    first = max(0, min(len(entries) - count, followed - count // 2))
-    return _put_row(sheet, entries[first : first + count], x, y, size, has_names=False)
+    first = max(0, min(len(entries) - count, followed - (count - 1) // 2))
+    return _put_row(sheet, [*entries[first:-1][: count - 1], entries[-1]], x, y, size, has_names=False)
 
 
 def put_log(sheet: Sheet, entries: Sequence[LogEntry], x: int, y: int, width: int) -> list[Hotspot]:
