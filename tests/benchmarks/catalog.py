@@ -36,6 +36,7 @@ BENCHMARKS = {
     "raft_load": "Raft under load, compared with idle and with happy-simulator",
     "setup_time": "setting up a run with many agents",
     "seek": "seeking right after a million events at max speed",
+    "stops": "going to the previous and the next stop of a story, in every demo",
     "travel": "seeking in runs of up to ten million events",
     "long_log": "Raft with 100,000 entries: state size and seek time",
     "real_nodes": "echo requests through `swarmscope node`",

@@ -42,6 +42,7 @@ from tests.benchmarks import (
     slow_terminal,
     small_runs,
     start,
+    stops,
     sweeps,
     under_fault,
 )
@@ -250,6 +251,11 @@ def test_setup_time() -> None:
 @pytest.mark.slow
 def test_seek() -> None:
     assert_sound(seek.measure(agents=20, events=5_000, moments=2))
+
+
+@pytest.mark.slow
+def test_stops() -> None:
+    assert_sound(stops.measure(["raft"], presses=3))
 
 
 @pytest.mark.integration

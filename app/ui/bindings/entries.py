@@ -12,12 +12,12 @@ from app.ui.bindings.actions import Action
 _WORD = re.compile(r"[^\W_]+")
 _FILLERS = frozenset(
     "a an the it its to of try with my this that i want how do can let make set change use "  # noqa: SIM905
-    "and for in on at by from as is are be get gets so what when some please me they them".split()
+    "and for in on at by from as is are be get gets so what when some one please me they them".split()
 )
 _ENDING = re.compile(r"(?<=\w{3})(?:(?:(?<=([bdgmnpt]))\1)?(?:ing|ed)|ions?|ies|y|es|e|(?<!s)s)\Z")
 _HARMLESS = frozenset(
-    "now just right immediately one something someone selected current permanently forever agent agents "  # noqa: SIM905
-    "node nodes would like could should will you we into out up down off go goes become becomes".split()
+    "now just right immediately something someone selected current permanently forever agent agents "  # noqa: SIM905
+    "node nodes would like could should will you we into out up down off go goes jump become becomes".split()
 )
 _MIN_STEM_CHARS = 5  # for a stem that only starts a word, as "equivocate" starts "equivocator"
 _SPELLINGS = (("our", "or"), ("iz", "is"))  # as in rumour and utilization
@@ -50,6 +50,7 @@ class ActionEntry(NamedTuple):
     starts_new_run: bool = False  # if so, a search ranks it below an action on this run
     full_names: tuple[str, ...] = ()  # its parameter and its choice; a search that has one of them asks for the new run
     short_title: str = ""  # also finds it, but after the actions that use the same words
+    is_story: bool = False  # if so, it ranks first for a search of several words that all describe it
 
 
 def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
@@ -110,7 +111,8 @@ def _rank(scores: list[int], entry: ActionEntry, words: tuple[str, ...]) -> tupl
         total -= _NEW_RUN_PENALTY * (len(scores) - scores.count(0))
     if entry.action is not None and entry.shows_key and not entry.group:
         total -= _UNLISTED_KEY_PENALTY
-    return -matches, -total, not entry.group
+    is_story = entry.is_story and min(scores) > _HEADING and len(set(words) - _FILLERS - _HARMLESS) > 1
+    return -matches, not is_story, -total, not entry.group
 
 
 def _score(entry: ActionEntry, word: str) -> int:

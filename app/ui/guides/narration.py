@@ -8,7 +8,7 @@ from app.ui.bindings.actions import Action
 from app.ui.guides.effects import virtual_duration
 from app.ui.guides.markup import spans, with_parameters
 from app.ui.guides.trial import Verdict
-from app.ui.guides.walkthrough import StoryTurn, Walkthrough
+from app.ui.guides.walkthrough import Walkthrough
 from engine.base.tone import Tone
 from engine.base.viewdata.story_lines import StoryHeadline
 from engine.simulation import Simulation
@@ -47,7 +47,7 @@ class StepNarrator:
             return None
         if verdict == "waiting":
             return _stop("", "plain", f"{turn.report}.") if turn.report else None
-        effects = self._effect_texts(turn.step.effect, turn)
+        effects = self.effect_texts(turn.step.effect, turn.target)
         if verdict == "seen":
             return _stop(YES, "plain", *effects)
         expected = [f"Expected: {effect}" for effect in effects]
@@ -57,9 +57,9 @@ class StepNarrator:
         advised = [f"{advice} {text}" for text in expected] + [advice] if advice else expected
         return _stop(f"{NO} Not seen:", "bad", *advised)
 
-    def _effect_texts(self, effect: str, turn: StoryTurn) -> list[str]:
+    def effect_texts(self, effect: str, target: str = "") -> list[str]:
         """Return the author's `effect` without markup and with the values of the run, and then its first sentence."""
-        pieces = spans(with_parameters(effect, self._sim.params), self._key_of, turn.target)
+        pieces = spans(with_parameters(effect, self._sim.params), self._key_of, target)
         text = " ".join("".join([span.text for span in pieces]).split())
         first, stop, _ = text.partition(". ")
         return [text, f"{first}."] if stop else [text]

@@ -21,6 +21,7 @@ from app.ui.guides.effects import (
 from app.ui.guides.ending import Ending
 from app.ui.guides.repairs import Repair, repair_since
 from app.ui.guides.reports import report_faults
+from app.ui.guides.stops import BranchStops, StopMoment
 from app.ui.guides.trial import EffectTrial, Verdict
 from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import NEVER, SECOND, format_span
@@ -33,6 +34,7 @@ from scenarios.registry import REAL_TIME_SCENARIOS
 
 SKIP_TO_EFFECT = "Skip to the effect"
 SKIP_TO_NORMAL = "Skip to the recovery"
+REPLAY = "Replay the next stop"
 RECOVERY_TIMEOUT_S = 120  # on the screen, from the end of the faults
 MAX_UNREPORTED_SKIP_S = 2  # on the screen
 
@@ -84,6 +86,7 @@ class Walkthrough:
         self._stories = driver.sim.fault_log.stories
         self.poll_interval = virtual_duration(self._kind, 1 / POLLS_PER_S)
         """The virtual time (µs) by which a stop may follow what it shows."""
+        self.stops = BranchStops(driver.history)
         self._turns: list[StoryTurn] = []
         self._remark, self._remark_position = "", (0, 0)
         self._endings: dict[Hashable, Ending] = {}
@@ -147,10 +150,21 @@ class Walkthrough:
     @property
     def offer(self) -> str:
         """The title of what `advance` does next. It is empty after the last fault's story."""
-        if skip := self._next_skip():
+        skip = self._next_skip()
+        if self._next_replayed(skip):
+            return REPLAY
+        if skip:
             return skip.title
         action = self._next_action()
         return action.title if action else ""
+
+    def start_of(self, fault: FaultToTry) -> StopMoment | None:
+        """Return the moment at which this branch last started `fault` or its story, if it has."""
+        if isinstance(fault, StoryStep) and type(self._stories.latest) is fault.story:
+            return self.stops.story_start()
+        given = self._driver.history.branch.given
+        turns = [one for one in self._turns if one.step and one.inputs[0] == given[: len(one.inputs[0])]]
+        return max([StopMoment(one.now, one.events[0]) for one in turns if one.started == fault.title], default=None)
 
     def _past_turns(self) -> list[StoryTurn]:
         """Return the turns that have happened at the current position, in the order of their commands."""
@@ -184,6 +198,12 @@ class Walkthrough:
             skip = _Skip(SKIP_TO_NORMAL, self._run_until(self._has_ended, needs_control=True), self._has_ended)
             return self._ending_at_stop(skip)
         return None
+
+    def _next_replayed(self, skip: _Skip | None) -> StopMoment | None:
+        """Return the next stop after a rewind, unless `skip` leads to it or to an earlier one."""
+        stop = self.stops.next_replayed()
+        is_interrupted = stop and stop.is_command and (self._stories.offer or stop.now == self._driver.sim.now)
+        return stop if skip is None or is_interrupted else None
 
     def _ending_at_stop(self, skip: _Skip) -> _Skip:
         """Return `skip`, but ending early if a cue begins a story on the way."""
@@ -240,14 +260,14 @@ class Walkthrough:
         A step may have to run to the moment for its commands. If that takes long, `resume` gives them later.
         Raises CommandError if the run refuses a step. That fault is then skipped.
         """
-        driver = self._driver
+        driver, skip = self._driver, self._next_skip()
         self._remark = ""
-        if skip := self._next_skip():
-            if driver.paused or driver.has_goal:
-                driver.paused = True
-                self._take_skips(self._jump(skip), resume)
-            else:
-                driver.play_until(skip.has_arrived)
+        if stop := self._next_replayed(skip):
+            driver.go_to_moment(stop.events, stop.now)
+        elif skip and (driver.paused or driver.has_goal):
+            self.jump()
+        elif skip:
+            driver.play_until(partial(self._mark_arrival, skip))
         elif isinstance(action := self._next_action(), Repair):
             try:
                 self._apply("\n".join(action.commands))
@@ -261,10 +281,30 @@ class Walkthrough:
         """Give the first step of one of the `faults`, whichever is next in turn. See `advance`."""
         self._take_skips(self._run_step(fault, selected, fault.title), resume)
 
-    def _jump(self, skip: _Skip) -> Iterator[FindMoment]:
-        start = self._driver.sim.now
-        yield skip.find_moment
+    def jump(self, *, to_end: bool = False) -> bool:
+        """Pause and skip to the next stop, or to the last that needs no command. Return False if there is none."""
+        if self._next_skip() is None:
+            return False
+        self._driver.paused = True
+        self._take_skips(self._jumps(to_end), lambda commands: commands())
+        return True
+
+    def _jumps(self, to_end: bool) -> Iterator[FindMoment]:
+        history, start, position = self._driver.history, self._driver.sim.now, None
+        while position != history.position and (skip := self._next_skip()):
+            position = history.position
+            yield skip.find_moment
+            self._mark_arrival(skip)
+            if not to_end:
+                break
         self._set_remark(self._describe_skip(start))
+
+    def _mark_arrival(self, skip: _Skip) -> bool:
+        """Return whether `skip` has arrived, and remember that stop unless a story has it."""
+        has_arrived, told = skip.has_arrived(), self._stories.stops[-1:]
+        if has_arrived and all(self._driver.sim.now - one.time > self._stories.interval for one in told):
+            self.stops.mark(is_command=False)
+        return has_arrived
 
     def _take_skips(self, skips: Iterator[FindMoment], resume: Resume) -> None:
         """Take each of the `skips`. Asking for the next one gives the commands that precede it."""
@@ -372,6 +412,7 @@ class Walkthrough:
         report: str = "",
     ) -> None:
         now = self._driver.sim.now
+        self.stops.mark(is_command=True)
         self._turns.append(
             StoryTurn(self._inputs(), self._events(), now, started, step, trial, is_repair, target, report)
         )

@@ -60,19 +60,9 @@ class Runs:
     def key_event_seek_target(self, by: int) -> tuple[int, int] | None:
         """Return the seek target (event, time) of the next (`by=1`) or previous (`by=-1`) key event, or None.
 
-        One of the two values is NEVER, except for a past stop of a story, which counts as a key event.
+        One of the two values is NEVER.
         """
-        sim, key_event = self.history.sim, self.history.adjacent_key_event(by)
-        stories = sim.fault_log.stories
-        if by < 0 and stories.stops:
-            latest = stories.stops[-1]
-            if key_event and latest.number > 1 and latest.time == sim.now:  # the stop stands for the events just before
-                earlier = [one for one in self.history.branch.key_events if one.time < sim.now - stories.interval]
-                key_event = earlier[-1] if earlier else None
-            stops = [(told.event, told.time) for told in stories.stops]
-            stop = max([position for position in stops if position < (sim.events, sim.now)], default=None)
-            if stop is not None and (key_event is None or stop > (key_event.index, key_event.time)):
-                return stop
+        key_event = self.history.adjacent_key_event(by)
         return None if key_event is None else (key_event.index, NEVER)
 
     # Commands

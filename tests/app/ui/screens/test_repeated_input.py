@@ -47,7 +47,7 @@ DIALOGS = {
     "WhyScreen": keys("2", "w", "w"),
     "InspectScreen": keys("2", "enter"),
     "NewBranchDialog": keys("2", "c", "home", "n"),
-    "ChooseBranchDialog": choose_branch,
+    "ChoiceDialog": choose_branch,
     "ScriptDialog": lambda screen, pilot: pilot.app.post_message(Paste("at 9s crash 1\nat 10s heal\n")),
     "ReplayReportDialog": lambda screen, pilot: screen.open_dialog(ReplayReportDialog(ReplayReport("0.1.0", 3))),
     "StandardErrorDialog": lambda screen, pilot: screen.open_dialog(StandardErrorDialog({"n1": ["x"]}, "n1")),

@@ -74,7 +74,7 @@ class ActionSearch:
         """
         question = _WHAT_IF.match(text)
         if question is None:
-            return self._find(text)
+            return self._find("pause" if has_same_words("stop", text) else text)  # and not a stop of a story
         change = text[question.end() :].rstrip("? ")
         found = self._find(change) if has_search_words(change) else []
         vary = [entry for entry in self.entries if entry.action == BY_ID["same"]]
@@ -105,9 +105,10 @@ class ActionSearch:
         """Return `found` after the entry whose title is `text`, even if words of that title stand for agents or values.
 
         If that entry has no effect, a best match that only adds words to its title stays first, as Restart 2 agents.
+        So does a story with another title.
         """
         titled = next((entry for entry in (*found, *self.entries) if has_same_words(entry.title, text)), None)
-        if titled is None:
+        if titled is None or any(best.is_story and titled.title not in best.title for best in found[:1]):
             return found
         if not titled.has_effect and any(best.title.startswith(f"{titled.title} ") for best in found[:1]):
             return found

@@ -8,10 +8,13 @@ from typing import Any, NamedTuple
 
 from textual.app import App
 
+from app.runs.live.search.query_reader import LEADERS
 from app.ui.bindings.actions import UNDO_ID, Action
 from app.ui.bindings.entries import ActionEntry
 from app.ui.guides.repairs import Repair
+from engine.base.viewdata.guide import FaultToTry
 from engine.runtime.observers.fault_kinds import CLOCK_KINDS, DOWN_KINDS, LINK_COMMANDS, FaultKind
+from engine.simulation import Simulation
 
 
 class Wording(NamedTuple):
@@ -51,6 +54,29 @@ CONTROL_WORDING = {
 }
 """The controls that the list shows without a search, by action id."""
 
+STORY_CONTROLS = {
+    "again": Wording(
+        "Watch it again",
+        "Rewind to the start of the story, and play it with a wait at each stop",
+        "replay repeat rewind restart show see story start beginning go back once more time whole last",
+    ),
+    "landmark-before": Wording("Back to the previous stop", "Show its sentence and its picture", "go step last"),
+    "landmark-next": Wording("Next stop", "Show its sentence and its picture", "go step forward skip ahead"),
+    "end": Wording("Skip to the end of the story", "Go to its last stop", "go jump finish ending conclusion outcome"),
+    "peel": Wording(
+        "Leave the story",
+        "Wait at none of its further stops; the sentences continue",
+        "stop waiting wait pauses don t no not without exit quit cancel dismiss",
+    ),
+}
+"""The entries that steer a story."""
+ENLARGE = Wording("Enlarge the diagram", "Fill the screen with the main view", "picture big bigger larger zoom")
+FOLLOW = Wording(
+    "Follow an item",
+    "Select a request, task or other item, so that the main view shows it",
+    "select track show look about earlier previous older another other specific single request task payment update",
+)
+
 KEYWORDS = {
     "pause": "resume play stop continue run",
     "step": "forward next event",
@@ -62,7 +88,7 @@ KEYWORDS = {
     "flat-out": "fastest maximum",
     "restart": "recover reboot revive bring back",
     "heal": "repair reconnect fix network",
-    "next-fault": "suggest suggestion",
+    "next-fault": "suggest suggestion story",
     "metrics": "chart graph plot statistics throughput theory published worst mean",
     "story": "log history",
     "why": "cause causal explain happened",
@@ -108,7 +134,7 @@ AGENT_FAULTS = {
     "byzantine": Wording(
         "Make {} Byzantine",
         "Choose how it breaks the protocol",
-        "agent node lie lying cheat attack attacker malicious traitor evil faulty dishonest misbehave",
+        "agent node lie lying liar cheat attack attacker malicious traitor evil faulty dishonest misbehave",
     ),
     "leave": Wording("Remove {}", "It leaves the run permanently", "agent node delete fewer leave"),
     "isolate": Wording("Isolate {}", "Partition it from all others", "agent node cut off disconnect rest network"),
@@ -149,7 +175,7 @@ PICTURE = Wording(
     "slide slides screenshot image png svg photo snapshot figure capture take export light dark",
 )
 EXPORT_KEYWORDS = {
-    "gif": "video movie",
+    "gif": "video movie animation animated clip slide slides story",
     "cast": "cast asciinema",
     "exercise": "homework assignment students",
     "csv": "data spreadsheet",
@@ -192,3 +218,15 @@ def link_reset_wording(kind: FaultKind) -> Wording:
     """Return the wording of the repair of only one `kind` of link fault."""
     title = f"Reset the {LINK_FAULTS[kind].title.lower()}"
     return Wording(title, "Keep the other link faults", "repair fix remove restore")
+
+
+def story_keywords(fault: FaultToTry, sim: Simulation) -> str:
+    """Return the search words of a suggested fault: those of its command and its agent, and of later own commands."""
+    words = fault.command.split()
+    wordings = AGENT_FAULTS | LINK_FAULTS | {"partition": PARTITION}
+    keywords = [f"{wordings[word].title} {wordings[word].keywords}" for word in words if word in wordings]
+    keywords += [sim.agent(sim.ids[word]).role for word in words if word in sim.ids]
+    later = {word for step in fault.steps() for word in step.command.split()}
+    keywords += [spec.name for spec in sim.scenario.user_command_specs() if spec.name in later]
+    has_leader = not set(LEADERS).isdisjoint([*words, *fault.title.split()])
+    return " ".join([*words, *keywords, *(LEADERS if has_leader else ())])

@@ -17,6 +17,8 @@ from widgets.kit.text import Line, cells, clean, clip, line_cells
 RESUME = "Resume"
 SPEED = "Speed"
 STOPPED = "Stopped:"
+STORY_KEYS = {"step": ("landmark-next", "Next"), "back": ("landmark-before", "Back")}
+"""The actions that a story replaces, each with its replacement and a label of the same width."""
 UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
 BESIDE_PANE_KEYS = ("manual", "help", "back", UNDO_ID, "pause", LIST_ID, "command", "face", "export", "menu", "quit")
@@ -42,6 +44,7 @@ class LiveFooter(KeyHints):
         self._offered_item = ""
         self._breakpoint = ""
         self._remark = ""
+        self._has_story_keys = False
 
     @property
     def has_pane_keys(self) -> bool:
@@ -73,6 +76,12 @@ class LiveFooter(KeyHints):
         """Say what `N` has done beyond its offer. An empty `text` ends that."""
         if text != self._remark:
             self._remark = text
+            self.redraw_changed()
+
+    def show_story_keys(self, are_shown: bool) -> None:
+        """Show the keys that move by one stop, or else those that move by one event."""
+        if are_shown != self._has_story_keys:
+            self._has_story_keys = are_shown
             self.redraw_changed()
 
     def show_history_offer(self, item: str) -> None:
@@ -107,6 +116,9 @@ class LiveFooter(KeyHints):
         if "slower" in hints and "faster" in hints:
             slower, faster = hints["slower"], hints.pop("faster")
             hints["slower"] = Hint(f"{slower.key}/{faster.key}", slower.action._replace(label=SPEED))
+        for replaced, (action_id, label) in STORY_KEYS.items() if self._has_story_keys else ():
+            if replaced in hints and (hint := hints.pop(action_id, None)):
+                hints[replaced] = Hint(hint.key, hint.action._replace(label=label, rank=BY_ID[replaced].rank))
         return list(hints.values())
 
     def _append_hints(self, line: Line, hints: Iterable[Hint]) -> None:

@@ -60,8 +60,8 @@ WISHES = {
         "slow it down": "Slower",
         "slower": "Slower",
         "slow motion": "Slow motion",
-        "back": "Back one event",
-        "go back": "Back one event",
+        "back": "Back to the previous stop",
+        "go back": "Back to the previous stop",
         "look inside": "Inspect w-1",
         "take a fault back": "Undo",
         "wake": "Thaw w-1",
@@ -97,7 +97,6 @@ WISHES = {
     },
     "pow": {
         "speed": "Slower",
-        "double spend": "Double spend",
         "51% attack": "Hashpower",
         "selfish": "Make miner-1 Byzantine: selfish",
         "crash miner 3": "Crash miner-3",

@@ -6,7 +6,7 @@ import pytest
 from textual.widgets import Input, SelectionList
 
 from app.runs.rewinding.history import History
-from app.ui.screens.live.dialogs.branches import ChooseBranchDialog, NewBranchDialog, describe_branch
+from app.ui.screens.live.dialogs.branches import ChoiceDialog, NewBranchDialog, describe_branch
 from app.ui.screens.live.dialogs.go_to import GoToDialog, parse_target
 from app.ui.screens.live.screen import LiveScreen
 from engine.base.duration import NEVER
@@ -291,10 +291,10 @@ async def test_with_three_branches_a_dialog_asks_which_to_compare() -> None:
             screen.run_command(command)
             pass_time(screen, 1)
         await press(pilot, "d")
-        assert isinstance(screen.app.screen, ChooseBranchDialog)
+        assert isinstance(screen.app.screen, ChoiceDialog)
         assert "branch 2  from 1.5s of branch 1 to 2.5s: crash a-04" in screen_text(screen.app)
         await press(pilot, "enter")
-        assert not isinstance(screen.app.screen, (ChooseBranchDialog, type(None)))
+        assert not isinstance(screen.app.screen, (ChoiceDialog, type(None)))
         assert screen.app.screen is not screen
 
 
@@ -330,7 +330,7 @@ async def test_the_footer_explains_each_mark_while_the_timeline_has_the_focus() 
         keys = screen_text(screen.app).splitlines()[-1]
         await press(pilot, "t")
         footer = screen_text(screen.app).splitlines()[-1]
-        assert footer != keys and footer.index(", Back") == keys.index(", Back")
+        assert footer != keys and footer.index(" Back") == keys.index(" Back")
 
 
 @pytest.mark.integration
@@ -342,7 +342,7 @@ async def test_an_impossible_comparison_is_refused() -> None:
             screen.driver.go_to(steps)
             screen.run_command("crash node-1")
             await press(pilot, "full_stop", "d")
-            if isinstance(screen.app.screen, ChooseBranchDialog):
+            if isinstance(screen.app.screen, ChoiceDialog):
                 await press(pilot, "enter")
             assert live(screen.app) is screen
             assert toasts(screen.app)[-1].startswith("Cannot compare branches of side-by-side runs")

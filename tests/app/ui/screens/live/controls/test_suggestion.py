@@ -64,7 +64,7 @@ def test_the_offer_is_the_repair_of_the_faults_of_a_script(name, script, repair,
     walkthrough.advance()
     assert walkthrough.offer == first
     driver.go_to_time(3 * SECOND - 1)
-    assert walkthrough.offer == repair
+    assert walkthrough.offer == "Replay the next stop"
 
 
 def offer(screen):
