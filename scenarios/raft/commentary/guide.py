@@ -5,13 +5,16 @@ from collections.abc import Iterator
 from engine.base.duration import MILLISECOND, SECOND, format_duration, parse_range
 from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
 from scenarios.raft.commentary.stories.elections import LeaderCutOff, LeaderStops
 from scenarios.raft.commentary.stories.followers import Rejoin
 from scenarios.raft.commentary.stories.outages import SlowNetwork
 from scenarios.raft.protocol.rules import QUORUM, spare_servers
+from scenarios.raft.queries.counters import ANSWERED
 from scenarios.raft.queries.run import RaftRun
+
+SHOWN_ANSWERS = 4  # before the first fault, so that the logs have entries to lose
 
 GUIDE = Guide(
     summary=(
@@ -20,7 +23,8 @@ GUIDE = Guide(
     ),
     main_view=(
         "Each row is one server's log, and each tile is an entry, labelled with its term. Solid tiles are "
-        "committed. During a partition, `A` or `B` gives the server's side."
+        "committed. During a partition, `A` or `B` gives the server's side. Under loss or duplication, the "
+        "sequence diagram labels each entry that a follower is sent again."
     ),
     symbols={
         "░": "the edges of an entry that is not known to be committed by this server",
@@ -42,12 +46,15 @@ def faults_to_try(sim: RaftRun) -> Iterator[FaultToTry]:
     params = sim.params
     if spare_servers(len(names_of(sim, "server"))) < 1:  # the followers are no quorum
         return
+    serving = LeadIn(lambda sim: ANSWERED.value(sim) >= SHOWN_ANSWERS, 3, "a leader that serves clients")
+    lead_in = serving if sim.scenario.is_endless else None
     yield StoryStep(
         title="Crash the leader",
         command="crash leader",
         effect="A follower times out, and wins the next election.",
         causes="leader_changes > {start.leader_changes}",
         story=LeaderStops,
+        lead_in=lead_in,
     )
     heal = StoryStep(
         title="Heal",
@@ -62,6 +69,7 @@ def faults_to_try(sim: RaftRun) -> Iterator[FaultToTry]:
         effect=f"The {QUORUM} elects a new leader.",
         causes="leader_changes > {start.leader_changes}",
         story=LeaderCutOff,
+        lead_in=lead_in,
         then=None if params.check_quorum else heal,  # with CheckQuorum, it steps down before the heal
     )
     if not params.prevote:  # PreVote keeps the term from rising

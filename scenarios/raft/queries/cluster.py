@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from engine.base.commands.values import MILLION, Constant, Uniform
+from engine.base.commands.values import Constant, Uniform
 from engine.base.viewdata.main_view import Countdown
 from engine.runtime.topology.latency import FileLatency
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import timeout_countdown
+from scenarios.common.silence import can_exchange, may_have_closed_links
 from scenarios.raft.protocol import rules
 from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.params import timeout_advice
@@ -64,14 +65,9 @@ def reachable_members(sim: RaftRun, leader: Server) -> list[Server]:
     """Return the running members that can exchange messages with `leader`, including the leader."""
     members = set(leader.members.servers)
     running = [server for server in servers(sim) if server.id in members and sim.lifecycle.is_up(server.id)]
-    network = sim.network
-    if not network.cuts and not network.links and network.default_link.loss != MILLION:
+    if not may_have_closed_links(sim):
         return running
-    return [
-        server
-        for server in running
-        if server is leader or (sim.network.is_open(leader.id, server.id) and sim.network.is_open(server.id, leader.id))
-    ]
+    return [server for server in running if server is leader or can_exchange(sim, leader.id, server.id)]
 
 
 def reached_members(sim: RaftRun, leader: Server) -> set[int]:

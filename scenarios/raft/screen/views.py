@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
+
 from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import LogRow, Logs, MessageKind, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Column
+from engine.base.viewdata.passages import Passage
 from engine.declarations.agent import Agent
 from engine.protocols.store import Command
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.faults import side_labels
-from engine.views.messages.traffic import spacetime
+from engine.views.messages.traffic import message_of, spacetime
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.common.fault_bound import bound_warning, byzantine_agents
@@ -86,12 +90,26 @@ def main_view(sim: RaftRun) -> StageView:
     log_view = logs_view(sim)
     lane_notes = {row.id: ("", row.tone, row.leads) for row in log_view.rows}
     diagram = spacetime(sim, list(lane_notes), notes=lane_notes)
+    if sim.fault_log.spans.active(FaultKind.LOSS, FaultKind.DUPLICATE):
+        diagram = replace(diagram, passages=tuple(_label_repeats(sim, diagram.passages)))
     return StageView(
         "Log replication: each entry shows its term",
         (log_view, replace(diagram, agents=len(lane_notes) + log_view.others)),
         height=_heights(len(log_view.rows)),
         warning=bound_warning(len(byzantine_agents(sim, servers(sim))), "server", 0, "safety"),
     )
+
+
+def _label_repeats(sim: RaftRun, passages: Iterable[Passage]) -> Iterator[Passage]:
+    """Yield the `passages`, and label each request whose first entry was already sent to the same follower."""
+    causes: dict[tuple[int, int, int], list[int]] = {}
+    for passage in passages:
+        if passage.kind == "append-entries" and (request := message_of(sim, passage)):
+            earlier = causes.setdefault((passage.target, request.term, request.prev_index), [])
+            label = f"entry {request.prev_index + 1:,} {'duplicated' if passage.cause in earlier else 'resent'}"
+            passage = replace(passage, label=label) if earlier else passage
+            earlier.append(passage.cause)
+        yield passage
 
 
 def _heights(servers: int) -> tuple[int, int]:

@@ -5,20 +5,20 @@ from __future__ import annotations
 from typing import ClassVar
 
 from engine.base.duration import format_span
-from engine.base.plural import plural
+from engine.base.plural import list_names, plural
 from engine.declarations.notes import Note
 from engine.declarations.stories import Effect, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.events import MESSAGE
-from engine.runtime.observers.fault_kinds import HONEST
+from engine.runtime.observers.work_trail import pause_start
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import absence_of, can_exchange
+from scenarios.raft.checks.invariants import measure_work
 from scenarios.raft.commentary.obstacles import describe_reach
 from scenarios.raft.commentary.stories.subject import (
     DISRUPTION_RULE,
     RaftStory,
     awaits_acks,
-    awaits_clients,
     count_copies,
     describe_ack_limit,
     describe_span,
@@ -27,12 +27,12 @@ from scenarios.raft.commentary.stories.subject import (
     server_of,
 )
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.client import NOBODY, Client
+from scenarios.raft.protocol.client import NOBODY, Answered, Client
 from scenarios.raft.protocol.messages import TimeoutNow
 from scenarios.raft.protocol.rules import LOG_AT_LEAST, QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
-from scenarios.raft.queries.counters import commits_by_term, leaders_by_term, outage_start
+from scenarios.raft.queries.counters import leaders_by_term
 from scenarios.raft.queries.electorate import could_win, disruptors, is_election_due, running_voters
 from scenarios.raft.queries.run import RaftRun
 
@@ -40,17 +40,17 @@ STALE_REQUEST_TIMEOUTS = 3  # election timeouts for which a story waits for a cl
 
 
 class Election(RaftStory):
-    """A timer runs out, a majority votes, and the new leader commits."""
+    """A timer runs out, a majority votes, the new leader commits, and the clients find it."""
 
     cues: ClassVar[tuple[type[Note], ...]] = (notes.Stands,)
-    hears = (notes.Stands, notes.NewTerm, notes.StepsDown, notes.Elected, notes.Committed)
+    hears = (notes.Stands, notes.NewTerm, notes.StepsDown, notes.Elected, notes.Committed, Answered)
     usual_plan: ClassVar[tuple[str, ...]] = ("timeout", "vote", "commit", "outcome")
 
     def __init__(self, sim: RaftRun, leader: Server | None = None) -> None:
         super().__init__(sim)
         self.server = self.old = leader.id if leader else NOBODY
         self.disruptors = [server.id for server in disruptors(sim, leader)] if leader else []
-        self.starts_outage = leader is not None and leader.term in commits_by_term(sim) and outage_start(sim) == sim.now
+        self.paused_since = sim.now  # µs; the start of the outage, as the verdict counts it
         self.timers: dict[int, tuple[int, int]] = {}  # by server: the duration and the end of its election timeout
         self.term = 0  # of the latest stop
         self.first_commit: Noted[notes.Committed] | None = None  # by a leader that was elected since the start
@@ -80,6 +80,8 @@ class Election(RaftStory):
         terms = {elected.data.term for elected in self.notes(notes.Elected)}
         commits = [note for note in self.take_leader_commits(sim) if note.data.term in terms]
         self.first_commit = self.first_commit or next(iter(commits), None)
+        if not (self.first_commit and self.first(Answered, lambda note: note.time >= self.first_commit.time)):
+            self.paused_since = pause_start(sim, measure_work(sim))
 
     def _read_timers(self, sim: RaftRun) -> None:
         """Keep the timers, because a server draws a new timeout when it becomes a candidate."""
@@ -116,21 +118,15 @@ class Election(RaftStory):
         if sim.trace.is_command(stands.index):
             return StoryStop(f"{candidate.name} {action}.", note=stands)
         duration, end = self.timers.get(candidate.id, (0, 0))
-        if not duration or end > sim.now:
-            reason = "It cannot tell lost or late heartbeats from a crashed leader."
-            if candidate.ctx.drift > 0:
-                reason = "Its clock runs fast, which shortens that timeout."
-            return StoryStop(
-                f"{candidate.name} heard from no leader within its election timeout, so it {action}. {reason}",
-                f"{candidate.name}'s timer ran out, so it {action}.",
-                stands,
-            )
-        return StoryStop(
-            f"{candidate.name} heard from no leader for {format_span(duration)}, so it {action}. Each timeout is "
-            f"random, from {describe_timeouts(candidate)}, so that one server usually starts first.",
-            f"{candidate.name}'s timer ran out after {format_span(duration)}, so it {action}.",
-            stands,
-        )
+        silence, after = "within its election timeout", ""
+        reason = "It cannot tell lost or late heartbeats from a crashed leader."
+        if duration and end <= sim.now:
+            silence, after = f"for {format_span(duration)}", f" after {format_span(duration)}"
+            reason = f"Each timeout is random ({describe_timeouts(candidate)}), so one server usually starts first."
+        elif candidate.ctx.drift > 0:
+            reason = "Its clock runs fast, which shortens that timeout."
+        text = f"{candidate.name} heard from no leader {silence}, so it {action}. {reason}"
+        return StoryStop(text, f"{candidate.name}'s timer ran out{after}, so it {action}.", stands)
 
     @stage("Wait for the step-down", "No leader stepped down")
     def step_down(self, sim: RaftRun) -> StoryStop | None:
@@ -169,31 +165,29 @@ class Election(RaftStory):
             return self._give_up(sim, f"no new leader has got the acks of a {QUORUM}")
         leader, term, index = server_of(sim, commit.agent), commit.data.term, commit.data.last
         who = leader.name if term == self.term else f"{leader.name}, which has since won term {term:,},"
-        self.server, self.term = leader.id, term
+        self.server, self.leader, self.term = leader.id, leader.id, term
         self.mark_entry(index, f"first commit of term {term:,}")
         acks = f"{count_copies(sim, leader, index):,} of {plural(len(leader.members.voters), 'server')} acknowledged it"
-        return StoryStop(
-            f"{who} commits entry {index:,}: {acks}. An entry of the leader's own term also commits all entries "
-            "before it.",
-            f"{leader.name} commits entry {index:,}: {acks}.",
-            commit,
-        )
+        text = f"{who} commits entry {index:,}: {acks}. An entry of its own term also commits all entries before it."
+        search = f"Clients find {leader.name} by retrying at random servers."
+        brief = f"{leader.name} commits entry {index:,}: {acks}."
+        return StoryStop(fitting_text(f"{text} {search}", text), brief, commit)
 
-    @stage("Check the outcome", "The election did not end")
+    @stage("Wait for the clients", "The election did not end")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
-        assert self.first_commit is not None
-        if awaits_clients(sim, self.first_commit.time):
+        commit = self.first_commit
+        assert commit is not None
+        answers = self.answers_since(sim, commit.time)
+        if answers is None:
             return None
-        start = self.start if self.starts_outage else last_commit_time(sim, self.first_commit.index)
-        delay = describe_span(self.first_commit.time - start)
-        return self.conclude(
-            sim,
-            f"the {QUORUM} that votes overlaps every {QUORUM} that stored an entry",
-            f"It took {delay} until a new leader committed."
-            if self.starts_outage
-            else f"Nothing was committed for {delay}.",
-            f"Commits resumed after {delay}.",
-        )
+        reason = f"the {QUORUM} that votes overlaps every {QUORUM} that stored an entry"
+        if not answers:
+            delay = describe_span(commit.time - last_commit_time(sim, commit.index))
+            return self.conclude(sim, reason, f"Commits resumed after {delay}.")
+        clients = sorted({sim.names[note.agent] for note in answers})
+        outage = f"an outage of {describe_span(answers[0].time - self.paused_since)}"
+        cost = f"{list_names(clients)} {'gets' if len(clients) == 1 else 'get'} answers again, after {outage}."
+        return self.conclude(sim, reason, cost, f"Recovered after {outage}.")
 
     def _give_up(self, sim: RaftRun, reason: str) -> StoryStop | None:
         """Return the conclusion if the elections keep failing."""
@@ -274,14 +268,10 @@ class LeaderCutOff(Election):
         if awaits_acks(sim, old) and sim.now < self.start + (STALE_REQUEST_TIMEOUTS + 1) * old.max_election_timeout:
             return None
         self.server = old.id
-        verb = "has not heard of" if old.mode == HONEST else "has not adopted"
-        unaware = f"{old.name} {verb} term {self.term:,}, and still acts as the leader of term {old.term:,}."
+        unaware = f"{old.name} still acts as the leader of term {old.term:,}, although term {self.term:,} has begun."
         if not has_uncommitted:
-            without = "That is harmless: without" if old.mode == HONEST else "Without"
-            return StoryStop(
-                f"{unaware} {without} a {QUORUM}, it cannot commit.",
-                f"{old.name} still acts as a leader, but cannot commit without a {QUORUM}.",
-            )
+            brief = f"{old.name} still acts as a leader, but cannot commit without a {QUORUM}."
+            return StoryStop(f"{unaware} Without a {QUORUM}, it cannot commit.", brief)
         index = old.commit_index + 1
         self.mark_entry(index, f"{old.name} cannot commit it")
         failure = f"cannot commit entry {index:,}: {describe_ack_limit(sim, old, index)}."

@@ -14,14 +14,13 @@ from scenarios.raft.commentary.stories.subject import (
     DISRUPTION_RULE,
     GUARANTEE,
     RaftStory,
-    awaits_clients,
     count_copies,
     describe_span,
     server_of,
 )
 from scenarios.raft.commentary.why.attacks import RESTART_MODES
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.client import Client
+from scenarios.raft.protocol.client import Answered, Client
 from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
@@ -83,7 +82,7 @@ class FollowerLoss(RaftStory):
 class Rejoin(RaftStory):
     """A server returns after a restart or a heal. An outdated leader steps down, and the server's log is repaired."""
 
-    hears = (notes.NewTerm, notes.StepsDown, notes.Overwrites, notes.Installed)
+    hears = (notes.NewTerm, notes.StepsDown, notes.Overwrites, notes.Installed, Answered)
     usual_plan = ("step_down", "repair", "outcome")
 
     def __init__(self, sim: RaftRun, leader: Server, returned: Sequence[Server]) -> None:
@@ -171,7 +170,8 @@ class Rejoin(RaftStory):
     def repair(self, sim: RaftRun) -> StoryStop | None:
         server, leader = server_of(sim, self.server), cluster.current_leader(sim)
         if leader is None or not self._is_repaired(server, leader):
-            return self._give_up(sim)
+            stop = StoryStop(f"{GUARANTEE}. {self.name} has not caught up yet.", tone="warn", is_ending=True)
+            return (violation_stop(sim) or stop) if self.has_waited_long(sim) else None
         is_new, self.leader, self.repaired_at = leader.id != self.leader, leader.id, self.repaired_at or sim.now
         copied = f"copies {plural(self.missing, 'missed entry') if self.missing else 'the entries'}"
         if installed := self.first(notes.Installed, lambda note: note.agent == self.server):
@@ -189,12 +189,7 @@ class Rejoin(RaftStory):
                 deleted,
             )
         if not self.missing:
-            role = "leads" if server is leader else f"follows {leader.name} in"
-            has_deposed = self.is_ahead and self.notes(notes.StepsDown)
-            brief = "Its return cost an election." if has_deposed else "No repair was needed."
-            if awaits_clients(sim, self.repaired_at):
-                return None
-            return self.conclude(sim, f"{self.name} {role} term {server.term:,}, and had them all", brief, brief)
+            return self.pass_on(sim)
         return StoryStop(
             f"{self.name} {copied} from {'the new leader ' if is_new else ''}{leader.name}. The leader finds the last "
             "entry on which their logs agree, and sends the rest.",
@@ -206,22 +201,21 @@ class Rejoin(RaftStory):
             return False
         return _last_common_index(server, leader) >= server.log.last
 
-    def _give_up(self, sim: RaftRun) -> StoryStop | None:
-        """Return the conclusion if another fault keeps the server from catching up."""
-        if not self.has_waited_long(sim):
-            return None
-        brief = f"{self.name} has not caught up yet."
-        return violation_stop(sim) or StoryStop(f"{GUARANTEE}. {brief}", tone="warn", is_ending=True)
-
     @stage("Check the outcome", "{name} did not catch up")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
-        if awaits_clients(sim, self.repaired_at):
+        if self.answers_since(sim, self.repaired_at) is None:
             return None
-        delay = describe_span(self.repaired_at - self.start)
         reason = f"{self.name} has the same entries as the leader, up to index {self.committed:,}"
+        cost = brief = f"{self.name} caught up in {describe_span(self.repaired_at - self.start)}."
         if self.first(notes.Overwrites, lambda note: note.agent == self.server):
             reason = f"what {self.name} deleted had never been committed, so no client had an answer for it"
-        return self.conclude(sim, reason, f"{self.name} caught up in {delay}.", f"{self.name} caught up in {delay}.")
+        elif not self.missing:
+            has_deposed = self.is_ahead and self.notes(notes.StepsDown)
+            cost = brief = "Its return cost an election." if has_deposed else "No repair was needed."
+        slowest = max(self.notes(Answered), key=lambda note: note.data.waited, default=None)
+        if slowest and slowest.data.waited > sim.params.request_timeout:
+            cost += f" {sim.names[slowest.agent]} got its answer after {describe_span(slowest.data.waited)}."
+        return self.conclude(sim, reason, cost, brief)
 
 
 def _last_common_index(server: Server, leader: Server) -> int:

@@ -180,11 +180,7 @@ class SlowNetwork(Outage):
         if sim.now >= self.stalled_since + self.round_trip + self.observed_time:
             return self._ending(sim)
         cost = f"A commit takes about {format_span(self.round_trip)}."
-        return (
-            self.conclude(sim, "a leader has lasted despite the delay", cost, cost)
-            if self.has_waited_long(sim)
-            else None
-        )
+        return self.conclude(sim, "a leader has lasted despite the delay", cost) if self.has_waited_long(sim) else None
 
     def _ending(self, sim: RaftRun) -> StoryStop:
         reason = "Raft depends on timing only to make progress, and never for safety"

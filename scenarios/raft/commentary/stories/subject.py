@@ -6,19 +6,20 @@ from engine.base.duration import MILLISECOND, format_span
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, violation_stop
 from engine.runtime.events import SOURCE
-from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.trace.trace import Noted
+from engine.views.stopped import running
+from scenarios.common.silence import can_exchange
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.client import NOBODY
+from scenarios.raft.protocol.client import NOBODY, Answered, Client
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import COMMITTED, leaders_by_term
 from scenarios.raft.queries.run import RaftRun
 
 GUARANTEE = "No committed entry was lost"
-DISRUPTION_RULE = "Any higher term deposes a leader, even a healthy one. prevote=yes would prevent that."
+DISRUPTION_RULE = "Any higher term deposes a leader, even a healthy one. PreVote (prevote=yes) prevents that."
 STAGE_TIMEOUTS = 10  # request timeouts that a stage may take
-RETRY_TIMEOUTS = 4  # request timeouts for which a conclusion waits for the clients to find the leader
+RETRY_TIMEOUTS = 6  # request timeouts for which a conclusion waits for the clients to find the leader
 SHORTEST_SPAN_US = 10 * MILLISECOND  # that a sentence states
 
 
@@ -27,7 +28,7 @@ class RaftStory(Story):
 
     def __init__(self, sim: RaftRun) -> None:
         super().__init__(sim)
-        self.server = NOBODY
+        self.server = self.leader = NOBODY
         self.entry = 0
         """The index of the entry that the latest stop is about, or 0."""
         self.entry_label = ""
@@ -48,6 +49,17 @@ class RaftStory(Story):
         """Return the commits by leaders since the last call."""
         return [note for note in self.take(notes.Committed) if _is_by_leader(sim, note)]
 
+    def answers_since(self, sim: RaftRun, time: int) -> list[Noted[Answered]] | None:
+        """Return the answers since `time` (µs), or None while a client has yet to find the leader `self.leader`.
+
+        The story must hear `Answered`.
+        """
+        answers = [note for note in self.notes(Answered) if note.time >= time]
+        clients = [client for client in running(sim, Client) if can_exchange(sim, client.id, self.leader)]
+        is_waiting = any(one.command and (one.issued_at < time or one.leader != self.leader) for one in clients)
+        is_due = is_waiting or (clients and sim.scenario.is_endless and not answers)
+        return None if is_due and sim.now < time + RETRY_TIMEOUTS * sim.params.request_timeout else answers
+
     def describe_step_down(self, sim: RaftRun, step: Noted[notes.StepsDown], *, is_past: bool = False) -> str:
         """Return why a leader has stepped down. The story must hear `NewTerm`."""
         reason, message = step.data.why, sim.trace.raw_event(step.index)
@@ -56,11 +68,11 @@ class RaftStory(Story):
             reason = f"a message from {sender} {has} the higher term {step.data.term:,}"
         return f"{sim.names[step.agent]} {'has stepped' if is_past else 'steps'} down: {reason}."
 
-    def conclude(self, sim: RaftRun, reason: str, cost: str, brief_cost: str) -> StoryStop:
+    def conclude(self, sim: RaftRun, reason: str, cost: str, brief_cost: str = "") -> StoryStop:
         """Return the last stop: the guarantee as checked in this run, the clause `reason` for it, and the `cost`."""
         return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{GUARANTEE}: {reason}. {cost}", f"{GUARANTEE}. {cost}"),
-            fitting_brief(f"{GUARANTEE}. {brief_cost}", f"{GUARANTEE}."),
+            fitting_brief(f"{GUARANTEE}. {brief_cost or cost}", f"{GUARANTEE}."),
             tone="good",
             is_ending=True,
         )
@@ -68,9 +80,7 @@ class RaftStory(Story):
     def conclude_outage(self, sim: RaftRun, reason: str, last_commit: int) -> StoryStop:
         """Return the last stop of an outage that has lasted since the time `last_commit` (µs)."""
         duration = describe_span(sim.now - last_commit)
-        stop = self.conclude(
-            sim, reason, f"Nothing has been committed for {duration}.", f"Nothing new committed for {duration}."
-        )
+        stop = self.conclude(sim, reason, f"Nothing has been committed for {duration}.")
         return stop._replace(tone="warn", names_harm=True) if stop.tone == "good" else stop
 
 
@@ -90,11 +100,6 @@ def last_commit_time(sim: RaftRun, before_event: int) -> int:
         if note.index < before_event and isinstance(note.data, notes.Committed) and _is_by_leader(sim, note):
             break
     return time
-
-
-def awaits_clients(sim: RaftRun, since: int) -> bool:
-    """Return whether the clients' retries have yet to find the leader that has served since this time (µs)."""
-    return stall_of(sim) is not None and sim.now < since + RETRY_TIMEOUTS * sim.params.request_timeout
 
 
 def count_copies(sim: RaftRun, leader: Server, index: int) -> int:

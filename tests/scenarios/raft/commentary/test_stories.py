@@ -7,11 +7,12 @@ import pytest
 from engine.base.duration import SECOND
 from engine.declarations.stories import MAX_STOPS
 from engine.views.framing import Framer
+from scenarios.common.silence import can_exchange
 from scenarios.raft.commentary.stories.elections import Disruption, Election, LeaderCutOff, LeaderStops
 from scenarios.raft.commentary.stories.followers import FollowerLoss, Rejoin
 from scenarios.raft.commentary.stories.outages import NoMajority, SlowNetwork
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.client import Answered
+from scenarios.raft.protocol.client import Answered, Client
 from scenarios.raft.queries import cluster
 from scenarios.raft.screen import views
 from tests.support.fault_coverage import fault_and_repair, faults_of, second_fault_for
@@ -97,6 +98,13 @@ def check_claims(sim, text):
         commits = [note for note in sim.trace.notes if isinstance(note.data, notes.Committed)]
         earlier = max([note.data.last for note in commits if note.time < since], default=0)
         assert all(note.data.last <= earlier for note in commits)
+    if found := claim(r"\. (c-\d.*) gets? answers again"):
+        leader = cluster.current_leader(sim)
+        elected = max(times_of(sim, notes.Elected)) * SECOND
+        answered = {note.agent for note in sim.trace.notes if isinstance(note.data, Answered) and note.time > elected}
+        assert {sim.ids[name] for name in re.findall(r"c-\d", found[1])} >= answered != set()
+        waiting = [one for one in sim.alive(Client) if one.command and one.issued_at < elected]
+        assert sim.now > elected + 1.8 * SECOND or not any(can_exchange(sim, one.id, leader.id) for one in waiting)
     if claim("No committed entry was lost"):
         assert all(one["holds"] is not False for one in sim.invariants() if one["kind"] == "safety")
     return sum(map(bool, claims))
@@ -172,6 +180,32 @@ def times_of(sim, kind):
     return [note.time / SECOND for note in sim.trace.notes if isinstance(note.data, kind)]
 
 
+@pytest.mark.parametrize("seed", [19706, 1, 2, 3])
+def test_the_first_crash_waits_for_served_clients_and_ends_when_they_are_answered_again(seed):
+    driver = start_demo("raft", seed)
+    arrivals = press_through(driver, "Crash the leader", start_s=0)
+    crash = next(arrivals).told.time / SECOND
+    assert len(times_of(driver.sim, Answered)) >= 4
+    last = next(one.told for one in arrivals if one.told.is_last)
+    resumed = min(time for time in times_of(driver.sim, Answered) if time > max(times_of(driver.sim, notes.Elected)))
+    assert 0.15 < float(re.search(r"an outage of ([\d.]+) s", last.stop.text)[1]) <= resumed - crash + 0.005
+    control = start_demo("raft", seed)
+    control.go_to_time(last.time)
+    assert max(times_of(control.sim, notes.Elected)) < crash
+
+
+@pytest.mark.parametrize(("fault", "label"), [("loss 30%", "resent"), ("duplicate 30%", "duplicated"), ("", "")])
+def test_the_diagram_labels_the_entries_that_a_follower_is_sent_again(fault, label):
+    driver = start_demo("raft", 101, fault and f"at 0.8s {fault}")
+    driver.go_to_time(round(1.4 * SECOND))
+    passages = views.main_view(driver.sim).parts[1].passages
+    repeats = [one for one in passages if one.label.startswith("entry ")]
+    assert any(one.label.endswith(label) for one in repeats) == bool(fault)
+    for one in repeats:
+        earlier = [other for other in passages[: passages.index(one)] if other.target == one.target]
+        assert any(other.sent == one.sent for other in earlier) == one.label.endswith("duplicated")
+
+
 def test_a_leader_whose_heartbeats_still_arrive_prevents_an_election():
     sim, _, (first, last) = shown(3, "at 0.6s partition * > leader", 1.5)
     assert "cannot commit: it reaches 5/5 voters, but hears from none" in first.texts[0]
@@ -235,7 +269,7 @@ def test_safety_depends_on_timing_with_lease_reads(reads):
 
 
 @pytest.mark.parametrize(
-    ("loss", "ending"), [("60% leader - *", "Nothing was committed for"), ("95%", "Raft keeps trying")]
+    ("loss", "ending"), [("60% leader - *", "answers again, after an outage of"), ("95%", "Raft keeps trying")]
 )
 def test_lost_heartbeats_start_an_election_that_may_fail(loss, ending):
     _, story, lines = shown(101, f"at 0.6s loss {loss}", 4)
@@ -260,14 +294,13 @@ def test_a_leader_that_clings_to_power_does_not_step_down_after_a_heal():
     assert "s3 does not step down" in lines[-1].texts[0] and sim.agents[sim.ids["s3"]].raft_state == "leader"
 
 
-def test_the_cost_of_two_elections_in_a_row_counts_from_the_last_commit():
+def test_the_outage_of_two_elections_in_a_row_counts_from_the_first():
     first, _, _ = shown(101, "at 0.6s crash leader", 1.5)
     elected = times_of(first, notes.Elected)[-1]
     sim, _, lines = shown(101, f"at 0.6s crash leader; at {elected + 0.001:.6f}s crash leader", 2.5)
-    commits = times_of(sim, notes.Committed)
-    outage = min(time for time in commits if time > elected) - max(time for time in commits if time < elected)
-    stated = float(re.search(r"Nothing was committed for ([\d.]+) s", lines[-1].texts[0])[1])
-    assert outage - 0.005 <= stated <= outage + 0.1  # the followers learn of the last commit after the leader
+    outage = min(time for time in times_of(sim, Answered) if time > elected) - 0.6
+    stated = float(re.search(r"an outage of ([\d.]+) s", lines[-1].texts[0])[1])
+    assert elected - 0.6 < stated <= outage + 0.005
 
 
 def test_a_single_server_elects_itself():
