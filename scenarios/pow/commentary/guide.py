@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from engine.base.duration import SECOND, format_duration
 from engine.base.viewdata.chart_guides import BLOCK_TREE, LINE_CHART, STACKED_BAR
 from engine.base.viewdata.guide import FaultToTry, Guide
-from engine.declarations.stories import StoryStep
+from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.pow.commentary.stories.double_spend import DoubleSpend
 from scenarios.pow.commentary.stories.partition import Partition
 from scenarios.pow.commentary.stories.slow_network import SlowNetwork
@@ -15,6 +15,7 @@ from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
 
 MAX_BLOCKS = 80  # block intervals that an effect may take
+SHARED_BLOCKS = 3  # before the first fault
 MAJORITY, SMALL_SHARE = 0.8, 0.15  # of the hash power
 
 GUIDE = Guide(
@@ -51,6 +52,7 @@ def faults_to_try(sim: PowRun) -> Iterator[FaultToTry]:
     if len(miners) < 2 or not total:
         return
     timeout = MAX_BLOCKS * params.interval
+    lead_in = LeadIn(_has_one_chain, timeout / 8, "a chain that all miners share") if attacker < 0 else None
     agreement = " and one-chain holds" if attacker < 0 else ""  # an attacker keeps its own branch
     yield StoryStep(
         title="Partition the network",
@@ -59,6 +61,7 @@ def faults_to_try(sim: PowRun) -> Iterator[FaultToTry]:
         causes="partition and fork 7 times",  # each block of the shorter branch is a fork
         timeout=timeout,
         story=Partition,
+        lead_in=lead_in,
         then=StoryStep(
             title="Heal",
             command="heal",
@@ -77,12 +80,18 @@ def faults_to_try(sim: PowRun) -> Iterator[FaultToTry]:
         causes=f"fork 10 times and not mined {22 if is_spread else 50} times",
         timeout=timeout,
         story=SlowNetwork,
+        lead_in=lead_in,
     )
     if len(honest) > 1:
         share = honest[-1].power / total
         if share > 0.5:  # the fault is active
             share = params.hash_power_of(honest[-1].id + 1)
         yield _majority_attack(honest[-1].name, honest[0].name, share, timeout)
+
+
+def _has_one_chain(sim: PowRun) -> bool:
+    tips = [miner.tree.tip for miner in cluster.running_miners(sim)]
+    return all(tip.id == tips[0].id and tip.height >= SHARED_BLOCKS for tip in tips)
 
 
 def _majority_attack(attacker: str, merchant: str, share: float, timeout: float) -> FaultToTry:

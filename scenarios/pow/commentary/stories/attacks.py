@@ -113,5 +113,5 @@ class SelfishMining(_Attack):
         revenue = selfish_revenue(share, sim.params.gamma)
         pays = "pays" if revenue > share else "does not pay"
         theory = f"{format_share(sim, [self.attacker])} of the hash power earns {revenue:.0%} of the blocks"
-        text = f"{brief} In theory, with gamma={sim.params.gamma:g}, {theory}, so the attack {pays}."
+        text = f"{brief} In theory, {theory}, so the attack {pays}."
         return violation_stop(sim) or StoryStop(text, brief, tone="warn" if has_won or revenue > share else "plain")

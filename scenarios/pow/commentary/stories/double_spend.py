@@ -7,7 +7,16 @@ from typing import Any
 
 from engine.base.plural import plural
 from engine.base.viewdata.main_view.followed_fork import BranchState, FollowedBranch, FollowedFork, MarkedPayment
-from engine.declarations.stories import Effect, Stage, Story, StoryStop, stage, violation_stop
+from engine.declarations.stories import (
+    Effect,
+    Stage,
+    Story,
+    StoryStop,
+    fitting_text,
+    screen_time,
+    stage,
+    violation_stop,
+)
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.pow.checks.faults import PRICE, DoubleSpender
@@ -23,6 +32,7 @@ from scenarios.pow.queries.run import PowRun
 from scenarios.pow.queries.sides import sides
 
 AMOUNT = f"${PRICE}"
+BRIEF_DISPLAY_TIME_S = 3  # on the screen
 
 
 class DoubleSpend(MiningStory):
@@ -41,10 +51,8 @@ class DoubleSpend(MiningStory):
         super().__init__(sim)
         self.attacker, self.merchant, self.confirmations = attacker.id, attack.merchant, attack.confirmations
         self.attacker_name, self.merchant_name = attacker.name, sim.names[attack.merchant]
-        self.share = cluster.hash_power_shares(sim).get(attacker.id, 0.0)
-        """The attacker's share of the hash power, as of the end of its attempt."""
-        self.share_range = self.share, self.share
-        """Its lowest and its highest share during the attempt."""
+        self.shares: set[float] = set()
+        """Each share of the hash power that the attacker has had during its attempt."""
         self.payment = ""
         """The id of the payment to the merchant, once the attacker has sent it."""
         self.refund: BlockRecord | None = None
@@ -52,7 +60,6 @@ class DoubleSpend(MiningStory):
         self.is_racing = True
         self.is_shipped_first = True
         """Whether the goods shipped before the race ended. The stops have the order of these events."""
-        self.is_reverted = False
         self.lost_blocks = 0
         """The number of blocks in the branch that lost."""
 
@@ -74,8 +81,8 @@ class DoubleSpend(MiningStory):
             "It mines a private block before it pays." if sim.params.premined else "It mines in private from now on."
         )
         return StoryStop(
-            f"{attacker}, with {self.share:.0%} of the hash power, will pay {AMOUNT} to the merchant {merchant} and "
-            f"try to revert the payment. {start}",
+            f"{attacker}, with {max(self.shares):.0%} of the hash power, will pay {AMOUNT} to the merchant "
+            f"{merchant} and try to revert the payment. {start}",
             f"{attacker} will pay {merchant}, and mine in private to revert that.",
         )
 
@@ -87,8 +94,7 @@ class DoubleSpend(MiningStory):
         if not self.is_racing:
             return
         attacker = cluster.miner(sim, self.attacker)
-        self.share = cluster.hash_power_shares(sim).get(self.attacker, 0.0)
-        self.share_range = min(self.share, *self.share_range), max(self.share, *self.share_range)
+        self.shares.add(cluster.hash_power_shares(sim).get(self.attacker, 0.0))
         if not self.payment and (began := self.first(notes.DoubleSpend, lambda one: one.agent == self.attacker)):
             self.payment = began.data.transfer
             self.merchant, self.confirmations = began.data.merchant, began.data.confirmations
@@ -137,16 +143,23 @@ class DoubleSpend(MiningStory):
             if self.is_racing:
                 return None
             return StoryStop("The attack ended before a public block had the payment.", is_ending=True)
-        if self.refund is None:
-            private, brief = "mines a private branch without it", "mines a branch without it"
-        else:
-            private = f"pays the same coins to itself in its private block #{self.refund.height}"
-            brief = "pays itself in private"
+        private = "pays the same coins to itself in private" if self.refund else "mines a private branch without it"
         return StoryStop(
-            f"Public block #{block.height} has the {AMOUNT} for {self.merchant_name}, but {self.attacker_name} "
-            f"{private}. {self.merchant_name} waits for {plural(self.confirmations, 'confirmation')}.",
-            f"Block #{block.height} pays the merchant, but {self.attacker_name} {brief}.",
+            f"Public block #{block.height} pays {AMOUNT} to {self.merchant_name}, which waits for "
+            f"{plural(self.confirmations, 'confirmation')}. {self.attacker_name} {private}.",
+            f"Block #{block.height} pays the merchant, but {self.attacker_name}'s private branch does not.",
         )
+
+    def restate(self, sim: PowRun) -> StoryStop | None:
+        """Add the score while the race lasts. On a narrow terminal, it replaces the stop after a while."""
+        branches = self._branches(sim) if self.is_racing and self.stops > 1 and not self.is_over else None
+        if branches is None:
+            return None
+        (public, private), told = branches, sim.fault_log.stories.stops[-1]
+        score = f"The race: {plural(len(private.blocks), 'private block')} against {len(public.blocks)} public."
+        brief = told.stop.brief if sim.now < told.time + screen_time(sim, BRIEF_DISPLAY_TIME_S) else score
+        text = fitting_text(f"{told.stop.text} {score}", f"{told.stop.brief} {score}")
+        return told.stop._replace(text=text, brief=brief)
 
     @stage("Follow the race", "The merchant did not ship, and the race did not end")
     def ships_or_ends_race(self, sim: PowRun) -> StoryStop | None:
@@ -159,12 +172,8 @@ class DoubleSpend(MiningStory):
     def ships(self, sim: PowRun) -> StoryStop | None:
         merchant = self.merchant_name
         if shipped := self._about_payment(notes.Shipped):
-            count = plural(shipped.data.confirmations, "confirmation")
-            return StoryStop(
-                f"{merchant} ships the goods after {count} of the payment. {DEFINITION}, on the merchant's own chain.",
-                f"{merchant} ships the goods after {count} of the payment.",
-                shipped,
-            )
+            brief = f"{merchant} sees {plural(shipped.data.confirmations, 'confirmation')}, and ships the goods."
+            return StoryStop(f"{brief} {DEFINITION}.", brief, shipped)
         if not self._has_merchant_switched(sim):
             return None
         return StoryStop(
@@ -209,15 +218,10 @@ class DoubleSpend(MiningStory):
         fraud = self._about_payment(notes.Defrauded)
         if len(switched) < len(running) if fraud else switched:
             return None
-        self.is_reverted = bool(fraud)
         self.lost_blocks = len(branches[0 if fraud else 1].blocks) if branches else 0
         if not fraud:
-            return StoryStop(
-                f"The attack fails. The miners follow the public branch, so the payment stands, and "
-                f"{self.merchant_name} keeps the {AMOUNT}.",
-                "The attack fails: the public branch wins, so the payment stands.",
-                tone="good",
-            )
+            brief = "The miners follow the public branch, so the payment stands"
+            return StoryStop(f"{brief}, and {self.merchant_name} keeps the {AMOUNT}.", f"{brief}.", tone="good")
         words = sim.params.fork_choice.words
         return StoryStop(
             f"The miners follow the {words.most}, so they switched to the branch of {self.attacker_name}. The payment "
@@ -229,29 +233,27 @@ class DoubleSpend(MiningStory):
 
     @stage("Check the guarantee", "The attack had no outcome")
     def concludes(self, sim: PowRun) -> StoryStop:
-        share = f"{self.share:.0%}"
-        if self.is_reverted:
-            outcome = "succeeded"
-            cost = f"{self.merchant_name} lost goods worth {AMOUNT}."
-        else:
-            outcome = "failed"
-            cost = f"{self.attacker_name} wasted {plural(self.lost_blocks, 'block')}."
-        lowest, highest = [f"{one:.0%}" for one in self.share_range]
-        if lowest != highest:
-            rule = f"The attacker had between {lowest} and {highest} of the hash power, so its chance varied."
-            brief = f"it had {lowest} to {highest} of the hash power"
-        elif round(self.share, 9) >= 1 / 2:
+        highest = max(self.shares)
+        share, lowest = f"{highest:.0%}", f"{min(self.shares):.0%}"
+        outcome, cost = "failed", f"{self.attacker_name} wasted {plural(self.lost_blocks, 'block')}."
+        if is_reverted := self._about_payment(notes.Defrauded):
+            outcome, cost = "succeeded", f"{self.merchant_name} lost goods worth {AMOUNT}."
+        if lowest != share:
+            rule = f"The attacker had between {lowest} and {share} of the hash power, so its chance varied."
+            brief = f"it had {lowest} to {share} of the hash power"
+        elif round(highest, 9) >= 1 / 2:
             rule = f"With {share} of the hash power, an attacker that keeps mining outruns any number of confirmations."
             brief = f"no payment is safe from {share} of the hash power"
         else:
-            chance = _format_chance(double_spend_probability(self.share, self.confirmations, sim.params.premined))
+            probability = double_spend_probability(highest, self.confirmations, sim.params.premined)
+            chance = "under 1%" if probability < 0.01 else f"{probability:.0%}"
             rule = (
                 f"With {share} of the hash power, its chance in theory was {chance} at "
                 f"{plural(self.confirmations, 'confirmation')}; more would lower it."
             )
             brief = f"{share} of the hash power had a chance of {chance}"
         stop = StoryStop(f"The double spend {outcome}. {rule} {cost}", f"The attack {outcome}: {brief}.")
-        return violation_stop(sim) or stop._replace(tone="bad" if self.is_reverted else "good")
+        return violation_stop(sim) or stop._replace(tone="bad" if is_reverted else "good")
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         branches = self._branches(sim)
@@ -291,7 +293,3 @@ class DoubleSpend(MiningStory):
         paid = f"{AMOUNT} to the merchant"
         texts = f"{paid} {merchant.name}: {state}", f"{paid}: {state}", f"{paid}: {brief}", f"{AMOUNT}: {brief}"
         return (MarkedPayment(block.id.hex(), AMOUNT, texts, "bad" if is_reverted else "good"),)
-
-
-def _format_chance(chance: float) -> str:
-    return "under 1%" if chance < 0.01 else f"{chance:.0%}"

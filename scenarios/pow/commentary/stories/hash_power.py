@@ -76,8 +76,7 @@ class LostHashPower(MiningStory):
         takes = f"a block takes {format_span(cluster.mean_find_time(sim) or 0)} on average"
         rule = f"The difficulty adjusts only every {plural(period, 'block')}, so {takes} until then."
         if not period:
-            fixed = "Bitcoin would lower the difficulty, but here it is fixed (retarget=0)"
-            rule = f"{fixed}, so {takes} until the hash power returns."
+            rule = f"Unlike Bitcoin, this run never lowers the difficulty, so {takes} until the hash power returns."
         brief = f"The difficulty is unchanged, so {takes}."
         return violation_stop(sim) or StoryStop(f"Mining never stopped. {rule}", brief, tone="good")
 
@@ -100,29 +99,27 @@ class CatchUp(MiningStory):
         super().__init__(sim)
         self.agent, self.name = agent, sim.names[agent]
         self.target = best_tip(sim, [cluster.miner(sim, peer).visible_tip() for peer in side])
-        self.height = cluster.miner(sim, agent).tree.tip.height
+        self.tip = cluster.miner(sim, agent).tree.tip
 
     @classmethod
     def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
-        back = [
-            node
-            for node in cluster.running_miners(sim)
-            if node.id in change.agents and change.reconnects(node.id, node.id)
-        ]
+        nodes = [node for node in cluster.running_miners(sim) if node.id in change.agents]
+        back = [node for node in nodes if change.reconnects(node.id, node.id)]
         if not back or not cluster.hash_power_shares(sim):
             return None
         last = min(back, key=lambda node: node.tree.tip.height)
         side = next(side for side in sides(sim) if last.id in side)
         story = cls(sim, last.id, side)
-        return story if story.target.height > story.height else None
+        return story if story.target.height > story.tip.height else None
 
     def open(self, sim: PowRun) -> StoryStop:
         cause, who = self.change.cause, "It" if self.change.agents == (self.agent,) else self.name
-        lag = f"{who} is {plural(self.target.height - self.height, 'block')} behind"
-        rule = f"{lag}, at #{self.height}. It lost no state, and fetches the blocks that its peers announce."
+        lag = f"{who} is {plural(self.target.height - self.tip.height, 'block')} behind"
+        if (branches := branches_to(sim, self.target, self.tip)) and branches[1].blocks:
+            lag = f"{who} lacks {branches[0].length}, and has {branches[1].length} of a losing fork"
+        rule = f"{lag}. It lost no state, and is at #{self.tip.height}. It fetches the blocks that its peers announce."
         if self.change.has_restarted(sim, self.agent):
-            kept = f"It kept its chain up to #{self.height} on disk, but lost its mempool"
-            rule = f"{lag}. {kept}. It asks a peer for the newer blocks."
+            rule = f"{lag}. It kept its chain up to #{self.tip.height} on disk, and asks a peer for the newer blocks."
         return StoryStop(fitting_text(f"{cause}. {rule}", rule), fitting_brief(f"{cause}. {lag}.", f"{lag}."))
 
     @stage("Wait for {name} to catch up", "{name} did not catch up")

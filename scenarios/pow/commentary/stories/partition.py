@@ -9,7 +9,7 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view.followed_fork import FollowedBranch, FollowedFork, MarkedPayment
-from engine.declarations.stories import Story, StoryStop, fitting_text, stage, violation_stop
+from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.protocols.ledger import Transfer, account_of
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.memoize import memoize
@@ -23,6 +23,7 @@ from scenarios.pow.queries.sides import Sides, is_open_one_way, sides, sides_wit
 
 PAYMENT_INTERVALS = 24  # block intervals for which a partition waits for a payment, per miner of its smaller side
 MIN_CONFIRMATIONS = 2  # that each side's payment has at the last stop of a partition
+REQUEUE_RULE = "A reverted payment is still valid, so miners queue it again."
 
 
 class _TwoSides(MiningStory):
@@ -89,20 +90,12 @@ class Partition(_TwoSides):
 
     @stage("Wait for the fork", "The two sides did not both mine a block")
     def forks(self, sim: PowRun) -> StoryStop | None:
-        branches = self.branches
-        if not branches or not all(one.blocks and found_at(sim, one.tip) >= self.start for one in branches):
-            return None
-        height, most = branches[0].base.height, sim.params.fork_choice.words.most
-        return StoryStop(
-            f"The chain forks after block #{height}. Each miner extends the branch with the {most} that it knows, "
-            "and knows only that of its own side.",
-            f"The chain forks after #{height}: each side extends the only branch it knows.",
-            names_harm=True,
-        )
+        has_forked = all(one.blocks and found_at(sim, one.tip) >= self.start for one in self.branches or ())
+        return self._describe_fork(sim, self.branches) if self.branches and has_forked else None
 
     @stage("Compare the ledgers", "The two sides did not both confirm a payment")
     def confirms(self, sim: PowRun) -> StoryStop | None:
-        stop = self._describe_payments(self.branches, self.needed)
+        stop = self._describe_payments(sim, self.branches, self.needed)
         self.has_confirmed = stop is not None
         timeout = PAYMENT_INTERVALS * min(map(len, self.sides)) * sim.params.interval * SECOND
         if stop or all(self.payments) or sim.now - self.start < timeout:
@@ -112,30 +105,23 @@ class Partition(_TwoSides):
         return StoryStop(f"{brief} {rule}", brief, tone="warn", names_harm=True)
 
     def restate(self, sim: PowRun) -> StoryStop | None:
-        if self.stops > 1 and not self.is_over:
-            return self._describe_wait(self._branches_of_sides(sim))
-        return self._describe_payments(self._branches_of_sides(sim), 1) if self.has_confirmed else None
+        branches = self._branches_of_sides(sim)
+        if self.has_confirmed:
+            return self._describe_payments(sim, branches, 1)
+        return self._describe_fork(sim, branches) if branches and self.stops > 1 and not self.is_over else None
 
-    def _describe_wait(self, branches: Branches | None) -> StoryStop | None:
-        """Return the stop at the fork with the present lengths, and name the side whose payment is awaited."""
-        if branches is None:
-            return None
-        late = [
-            name
-            for name, branch, payment in zip(self.names, branches, self.payments, strict=True)
-            if payment is None or branch.confirmations(payment.id) < self.needed
-        ]
+    def _describe_fork(self, sim: PowRun, branches: Branches) -> StoryStop:
         first, second = branches
         lengths = f"{first.length} against {len(second.blocks)}"
+        goal = " Next, each side mines a payment that the other lacks." * bool(sim.params.transactions)
         return StoryStop(
-            f"The chain forks after #{first.base.height}: each side extends the only branch it knows, now {lengths}. "
-            f"Next, {late[0] if len(late) == 1 else 'each side'} must give a payment "
-            f"{plural(self.needed, 'confirmation')}.",
-            f"The chain forks: {lengths}. Waiting for a payment in each.",
+            f"The chain forks after block #{first.base.height}: each side extends the only branch it knows, now "
+            f"{lengths}.{goal}",
+            f"The chain forks: each side mines its own branch, {lengths}.",
             names_harm=True,
         )
 
-    def _describe_payments(self, branches: Branches | None, needed: int) -> StoryStop | None:
+    def _describe_payments(self, sim: PowRun, branches: Branches | None, needed: int) -> StoryStop | None:
         """Return the last stop, if each side's payment has the `needed` confirmations."""
         first, second = self.payments
         if not (branches and first and second):
@@ -143,13 +129,10 @@ class Partition(_TwoSides):
         counts = branches[0].confirmations(first.id), branches[1].confirmations(second.id)
         if min(counts) < needed:
             return None
-        payments = (
-            f"Each side confirms a payment that the other lacks. The ${first.amount} payment has "
-            f"{plural(counts[0], 'confirmation')}, and the ${second.amount} payment has {counts[1]}."
-        )
         return StoryStop(
-            f"{payments} Only one of the two ledgers can survive a heal.",
-            "Each side confirms its own payment, but only one branch can survive.",
+            f"The ledgers differ: {_name(sim, first)} has {plural(counts[0], 'confirmation')} (its "
+            f"block and later ones), and {_name(sim, second)} has {counts[1]}. Only one branch can survive a heal.",
+            "Each side has its own payment, but only one branch can survive a heal.",
             tone="warn",
             names_harm=True,
         )
@@ -241,45 +224,33 @@ class Heal(_TwoSides):
         payment = self.payments[self.loser]
         if payment and not lost.block_with(payment.id):
             payment = self.payments[self.loser] = None
-        effect = f"{lost.length} and the ${payment.amount} payment" if payment else lost.length
-        growth = lost.tip.height - self.at_heal[self.loser].tip.height
-        grew = f"grew by {plural(growth, 'block')} after the heal, but " if growth > 0 else ""
+        effect = f"{lost.length} and {_name(sim, payment)}" if payment else lost.length
+        lengths = f"{lost.length} against {len(branches[1 - self.loser].blocks)}"
         rule = sim.params.fork_choice
-        verdict, loser = f"has {rule.words.less}", f"with {rule.words.less}"
-        if rule.is_tie(branches[0].tip, branches[1].tip) and not rule.keeps_first_in_tie:
-            verdict, loser = "lost the tie-break", "that lost the tie"
+        is_tie_break = rule.is_tie(branches[0].tip, branches[1].tip) and not rule.keeps_first_in_tie
+        verdict = "lost the tie-break" if is_tie_break else f"has {rule.words.less}"
         return StoryStop(
-            f"The branch of {self.names[self.loser]} {grew}{verdict}, so its miners left it. "
+            f"The branch of {self.names[self.loser]} {verdict}, at {lengths}, so its miners left it. "
             f"The switch, a reorg, reverts {effect}.",
-            f"The branch {loser} loses {effect}.",
+            fitting_brief(f"A reorg reverts {effect}.", f"A reorg reverts {lost.length}."),
             tone="warn",
         )
 
     @stage("Follow the payment", "The reverted payment was not mined again")
     def follows_payment(self, sim: PowRun) -> StoryStop | None:
-        payment = self.payments[self.loser]
-        return self._find_mined_again(sim, payment) if payment else self._describe_kept_payment(sim)
-
-    def _describe_kept_payment(self, sim: PowRun) -> StoryStop:
-        """Return the stop for a reorg that has reverted neither of the followed payments."""
-        payment, branches = self.payments[1 - self.loser], self._branches(sim)
-        if not (payment and branches and branches[1 - self.loser].block_with(payment.id)):
-            return StoryStop("A payment that a reorg reverts returns to the mempools.")
-        return StoryStop(f"The ${payment.amount} payment is in the branch that won, so it stands.")
-
-    def _find_mined_again(self, sim: PowRun, payment: Transfer) -> StoryStop | None:
+        payment, kept, branches = self.payments[self.loser], self.payments[1 - self.loser], self._branches(sim)
+        if payment is None:
+            if kept and branches and branches[1 - self.loser].block_with(kept.id):
+                return StoryStop(f"{_name(sim, kept)} is in the branch that won, so it stands.")
+            return StoryStop(REQUEUE_RULE)
         assert self.reverted
         chain = cluster.canonical_chain(sim)
         blocks = chain.miner.tree.ancestors(chain.tip, chain.tip.height - self.reverted.base.height)
         block = next((block for block in blocks if payment in block.body.transfers), None)
         if block is None:
             return None
-        mined = f"{sim.names[block.body.miner]} has mined"
-        return StoryStop(
-            f"A reverted payment is still valid, and returns to the mempools. {mined} the ${payment.amount} payment "
-            f"again, in block #{block.height}, where its confirmations start from 1.",
-            f"{mined} the reverted ${payment.amount} payment again, in #{block.height}.",
-        )
+        brief = f"{_name(sim, payment)} is mined again, in block #{block.height}"
+        return StoryStop(f"{REQUEUE_RULE} {brief}, where its confirmations start from 1.", f"{brief}.")
 
     @stage("Check the guarantee", "The miners did not agree on one chain")
     def concludes(self, sim: PowRun) -> StoryStop | None:
@@ -310,6 +281,11 @@ class Heal(_TwoSides):
         return FollowedBranch(branch.keys, followers, payments=(*again, *_confirmed(sim, branch, payment)))
 
 
+def _name(sim: PowRun, payment: Transfer) -> str:
+    """Return a name such as `miner-4's $20 payment`."""
+    return f"{_account_names(sim).get(payment.sender, 'an account')}'s ${payment.amount} payment"
+
+
 def _confirmed(sim: PowRun, branch: Branch, payment: Transfer | None, prefix: str = "") -> tuple[MarkedPayment, ...]:
     count = branch.confirmations(payment.id) if payment else 0
     return _marked(sim, branch, payment, prefix + plural(count, "confirmation"), "good")
@@ -322,7 +298,7 @@ def _marked(sim: PowRun, branch: Branch, payment: Transfer | None, state: str, t
         return ()
     names, amount = _account_names(sim), f"${payment.amount}"
     parties = f"{names.get(payment.sender, 'an account')} pays {amount} to {names.get(payment.to, 'an account')}"
-    return (MarkedPayment(block.id.hex(), amount, (f"{parties}: {state}", f"{amount}: {state}"), tone),)
+    return (MarkedPayment(block.id.hex(), amount, (f"{parties}: {state}", f"{amount} payment: {state}", state), tone),)
 
 
 @memoize(lambda sim: (sim.seed, len(sim.agents)))

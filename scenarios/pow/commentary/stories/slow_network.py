@@ -62,15 +62,14 @@ class SlowNetwork(MiningStory):
         return cls(sim) if all(is_bad(*link) or is_bad(*link[::-1]) for link in links) else None
 
     def open(self, sim: PowRun) -> StoryStop:
-        cause, rule = self.change.cause, "Until a new block arrives, a miner keeps mining on its old tip."
-        if self.change.effect is Effect.LOSS:
-            text = f"{cause}. A miner must request a lost block again, and keeps mining on its old tip meanwhile."
-        else:
-            text = (
-                f"{cause}, and the block interval is set to {format_span(round(sim.params.interval * SECOND))}. {rule}"
-            )
+        cause, rule = self.change.cause, "Meanwhile, a miner keeps mining on its old tip."
+        hop = " A block needs three: announcement, request and delivery." * (sim.params.relay == "inventory")
+        text = f"{cause}. A miner must request a lost block again. {rule}"
+        if self.change.effect is Effect.DELAY:
+            interval = format_span(round(sim.params.interval * SECOND))
+            text = f"{cause}.{hop} Meanwhile, miners keep finding blocks on old tips, one about every {interval}."
         brief = fitting_brief(f"{cause}. Meanwhile, miners mine on their old tips.", self.change.brief)
-        return StoryStop(fitting_text(text, f"{cause}. {rule}", rule), brief)
+        return StoryStop(fitting_text(text, f"{cause}. {rule}", brief), brief)
 
     def _age_of_rival(self, sim: PowRun, fork: Noted[notes.Fork]) -> int:
         """Return the time (µs) from the rival block to the `fork`; 0 unless both are public, and since the fault."""
@@ -84,12 +83,10 @@ class SlowNetwork(MiningStory):
         if fork is None:
             return self.pass_on(sim) if len(self.notes(notes.Mined)) >= COUNTED_BLOCKS else None
         mined, height = f"{sim.names[fork.agent]} mined a", fork.data.height
-        result = "So the chain forks, and only one of the two can stay."
-        if sim.params.relay == "inventory":
-            result = "Each hop takes three messages. Only one block can stay."
         return StoryStop(
-            f"{mined} block at height {height}, because the rival block {fork.data.rival} had not reached it after "
-            f"{format_span(self._age_of_rival(sim, fork))}. {result}",
+            f"{mined} block at height {height}, because a rival that was mined "
+            f"{format_span(self._age_of_rival(sim, fork))} earlier had not reached it. So the chain forks, and only "
+            "one of the two blocks can stay.",
             f"{mined} block #{height} before a rival one arrived: a fork.",
             fork,
         )

@@ -41,7 +41,7 @@ def test_stopped_miners_slow_the_blocks_at_a_fixed_difficulty(fault):
     first, second, last = texts(f"at 20s {fault} miner-1,miner-2", 120)
     assert "25% of the hash power stops" in first
     assert "With 75% of the initial hash power, a block takes 6.7 s on average instead of 5 s" in second
-    assert "fixed (retarget=0), so a block takes 6.7 s" in last
+    assert "never lowers the difficulty, so a block takes 6.7 s" in last
 
 
 def test_the_told_time_between_blocks_is_that_of_the_run_after_a_retarget():
@@ -63,7 +63,7 @@ def test_the_expected_time_between_blocks_agrees_with_a_long_run():
 
 
 @pytest.mark.parametrize(
-    ("fault", "repair", "kept"), [("crash", "restart", "lost its mempool"), ("freeze", "thaw", "lost no state")]
+    ("fault", "repair", "kept"), [("crash", "restart", "on disk"), ("freeze", "thaw", "lost no state")]
 )
 def test_a_miner_that_returns_catches_up(fault, repair, kept):
     driver = start_demo("pow", 1, f"at 20s {fault} miner-3; at 100s {repair} miner-3", mining="sampled")
@@ -72,7 +72,8 @@ def test_a_miner_that_returns_catches_up(fault, repair, kept):
     height, lag = node.tree.tip.height, cluster.blocks_behind(driver.sim, node)
     arrivals = play_through(driver, 130)
     first = next(arrivals).told.stop.text
-    assert kept in first and f"#{height}" in first and f"{lag} blocks behind" in first
+    assert kept in first and f"#{height}" in first
+    assert f"lacks {lag + 1} blocks, and has 1 block of a losing fork" in first
     assert (
         number_in(r"caught up to block #(\d+)", next(arrivals).told.stop.text) == node.tree.tip.height >= height + lag
     )
@@ -116,7 +117,7 @@ def test_only_a_fork_that_a_healthy_network_would_have_avoided_is_told(seed):
             fork = sim.fault_log.stories.stops[-1].stop.note
             rival = next(one for one in notes_of(sim, notes.Mined) if one.data.block == fork.data.rival)
             ages.append((fork.time - rival.time) / SECOND)
-            assert number_in(r"after ([\d.]+) s", text) == pytest.approx(ages[0], abs=0.06)
+            assert number_in(r"mined ([\d.]+) s earlier", text) == pytest.approx(ages[0], abs=0.06)
     assert ages[0] > 6 * 0.6
     assert "A healthy network wastes about 3" in text
 

@@ -48,7 +48,7 @@ def confirmations_on(node, payment):
 @pytest.mark.integration
 def test_the_two_payments_of_a_partition_have_different_amounts():
     driver = start_demo("pow", 51244)
-    text = next(one.told.stop.text for one in press_through(driver) if "the other lacks" in one.told.stop.text)
+    text = next(one.told.stop.text for one in press_through(driver) if "ledgers differ" in one.told.stop.text)
     first, second = re.findall(r"\$\d+", text)
     assert first != second
 
@@ -63,7 +63,7 @@ def check_partition(sim, story, number, text):
     elif number == 3 and "own ledger" in text:
         assert None in story.payments
     elif number == 3:
-        counts = numbers_in(r"payment has (\d+) confirmations, and the \$\d+ payment has (\d+)", text)
+        counts = numbers_in(r"payment has (\d+) confirmations .*, and miner-\d's \$\d+ payment has (\d+)", text)
         for payment, count, own, other in zip(story.payments, counts, sides, sides[::-1], strict=True):
             assert count in [confirmations_on(node, payment.id) for node in own]
             assert not any(confirmations_on(node, payment.id) for node in other)
@@ -81,7 +81,7 @@ def check_heal(sim, story, number, text):
         (height,) = numbers_in(r"in block #(\d+)", text)
         block = cluster.canonical_chain(sim).miner.tree.block_at(height).body
         assert story.payments[story.loser] in block.transfers
-        assert f"{sim.names[block.miner]} has mined" in text
+        assert f"'s ${story.payments[story.loser].amount} payment is mined again" in text
 
 
 def check_double_spend(sim, story, number, text):
@@ -168,12 +168,46 @@ def test_a_fork_is_told_with_the_lengths_in_the_picture_and_a_heal_keeps_its_tot
         text = log.current.restate(sim).text
         drawn = [len(branch.blocks) for branch in log.current.followed_fork(sim).branches]
         assert numbers_in(r"(\d+) blocks? against (\d+)", text) == drawn
-        assert ("must give a payment" in text) == (second < 71) and len(text) <= MAX_TEXT_CELLS
+        assert ("Next, each side" in text) == (second < 71) and len(text) <= MAX_TEXT_CELLS
         texts.add(text)
     assert len(texts) > 8
     driver.go_to_time(95 * SECOND)
     assert [(told.number, told.total) for told in log.stops[-4:]] == [(1, 4), (2, 4), (3, 4), (4, 4)]
     assert "so it stands" in log.stops[-2].stop.text
+
+
+@pytest.mark.integration
+def test_the_race_of_a_double_spend_shows_the_score_of_the_picture():
+    driver = start_demo("pow", 1, MINORITY_ATTACK)
+    sim, log, scores = driver.sim, driver.sim.fault_log.stories, set()
+    for second in range(25, 200):
+        driver.go_to_time(second * SECOND)
+        if log.current and log.current.is_racing and log.current.stops > 1:
+            text = Framer(sim).headline().texts[0]
+            score = numbers_in(r"The race: (\d+) private blocks? against (\d+) public", text)
+            assert score[::-1] == [len(branch.blocks) for branch in log.current.followed_fork(sim).branches]
+            scores.add(tuple(score))
+    assert len(scores) > 1
+
+
+@pytest.mark.integration
+def test_the_lag_of_a_restarted_miner_includes_its_losing_fork():
+    script = "at 10s partition miner-[1-2] | *; at 70s crash miner-[1-2]; at 71s heal; at 90s restart miner-1"
+    driver = start_demo("pow", 1, script)
+    driver.go_to_time(90 * SECOND + 1)
+    sim, story = driver.sim, driver.sim.fault_log.stories.current
+    stated = numbers_in(r"lacks (\d+) blocks, and has (\d+) blocks? of a losing", Framer(sim).headline().texts[0])
+    assert stated == [len(branch.blocks) for branch in story.followed_fork(sim).branches]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_the_first_partition_forks_a_shared_chain_deeper_than_the_control_run_does(seed):
+    driver, control = start_demo("pow", seed), start_demo("pow", seed)
+    arrivals = press_through(driver, "Partition the network", start_s=0)
+    story = next(one.story for one in arrivals if one.told.is_last)
+    control.go_to_time(driver.sim.now)
+    assert story.branches[0].base.height >= 3 and fork_length(driver.sim) > fork_length(control.sim)
 
 
 @pytest.mark.integration
