@@ -1,6 +1,5 @@
 """The guide to the gossip scenario."""
 
-import math
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND
@@ -9,7 +8,7 @@ from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of, nth_name
 from scenarios.gossip.commentary.stories.faults import Loss, Partition
 from scenarios.gossip.commentary.stories.lies import Lie
-from scenarios.gossip.queries import propagation
+from scenarios.gossip.queries import cluster, propagation
 from scenarios.gossip.queries.run import GossipRun
 
 MIN_CYCLES = 60  # that an effect may take
@@ -28,7 +27,7 @@ GUIDE = Guide(
         "`●` and its label is filled. The label also has the version that the agent holds. "
         "The chart beside the ring plots the share of agents that have the update "
         "(the coverage) against the theoretical curve. Select an agent to see the path that the update took to it, "
-        "or click a message to see its content.\n\n"
+        "or a message or an event to see the spread of its version.\n\n"
         "The title names the update (`f1`, `f2`, …) and its version. If a new version is published before the "
         "previous one has reached every agent, the view stays on the previous one and counts the agents that have "
         "that version or a later one. The view also stays on an update that you publish until it stops spreading. "
@@ -46,7 +45,7 @@ GUIDE = Guide(
         "✕": "an agent is down, or a message is lost",
         "⠒⠒ ▶ ◀ ▲ ▼": "a message that infects: it brings the update to an agent that lacked it",
         "▷ ◁ △ ▽": "any other message, with a dotted trail",
-        "▁▂▃▄▅▆▇█ ░": "the measured coverage, and the rest",
+        "▁▂▃▄▅▆▇█ ░": "the measured coverage (in red: with a false text), and the rest",
         "⠂⠂": "the theoretical coverage",
         "╱": "a partition, at which messages stop",
         "■ □": "in the matrix: the agent has the update, or lacks it",
@@ -72,42 +71,28 @@ def faults_to_try(sim: GossipRun) -> Iterator[FaultToTry]:
     is_anti_entropy = params.protocol == "anti-entropy"  # a rumour can die out before it reaches every agent
     is_quick = params.topology == "mesh" and len(agents) <= MAX_AGENTS_FOR_PERIODIC_UPDATE
     has_own_load = is_anti_entropy and params.update_interval and is_quick
-    if has_own_load:
-        work, stops = "", ""
-        causes = f"partition and rumour and coverage >= {math.floor(100 * (len(agents) // 2) / len(agents))}%"
-    else:
-        work, stops, causes = f"rumour {source} hello\n", "coverage = 100%", ""
+    spread = LeadIn(_is_up_to_date, 2 * params.update_interval, "an update that has reached all")
     yield StoryStep(
         title="Partition the network",
-        command=f"{work}partition",
-        effect="The next update stays on its own side.",
-        causes=causes,
-        stops=stops,
+        command=f"rumour {source} hello\npartition",  # no periodic version replaces this update before the heal
+        effect="The new update stays on its own side.",
+        stops="coverage = 100%",
         then=heal if is_anti_entropy else None,
         timeout=timeout,
         story=Partition,
+        lead_in=spread if has_own_load else None,
     )
-    if len(agents) >= MIN_AGENTS_FOR_DELAY and params.fanout == 1 and params.interval >= 1:
-        yield StoryStep(
-            title="Lose most messages",
-            command="loss 80%" if has_own_load else f"rumour {source} again\nloss 80%",
-            effect="Updates spread, but slowly. The coverage stays below 100% for 15 s.",
-            causes="link and heard 5 times",
-            stops="coverage = 100%",
-            timeout=timeout,
-            story=Loss,
-        )
-    else:
-        state = "informed" if is_anti_entropy else "infective"
-        yield StoryStep(
-            title="Lose most messages",
-            command=f"rumour {source} again\nloss 80%",
-            effect="Updates still spread, although 80% of the messages are lost.",
-            # A publisher also hears its own update.
-            causes=f"link and heard about {source} 2 times and 2 of gossiper state:{state}",
-            timeout=timeout,
-            story=Loss,
-        )
+    is_slowed = len(agents) >= MIN_AGENTS_FOR_DELAY and params.fanout == 1 and params.interval >= 1
+    state = "informed" if is_anti_entropy else "infective"
+    yield StoryStep(
+        title="Lose most messages",
+        command=f"rumour {source} again\nloss 80%",
+        effect="Updates still spread, although 80% of the messages are lost.",
+        causes=f"link and heard about {source} 2 times and 2 of gossiper state:{state}",  # it hears its own too
+        stops="coverage = 100%" if is_slowed else "",
+        timeout=timeout,
+        story=Loss,
+    )
     if len(agents) > 2:
         yield StoryStep(
             title="Falsify updates",
@@ -118,6 +103,10 @@ def faults_to_try(sim: GossipRun) -> Iterator[FaultToTry]:
             story=Lie,
             lead_in=LeadIn(_has_new_version, params.update_interval, "a new version") if has_own_load else None,
         )
+
+
+def _is_up_to_date(sim: GossipRun) -> bool:
+    return propagation.count_up_to_date(sim) == cluster.live_count(sim)
 
 
 def _has_new_version(sim: GossipRun) -> bool:

@@ -17,6 +17,7 @@ from engine.runtime.trace.trace import Noted
 from engine.views.partitions import PartitionPeriod, partition_periods
 from scenarios.gossip.protocol import precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
+from scenarios.gossip.protocol.notes import Heard
 from scenarios.gossip.queries import cluster, counters
 from scenarios.gossip.queries.reach import beyond_reach
 from scenarios.gossip.queries.run import GossipRun
@@ -205,13 +206,30 @@ def _records(sim: GossipRun) -> list[Tracked]:
 def record_receipt(sim: GossipRun, noted: Noted, update: Version) -> None:
     """Record a receipt if `update` is tracked. The sender comes from the delivery event."""
     for tracked in _records(sim):
-        if noted.agent not in tracked.receipts and tracked.includes(update):
-            later = update.version if precedence.is_older(tracked.version.version, update.version) else 0
-            event = sim.trace.ring.at(noted.index)
-            if event is not None and event[SOURCE] not in (NOBODY, noted.agent):
-                tracked.receipts[noted.agent] = Receipt(noted.time, event[SOURCE], event[SENT], later)
-            else:
-                tracked.receipts[noted.agent] = Receipt(noted.time, NO_SENDER, noted.time, later)
+        _add_receipt(sim, tracked, noted, update)
+
+
+def _add_receipt(sim: GossipRun, tracked: Tracked, noted: Noted, update: Version) -> None:
+    if noted.agent not in tracked.receipts and tracked.includes(update):
+        later = update.version if precedence.is_older(tracked.version.version, update.version) else 0
+        event = sim.trace.ring.at(noted.index)
+        if event is not None and event[SOURCE] not in (NOBODY, noted.agent):
+            tracked.receipts[noted.agent] = Receipt(noted.time, event[SOURCE], event[SENT], later)
+        else:
+            tracked.receipts[noted.agent] = Receipt(noted.time, NO_SENDER, noted.time, later)
+
+
+def traced_update(sim: GossipRun, key: str, version: int) -> Tracked | None:
+    """Return the record of any version from the trace, or None if that lacks its publication."""
+    tracked = None
+    for noted in [one for one in sim.trace.notes if isinstance(one.data, Heard) and one.data.key == key]:
+        update = Version(key, noted.data.version, noted.data.origin)
+        if tracked is None and (update.version, update.origin) == (version, noted.agent):
+            tracked = Tracked(update)
+        if tracked:
+            tracked.is_superseded |= noted.agent not in tracked.receipts and update.newer_than(tracked.version)
+            _add_receipt(sim, tracked, noted, update)
+    return tracked
 
 
 def forget_if_lost(sim: GossipRun, agent: Gossiper) -> None:

@@ -19,6 +19,7 @@ from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.messages import DeathCertificate, Entry
 from scenarios.gossip.queries import cluster, propagation
 from scenarios.gossip.queries.run import GossipRun
+from scenarios.gossip.queries.subject import shown_story
 from scenarios.gossip.queries.tally import Tracked, tally_of
 
 LATE_CYCLES_PER_DOUBLING = 2  # an update is late after this many cycles for each doubling of the informed agents
@@ -42,7 +43,7 @@ def activities(sim: GossipRun) -> dict[int, Activity]:
     followed = propagation.followed(sim)
     if followed is None:
         return dict.fromkeys([agent.id for agent in agents], ordinary("idle", "waits for the first update"))
-    key, latest = followed.version.key, tally_of(sim).tracked[-1]
+    key, latest = followed.version.key, followed if shown_story(sim) else tally_of(sim).tracked[-1]
     unreached = unreached_agents(sim, followed.receipts)
     isolated = outnumbered_agents(sim) or unreached
     avoidance: Mapping[int, int] = cluster.avoidance_counts(sim) if sim.params.trust else {}

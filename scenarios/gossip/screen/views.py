@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Sequence
+from itertools import takewhile
 
 from msgspec.structs import replace
 
@@ -29,6 +30,7 @@ from engine.runtime.topology.connectivity import reachability
 from engine.views.memoize import memoize
 from engine.views.messages.drops import without_past_drops
 from engine.views.messages.traffic import in_flight, latest_messages, message_of
+from engine.views.partitions import partition_periods
 from engine.views.placement.layout import MAX_UNCLUSTERED, make_layout
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_state
@@ -40,13 +42,14 @@ from scenarios.gossip.protocol.messages import Answer, DeathCertificate, Entry, 
 from scenarios.gossip.queries import cluster, counters, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.subject import shown_story
-from scenarios.gossip.queries.tally import NO_SENDER, Receipts, Version, tally_of
+from scenarios.gossip.queries.tally import NO_SENDER, Receipts, Tracked, Version, tally_of
 
 MAIN_VIEW_HEIGHT = at_least(15)  # a ring with room for the names and the lines
 MAX_MATRIX_COLUMNS = 8
 MAX_DRAWN_DEGREE = 4.5  # on average; more links would hide the messages
 MAX_LABELLED_AGENTS = 64  # a larger ring has no room for the version of each
 RING_MESSAGES = 64  # the most that have ended, and the most in flight
+UPDATE_KEY = re.compile(r"update (.+) v(\d+)")  # of a selected version
 LEGEND = (
     MatrixCell("□", "missing", "dim"),
     MatrixCell("■", "has it", "accent"),
@@ -133,7 +136,18 @@ def informed_agents(sim: GossipRun) -> News | None:
 # --- the main view --------------------------------------------------------------------------------
 
 
-def main_view(sim: GossipRun) -> StageView:
+def main_view(sim: GossipRun, selected: str = "") -> StageView:
+    """Return the propagation of the `selected` version, or else of the followed update."""
+    named = UPDATE_KEY.fullmatch(selected)
+    if named is None:
+        return _followed_view(sim)
+    chosen = propagation.traced_update(sim, named[1], int(named[2]))
+    if chosen is None or chosen.version == propagation.followed_update(sim):
+        return _followed_view(sim).following(selected, is_missing=chosen is None)
+    return StageView("Propagation", (spread_view(sim, chosen),), height=MAIN_VIEW_HEIGHT).following(selected)
+
+
+def _followed_view(sim: GossipRun) -> StageView:
     """Return the propagation view. Zooming adds a matrix while agents may differ in other updates or versions."""
     tracked = propagation.followed(sim)
     live = cluster.live_count(sim)
@@ -155,33 +169,46 @@ def main_view(sim: GossipRun) -> StageView:
     return StageView(title, (spread,), height=MAIN_VIEW_HEIGHT, zoomed_parts=(matrix, spread))
 
 
-def spread_view(sim: GossipRun) -> Spread:
-    """Return the receipts of the followed update and its expected coverage curve."""
-    hearings, live = _receipt_views(sim), cluster.live_count(sim)
-    cuts = propagation.partitions_since_publication(sim)
+def spread_view(sim: GossipRun, chosen: Tracked | None = None) -> Spread:
+    """Return the receipts of the `chosen` update, or else those of the followed one with its expected curve."""
+    update, story = chosen or propagation.followed(sim), None if chosen else shown_story(sim)
+    receipts, live = update.receipts if update else {}, cluster.live_count(sim)
+    hearings = _hearings(sim, receipts) if chosen else _followed_hearings(sim)
+    cuts = partition_periods(sim, since=propagation.publication_time(receipts))
     moving, layout = in_flight(sim, RING_MESSAGES), _sparse_layout(sim)
-    update, story = propagation.followed(sim), shown_story(sim)
     is_labelled = len(sim.agents) <= MAX_LABELLED_AGENTS
     has_versions = update is not None and bool(update.version.version > 1 or sim.params.update_interval)
     marked = story.marked_receiver if story else None
+    misled = frozenset(holders_of_false_text(sim, update.version.key) if update and is_labelled else ())
     return Spread(
         title="Propagation",
         hearings=hearings,
         agents=live + sum([one.down for one in hearings]) if live else max(len(hearings), len(sim.present())),
         now=sim.now,
-        theory=predictions.expected_curve(sim),
+        theory=None if chosen else predictions.expected_curve(sim),
         cuts=tuple([(cut.start, cut.end) for cut in cuts]),
         members=_ring_members(sim),
         messages=without_past_drops(sim, [*latest_messages(sim, RING_MESSAGES), *moving]),
-        infecting=_infecting(sim, moving),
+        infecting=_infecting(sim, update, moving) if update else frozenset(),
         links=layout.edges if layout else (),
         positions=tuple([layout.positions[agent] for agent in sim.present()]) if layout else (),
         subject="" if update is None else update.name if has_versions else update.version.key,
         versions=_held_versions(sim, update.version) if update and is_labelled and has_versions else (),
-        misled=frozenset(holders_of_false_text(sim, update.version.key) if update and is_labelled else ()),
+        misled=misled,
+        misled_at=_times_of_lies(sim, update, misled) if update and misled else (),
         marked=None if marked is None else next((one for one in hearings if one.agent == marked), None),
         marked_meaning=story.marked_meaning if story else "",
     )
+
+
+def _times_of_lies(sim: GossipRun, update: Tracked, misled: frozenset[int]) -> tuple[int, ...]:
+    """Return when each of the `misled` agents that has `update` stored its present text."""
+    times = {agent: receipt.received_at for agent, receipt in update.receipts.items() if agent in misled}
+    since = propagation.publication_time(update.receipts)
+    for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)):
+        if isinstance(note.data, notes.Heard) and note.data.key == update.version.key and note.agent in times:
+            times[note.agent] = max(times[note.agent], note.time)
+    return tuple(sorted(times.values()))
 
 
 def _held_versions(sim: GossipRun, update: Version) -> tuple[str, ...]:
@@ -202,11 +229,8 @@ def _sparse_layout(sim: GossipRun) -> Layout | None:
     return layout if layout.edges else None
 
 
-def _infecting(sim: GossipRun, moving: Sequence[Passage]) -> frozenset[int]:
-    """Return the number of the first message in flight that brings the followed update to each agent that lacks it."""
-    tracked = propagation.followed(sim)
-    if tracked is None:
-        return frozenset()
+def _infecting(sim: GossipRun, tracked: Tracked, moving: Sequence[Passage]) -> frozenset[int]:
+    """Return the number of the first message in flight that brings the update to each agent that lacks it."""
     informed = tracked.receipts
     first: dict[int, int] = {}
     for passage in moving:
@@ -241,13 +265,15 @@ def _receipts_cache_key(sim: GossipRun) -> tuple[object, ...]:
 
 
 @memoize(_receipts_cache_key)
-def _receipt_views(sim: GossipRun) -> tuple[Hearing, ...]:
+def _followed_hearings(sim: GossipRun) -> tuple[Hearing, ...]:
+    return _hearings(sim, propagation.receipts(sim))
+
+
+def _hearings(sim: GossipRun, receipts: Receipts) -> tuple[Hearing, ...]:
     is_alive = sim.lifecycle.is_alive
-    names = sim.names
-    receipts = propagation.receipts(sim)
     return tuple(
         [
-            Hearing(agent, names[agent], one.received_at, one.sender, one.sent_at, not is_alive(agent))
+            Hearing(agent, sim.names[agent], one.received_at, one.sender, one.sent_at, not is_alive(agent))
             for agent, one in receipts.items()
         ]
     )
@@ -318,7 +344,7 @@ def detail(sim: GossipRun, key: str) -> Words | None:
 
     For a name such as `update f1 v3`, say which agents have that version.
     """
-    if named := re.fullmatch(r"update (.+) v(\d+)", key):
+    if named := UPDATE_KEY.fullmatch(key):
         return Words(key, (_update_state(sim, named[1], int(named[2])),))
     agent = sim.ids.get(key)
     update = propagation.followed_update(sim)

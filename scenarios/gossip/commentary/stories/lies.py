@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.duration import format_span
-from engine.base.plural import plural
+from engine.base.plural import list_names, plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
@@ -49,7 +49,9 @@ class Lie(SubjectStory):
     @stage("Wait for a lie to follow", "The attack failed: no honest agent accepted a false text")
     def accepted_lie(self, sim: GossipRun) -> StoryStop | None:
         tracked = {one.version: one for one in tally_of(sim).tracked}
-        note = next((one for one in self._lies(sim) if _version_of(one) in tracked), None)
+        endings = tuple([LIE_SEPARATOR + sim.names[attacker] for attacker in self.attackers])
+        lies = [one for one in self.notes(notes.Heard) if one.data.text.endswith(endings)]
+        note = next((one for one in lies if one.agent in _honest(sim) and _version_of(one) in tracked), None)
         if note is None or note.agent is None:
             return None
         self.update = copy_of(tracked[_version_of(note)])
@@ -68,24 +70,19 @@ class Lie(SubjectStory):
     @stage("Let the lie spread", "The false text did not reach every honest agent")
     def outcome(self, sim: GossipRun) -> StoryStop | None:
         assert self.update is not None
-        version = self.update.version
-        lies = [one for one in self._lies(sim) if _version_of(one) == version]
-        misled = {one.agent for one in lies} | (holders_of_false_text(sim, version.key) & self.update.receipts.keys())
-        honest = _honest(sim)
+        misled = holders_of_false_text(sim, self.update.version.key)
+        reachable = _honest(sim) & within_reach(sim, self.attackers)
         is_replaced = self.update.is_superseded or self.rival is not None
-        if not is_replaced and not honest & within_reach(sim, self.attackers) <= misled:
-            return None
-        when = "before a higher version came" if is_replaced else f"within {format_span(lies[-1].time - self.start)}"
-        return _violation(sim, misled, f"a false text for {version.name}", when, "one-text-per-version")
+        is_late = sim.now - sim.fault_log.stories.stops[-1].time >= self.stage_timeout(sim) // 2
+        has_spread = reachable <= misled or (is_replaced and 2 * len(misled & reachable) > len(reachable))
+        return self._ending(sim, self.update.version.key) if has_spread or is_late else None
 
-    def _lies(self, sim: GossipRun) -> list[Noted[notes.Heard]]:
-        """Return the false texts of the attackers that honest agents have accepted."""
-        endings = tuple([LIE_SEPARATOR + sim.names[attacker] for attacker in self.attackers])
-        return [
-            note
-            for note in self.notes(notes.Heard)
-            if note.data.text.endswith(endings) and note.agent is not None and sim.agents[note.agent].mode == "honest"
-        ]
+    def restate(self, sim: GossipRun) -> StoryStop | None:
+        return self._ending(sim, self.update.version.key) if self.is_over and self.update else None
+
+    def _ending(self, sim: GossipRun, key: str) -> StoryStop:
+        state = f"now hold a false text for update {key}"
+        return _violation(sim, holders_of_false_text(sim, key), state, "one-text-per-version")
 
 
 class Invention(SubjectStory):
@@ -111,7 +108,7 @@ class Invention(SubjectStory):
         if not honest & within_reach(sim, receipts) <= receipts.keys():
             return None
         duration = format_span(max([one.received_at for one in receipts.values()]) - self.start)
-        return _violation(sim, set(receipts), "the invented update", f"within {duration}", "nothing-from-nowhere")
+        return _violation(sim, set(receipts), f"accepted the invented update within {duration}", "nothing-from-nowhere")
 
 
 class LieEnded(Spreading):
@@ -148,15 +145,17 @@ class LieEnded(Spreading):
         return StoryStop(brief + rest, fitting_brief(f"{brief}.", self.change.brief), tone="warn")
 
     def takeaway(self, sim: GossipRun) -> str:
+        if others := [key for key in tally_of(sim).published if holders_of_false_text(sim, key)]:
+            return f"It replaced its false text, but without a new version, {list_names(others)} will stay false."
         return "It replaced the false text, but the earlier violation stands."
 
 
-def _violation(sim: GossipRun, misled: set[int], lie: str, when: str, invariant: str) -> StoryStop:
-    """Return the last stop of an attack whose `lie` the `misled` agents have accepted."""
+def _violation(sim: GossipRun, misled: set[int], state: str, invariant: str) -> StoryStop:
+    """Return the last stop of an attack that has left the `misled` agents in this `state`."""
     honest = _honest(sim)
-    accepted = f"{len(misled & honest)} of {plural(len(honest), 'honest agent')} accepted {lie}"
-    text = f"{accepted} {when}. That violates {invariant}: gossip does not tolerate a Byzantine agent."
-    return StoryStop(text, f"Violated: {accepted}.", tone="bad")
+    harm = f"{len(misled & honest)} of {plural(len(honest), 'honest agent')} {state}."
+    text = f"{harm} The attack has violated {invariant}: gossip does not tolerate a Byzantine agent."
+    return StoryStop(text, harm, tone="bad")
 
 
 def _attackers(sim: GossipRun, change: FaultOrRepair, mode: str) -> list[int]:

@@ -18,6 +18,7 @@ from scenarios.gossip.queries.subject import SubjectStory, latest_story, live_id
 from scenarios.gossip.queries.tally import Tracked, Version, tally_of
 
 MAX_IDLE_CYCLES = 60  # after the latest receipt
+PLATEAU_CYCLES = 2  # without a receipt, after which the curve shows that an update has stopped
 SHORTEST_DURATION = SECOND // 200  # a shorter one would be shown as 0 s
 
 
@@ -60,8 +61,9 @@ class Spreading(SubjectStory):
         self.is_newer = bool(update and earlier and update.version.newer_than(earlier.version))
         """Whether the update is a later version than the previous story's."""
         times = sim.meters.distributions.get(counters.SPREAD_TIME.name)
-        self.usual_time = round(times.total / times.count * SECOND) if times and times.count else 0
-        """The mean time (µs) in which the earlier updates reached all agents."""
+        mean = round(times.total / times.count * SECOND) if times and times.count else 0
+        self.usual_time: int = mean if previous is None else getattr(previous, "usual_time", 0)
+        """The mean time (µs) in which the updates before the first of these faults reached all agents."""
         self.overwritten: dict[int, str] = {}
         """The text of each agent that has held another publisher's version with the same number, which loses."""
         self.follow(sim)
@@ -69,7 +71,8 @@ class Spreading(SubjectStory):
     @classmethod
     def following(cls, sim: GossipRun, update: Tracked | None) -> Story:
         """Return the story about `update`, or else about the next periodic version."""
-        return cls(sim, update, awaits_update=update is None and bool(sim.params.update_interval))
+        is_new = propagation.publication_time(update.receipts) == sim.now if update else sim.params.update_interval
+        return cls(sim, update, awaits_update=bool(is_new))
 
     @property
     def subject(self) -> Tracked:
@@ -128,7 +131,7 @@ class Spreading(SubjectStory):
         """Return the live agents that have the update."""
         return live_ids(sim) & self.subject.receipts.keys()
 
-    @stage("Wait for the next update", "No agent published an update")
+    @stage("Follow the next update", "No agent published an update")
     def publication(self, sim: GossipRun) -> StoryStop | None:
         if self.update is None:
             return None
@@ -137,7 +140,7 @@ class Spreading(SubjectStory):
         rule = "Each agent that receives it passes it on." if version.version == 1 else precedence.FORWARDING_RULE
         if others := reach.beyond_reach(sim, self.update):
             if not reach.helpers(sim, self.update.receipts):
-                return self.ending(sim)
+                return self._confinement(sim, others)
             harm = f"{who(sim, others)} cannot get it."
             return StoryStop(f"{published}. {rule} {harm}", f"{published}. {harm}", names_harm=True)
         brief = f"{published}. {precedence.BRIEF_FORWARDING_RULE if version.version > 1 else rule}"
@@ -158,7 +161,17 @@ class Spreading(SubjectStory):
         if can_spread(sim, self.subject):
             return None
         others = reach.running_ids(sim) - self.subject.receipts.keys()
-        return self._confinement(sim, others) if others else self._completion(sim, reach.running_ids(sim))
+        if not others:
+            return self._completion(sim, reach.running_ids(sim))
+        return self._confinement(sim, others) if self._has_plateau(sim) else None
+
+    def _has_plateau(self, sim: GossipRun) -> bool:
+        """Return whether the coverage has been level for a while, or the next periodic version is about to come."""
+        latest = max([self.start, *[receipt.received_at for receipt in self.subject.receipts.values()]])
+        period = round(sim.params.update_interval * SECOND)
+        is_periodic = period > 0 and self.subject.version.key == propagation.PERIODIC_KEY
+        is_last_chance = is_periodic and period - sim.now % period <= 2 * sim.fault_log.stories.interval
+        return is_last_chance or sim.now - latest >= PLATEAU_CYCLES * sim.params.interval * SECOND
 
     def restate(self, sim: GossipRun) -> StoryStop | None:
         return self._rivalry(sim) if self.rival else None
@@ -176,8 +189,10 @@ class Spreading(SubjectStory):
         takeaway, warning, skip = self.takeaway(sim), self._warning(sim), ""
         if skipped := [agent for agent in holders if update.receipts[agent].later_version]:
             skip = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
-        is_timed = self.usual_time and self.awaits_update and not self.change.is_repair
-        timed = f"{result} (earlier mean: {format_span(self.usual_time)})." if is_timed else f"{result}."
+        published = propagation.publication_time(update.receipts)
+        total = format_span(max([update.receipts[agent].received_at for agent in holders]) - published)
+        timed = f"{result}, and {total} after its publication" if published < self.start else result
+        timed += f" (usually {format_span(self.usual_time)})." if self.usual_time else "."
         main = skip if skip and self.change.is_repair else takeaway
         forms = [(timed, skip, takeaway), (timed, main), (f"{result}.", main), (f"{result}.",)]
         return StoryStop(
@@ -248,7 +263,8 @@ class Spreading(SubjectStory):
     def describe_progress(self, sim: GossipRun) -> str:
         """Return how many agents have the update, without a full stop."""
         name = self.contested_name(sim) or f"{'the newer ' * self.is_newer}update {self.name}"
-        return f"{wording.count_having(sim, len(self.holders(sim)))} {name}"
+        count = len(self.holders(sim))
+        return f"{count} of {cluster.live_count(sim)} agents {'has' if count == 1 else 'have'} {name}"
 
 
 def _barrier_name(sim: GossipRun) -> str:

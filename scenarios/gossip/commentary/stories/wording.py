@@ -51,11 +51,6 @@ def everyone(sim: GossipRun) -> str:
     return f"all {count} {'running ' if count < live else 'live ' if live < len(sim.present()) else ''}agents"
 
 
-def count_having(sim: GossipRun, count: int) -> str:
-    """Return a subject and a verb such as `8 of 16 agents have`."""
-    return f"{count} of {cluster.live_count(sim)} agents {'has' if count == 1 else 'have'}"
-
-
 def describe_barrier(sim: GossipRun, holders: Collection[int], others: Collection[int]) -> str:
     """Return a clause that says why none of the `holders` of an update can pass it to the `others`."""
     network = sim.network

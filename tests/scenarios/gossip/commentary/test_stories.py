@@ -14,8 +14,12 @@ from scenarios.gossip.commentary.stories.repairs import Heal, Repair, Restart
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.queries import propagation
 from scenarios.gossip.screen import views
+from scenarios.gossip.screen.activities import activities
 from tests.support.fault_coverage import fault_and_repair, faults_of, second_fault_for
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+from tests.widgets.main_view.support import text_lines
+from widgets.kit.viewport import DEFAULT_VIEWPORT
+from widgets.main_view.registry import draw
 
 pytestmark = pytest.mark.integration
 
@@ -43,6 +47,10 @@ def holders(sim, key, version):
 def receipts(sim, key, version):
     heard = [note for note in sim.trace.notes if isinstance(note.data, notes.Heard)]
     return [note for note in heard if note.data.key == key and note.data.version >= int(version)]
+
+
+def count_misled(sim, key):
+    return sum(", says" in agent.facts[key].text for agent in holders(sim, key, 1) if agent.mode == "honest")
 
 
 def check_stop(sim, told, story):
@@ -83,10 +91,8 @@ def check_stop(sim, told, story):
         claims.append(found[1] not in [agent.name for agent in holders(sim, found[2], found[3])])
     if found := re.search(r"(\S+) received (f\d+) v(\d+) from (a-\d+)", text):
         claims.append({found[1], found[4]} <= {agent.name for agent in holders(sim, found[2], found[3])})
-    if found := re.search(r"(\d+) of \d+ honest agents accepted a false text for (f\d+) v(\d+)", text):
-        lies = [note for note in receipts(sim, found[2], found[3]) if note.data.version == int(found[3])]
-        misled = {note.agent for note in lies if ", says" in note.data.text} - {sim.ids["a-05"]}
-        claims.append(len(misled & {agent.id for agent in live(sim)}) == int(found[1]))
+    if found := re.search(r"(\d+) of \d+ honest agents now hold a false text for (f\d+)", text):
+        claims.append(count_misled(sim, found[2]) == int(found[1]))
     if found := re.search(r"(\S+) accepted “(.+)” for (f\d+) v(\d+)\. The true text is “(.+)”", text):
         heard = [note for note in receipts(sim, found[3], found[4]) if note.data.version == int(found[4])]
         claims.append(found[2] in [note.data.text for note in heard if sim.names[note.agent] == found[1]])
@@ -115,7 +121,8 @@ def check_stops(sim, arrivals):
     finished, number, texts = [], 0, ""
     for told, story, _ in arrivals:
         texts = f"{texts if told.number > 1 else ''} {told.stop.text}"
-        assert texts.lower().find("update f1") + len("update ") == texts.find("f1") or "f1" not in texts, texts
+        first_key = re.search(r"\bf\d", texts)
+        assert not first_key or texts[: first_key.start()].lower().endswith("update "), texts
         assert told.number in (1, number + 1)
         number = told.number
         assert check_stop(sim, told, story) or number == 1 or "within" in told.stop.text or story.rival
@@ -197,6 +204,48 @@ def test_the_picture_has_each_agents_version_and_marks_the_exchange_that_crossed
     )
     assert part.versions == tuple(f"v{agent.facts['f1'].version}" for agent in sim.agents)
     assert set(part.versions) == {"v2", "v3"}
+
+
+@pytest.mark.parametrize("seed", [19701, 1, 2, 3])
+def test_the_suggested_partition_stops_an_update_after_a_plateau_and_the_control_run_does_not(seed):
+    driver = start_demo("gossip", seed)
+    sim, arrivals = driver.sim, press_through(driver, "Partition the network", start_s=0)
+    assert "8 of 16 agents and stopped" in next(one.told.stop.text for one in arrivals if one.told.is_last)
+    hearings = views.spread_view(sim).hearings
+    assert len(hearings) == 8 and sim.now - hearings[-1].time >= 1.9 * SECOND
+    control = start_demo("gossip", seed, "\n".join([one for one in sim.commands if "partition" not in one]))
+    control.go_to_time(sim.now)
+    assert len(holders(control.sim, "f2", 1)) == 16
+    *_, last = arrivals
+    assert last.told.stop.text.startswith("All 16 agents had update f2 v1 within")
+    assert {activity.texts[0] for activity in activities(sim).values()} == {"has f2"}
+
+
+def test_the_sentence_and_the_chart_of_a_lie_count_the_present_false_texts():
+    driver = start_demo("gossip", 19701, "at 10.5s byzantine a-05 liar")
+    sim, counts = driver.sim, set()
+    start = next(one.told.time for one in play_through(driver, 40) if one.told.is_last)
+    for second in range(9):
+        driver.go_to_time(start + second * SECOND)
+        counts.add(count := count_misled(sim, "f1"))
+        assert f"{count} of 15 honest agents now hold" in Framer(sim).headline().texts[0]
+        part = views.spread_view(sim)
+        assert len(part.misled_at) == len(part.misled & {one.agent for one in part.hearings})
+        picture = "".join(text_lines(draw(part, 136, 17, DEFAULT_VIEWPORT)))
+        assert not part.misled_at or f"{len(part.misled)} of 16 with a false text" in picture
+    assert len(counts) > 2
+
+
+def test_a_selected_version_replaces_the_update_of_the_story():
+    driver = start_demo("gossip", 1, f"at 11s {HALVES}")
+    driver.go_to_time(14 * SECOND)
+    sim = driver.sim
+    view = Framer(sim).main_view("update f1 v2")
+    assert view.title == "Propagation · following the selected update f1 v2"
+    heard = [note for note in receipts(sim, "f1", 2) if note.data.version == 2]
+    assert [(one.agent, one.time) for one in view.parts[0].hearings] == [(one.agent, one.time) for one in heard]
+    assert views.main_view(sim).parts[0].subject == "f1 v3"
+    assert "not in the trace" in Framer(sim).main_view("update f1 v9").title
 
 
 def stops_of(script, until, seed=101, **params):
