@@ -41,13 +41,16 @@ GUIDE = Guide(
 )
 
 
+def _is_serving(sim: RaftRun) -> bool:
+    return ANSWERED.value(sim) >= SHOWN_ANSWERS
+
+
 def faults_to_try(sim: RaftRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.params
     if spare_servers(len(names_of(sim, "server"))) < 1:  # the followers are no quorum
         return
-    serving = LeadIn(lambda sim: ANSWERED.value(sim) >= SHOWN_ANSWERS, 3, "a leader that serves clients")
-    lead_in = serving if sim.scenario.is_endless else None
+    lead_in = LeadIn(_is_serving, 3, "a leader that serves clients") if sim.scenario.is_endless else None
     yield StoryStep(
         title="Crash the leader",
         command="crash leader",
