@@ -87,6 +87,8 @@ def describe_repair(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[
         cause = f"{who} {be} honest again"
     elif span.kind in CLOCK_KINDS:
         cause = f"{_clocks(sim, agents)} correct again"
+    elif span.kind is FaultKind.LOSS and not span.target and (loss := sim.network.default_link.loss):
+        cause = f"The message loss is back to {_percent(loss)}"
     elif span.kind is FaultKind.LATENCY and not sim.fault_log.spans.active(FaultKind.LATENCY):
         cause = "The latency is back to normal"
     else:

@@ -3,6 +3,7 @@
 import pytest
 
 from tests.engine.runtime.stories.support import run
+from tests.support.told_stories import start_demo
 
 FAULTS = {
     "crash server-1": "The server server-1 crashed",
@@ -42,3 +43,9 @@ def test_a_fault_is_described_from_its_record(fault):
 def test_a_repair_is_described_from_its_record(fault, repair):
     change = run(f"at 1s {fault}; at 2s {repair}", 2.1).fault_log.stories.change
     assert change.is_repair and change.full_cause == REPAIRS[fault, repair]
+
+
+def test_a_repair_names_the_loss_that_remains():
+    driver = start_demo("messaging", 1, "at 1s loss 50%; at 2s loss 10%")
+    driver.go_to_time(2_100_000)
+    assert driver.sim.fault_log.stories.change.full_cause == "The message loss is back to 10%"
