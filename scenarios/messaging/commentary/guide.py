@@ -29,7 +29,7 @@ GUIDE = Guide(
         "▷": "still in flight",
         "┈": "the sender waits for the ack",
         "✕": "a message or an ack is lost",
-        "[ ]": "the message that the status line follows",
+        "[ ]": "the selected message, or else the one that the status line follows",
         "╱": "a partition",
         "▄ ░": "in a queue: a worker has the task, or it waits",
         "✎ ·": "among the receivers: the sender, and an agent that is not addressed",
@@ -57,12 +57,6 @@ def faults_to_try(sim: MessagingRun) -> Iterator[FaultToTry]:
         command=f"partition {first} | *",
         effect=f"Messages to {first} stay pending while their senders retry with backoff.",
         stops=f"{first} delivered",
-        then=FaultToTry(
-            title="Heal",
-            command="heal",
-            effect=f"{first} receives messages again.",
-            causes=f"{first} delivered",
-        ),
     )
     if params.pattern not in ("request", "queue"):
         yield FaultToTry(

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.base.commands.values import MILLION
-from engine.base.duration import SECOND, format_moment, format_span
+from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
@@ -13,13 +13,13 @@ from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.messaging.protocol import notes
 from scenarios.messaging.protocol.params import MessagingParams
-from scenarios.messaging.queries import counters
-from scenarios.messaging.queries.outstanding import count_outstanding
+from scenarios.messaging.queries.outstanding import describe_forgotten
 from scenarios.messaging.queries.run import MessagingRun
 from scenarios.messaging.queries.traffic import Hop, Traffic, notes_since
 
 MIN_TIMEOUT_LATENCIES = 3  # with a shorter timeout, a sender may retry before its ack is due
 MIN_LOSS, MAX_LOSS = 0.05, 0.75  # between these, a first retry soon gets through after a lost ack
+MIN_DUPLICATES = 5  # so that the fault stands out from the links' usual loss
 
 
 def _retries_directly(params: MessagingParams) -> bool:
@@ -73,24 +73,34 @@ class LostAck(Story):
         self.sender, self.receiver, self.label = sim.names[source], sim.names[target], f"{sim.names[source]}#{number}"
 
     def open(self, sim: MessagingRun) -> StoryStop:
-        loss = format_percent(self.loss)
+        loss, usual = format_percent(self.loss), f", instead of {format_percent(sim.params.loss)}"
         return StoryStop(
-            f"The links now lose {loss} of all messages and acks. With at-least-once delivery, a sender retries until "
-            f"it gets an ack, up to {plural(sim.params.retries, 'time')}.",
+            f"The links now lose {loss} of all messages and acks{usual if sim.params.loss else ''}. With at-least-once "
+            f"delivery, a sender retries until it gets an ack, up to {plural(sim.params.retries, 'time')}.",
             f"Links lose {loss}; a sender retries until it gets an ack.",
         )
+
+    def _count(self, sim: MessagingRun, kind: str) -> int:
+        return len(list(notes_since(sim, self.change.time, kind)))
+
+    def _is_early(self, sim: MessagingRun) -> bool:
+        """Return whether the usual loss could explain the duplicates so far, and more may come soon."""
+        may_wait = sim.params.loss and sim.params.rate and sim.now - self.start < self.stage_timeout(sim) // 4
+        return bool(may_wait) and self._count(sim, "duplicate") < MIN_DUPLICATES
 
     @stage("Wait for a lost ack", "No first retry got through after a lost ack")
     def lost_ack(self, sim: MessagingRun) -> StoryStop | None:
         """Wait for the retry before choosing a message, because the network decides its fate when it is sent."""
-        since = max(self.start, sim.now - sim.fault_log.stories.interval)
-        traffic = Traffic(sim, since)
+        if self._is_early(sim):
+            return None
+        traffic = Traffic(sim, since := max(self.start, sim.now - sim.fault_log.stories.interval))
         for hop, transmissions in traffic.hops.items():
             source, target, _ = hop
             fates = [(event[SOURCE], event[KIND]) for _, event in transmissions[:3]]
             is_repeated = fates == [(source, Kind.DELIVER), (target, Kind.LOST), (source, Kind.DELIVER)]
+            is_new = is_repeated and transmissions[2][1][SENT] >= since
             # `traffic` may lack the first attempts of an older message.
-            if is_repeated and transmissions[0][1][SENT] == traffic.messages[hop].born >= self.start:
+            if is_new and transmissions[0][1][SENT] == traffic.messages[hop].born >= self.start:
                 self._choose_hop(sim, hop)
                 timeout = format_span(round(sim.params.timeout * SECOND))
                 return StoryStop(
@@ -130,33 +140,24 @@ class LostAck(Story):
         )
 
     @stage("Count the duplicates", "The duplicates were not counted")
-    def verdict(self, sim: MessagingRun) -> StoryStop:
-        duplicates = plural(len(list(notes_since(sim, self.change.time, "duplicate"))), "duplicate")
-        since = f"since the {'repair' if self.change.is_repair else 'fault'}"
-        cost = f"Cost {since}: {duplicates}."
-        delivered, pending, dead = (
-            counters.DELIVERED.value(sim),
-            count_outstanding(sim),
-            counters.DEAD_LETTERS.value(sim),
+    def verdict(self, sim: MessagingRun) -> StoryStop | None:
+        if forgotten := describe_forgotten(sim):
+            return StoryStop(f"{forgotten}.", "A message was lost, or is overdue.", tone="bad")
+        if self._is_early(sim):
+            return None
+        delivered, retries, duplicates = (self._count(sim, kind) for kind in ("delivered", "retried", "duplicate"))
+        cost = (
+            f"Since the {'repair' if self.change.is_repair else 'fault'}: {plural(delivered, 'message')} delivered, "
+            f"at a cost of {plural(retries, 'retry')} and {plural(duplicates, 'duplicate')}."
         )
-        if (forgotten := counters.SENT.value(sim) - delivered - pending - dead) > 0:
-            return StoryStop(f"{plural(forgotten, 'message')} neither arrived nor can be retried.", tone="bad")
-        dead_letters = f", {dead:,} dead-lettered" if dead else ""
         return violation_stop(sim, cost) or StoryStop(
-            f"{self.label} arrived at least once, and no message was silently lost: at {format_moment(sim.now + 1)}, "
-            f"{delivered:,} were delivered, {pending:,} pending{dead_letters}. {cost}",
-            f"{self.label} arrived at least once; {duplicates} {since}.",
+            f"No message is silently lost: its sender retries, or reports the failure. {cost}",
+            f"No silent loss: {delivered:,} delivered, {plural(duplicates, 'duplicate')}.",
             tone="good",
         )
 
     def stage_timeout(self, sim: MessagingRun) -> int:
         return super().stage_timeout(sim) + int(sim.params.retry_period_us)
-
-
-def followed(sim: MessagingRun) -> LostAck | None:
-    """Return the story that is being told, if it has found its message."""
-    story = sim.fault_log.stories.current
-    return story if isinstance(story, LostAck) and story.hop else None
 
 
 STORIES = Stories(responses=(LostAck,))

@@ -16,7 +16,7 @@ from engine.base.viewdata.passages import DROPPED
 from engine.runtime.events import MESSAGE, SENT, SOURCE, TIME
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
 from engine.views.partitions import partition_periods
-from scenarios.messaging.commentary import stories
+from scenarios.messaging.commentary.stories import LostAck
 from scenarios.messaging.protocol import messages
 from scenarios.messaging.protocol.broker import Broker
 from scenarios.messaging.protocol.delivery import MessagingAgent
@@ -55,15 +55,14 @@ def recent_traffic(sim: MessagingRun) -> Traffic:
 
 def _recent_since(sim: MessagingRun) -> int:
     """Return the time in µs after which a message must have been active to get a row."""
-    params = sim.params
-    return sim.now - round(RECENT_TIMEOUTS * params.timeout * SECOND)
+    return sim.now - round(RECENT_TIMEOUTS * sim.params.timeout * SECOND)
 
 
-def journeys_view(sim: MessagingRun, traffic: Traffic) -> Journeys:
-    """Return the view of the messages in `traffic`."""
+def journeys_view(sim: MessagingRun, traffic: Traffic, selected: Hop | None) -> Journeys:
+    """Return the view of the messages in `traffic`, which has a row for the `selected` one."""
     window, since = _display_window(sim.params), traffic.since
     sample = _HopSample(sim, traffic, _recent_since(sim), visible_since=max(since, sim.now - window))
-    rows = _rows(sim, sample.in_display_order()[:MAX_ROWS], traffic)
+    rows = _rows(sim, sample.in_display_order()[:MAX_ROWS], traffic, selected)
     longest = max([row.passages[-1].due - row.begun for row in rows], default=0)
     while 0 < window < longest:
         window = round(window * WINDOW_GROWTH)
@@ -72,14 +71,21 @@ def journeys_view(sim: MessagingRun, traffic: Traffic) -> Journeys:
     )
 
 
-def _rows(sim: MessagingRun, hops: list[Hop], traffic: Traffic) -> tuple[Journey, ...]:
-    """Return the rows of `hops`. The message that a story follows comes first, and has its id in brackets."""
-    story = stories.followed(sim)
-    if story is None or story.hop is None or story.hop not in traffic.messages:
-        return tuple([hop_row(sim, hop, traffic) for hop in hops])
-    row = hop_row(sim, story.hop, traffic)
-    others = [hop_row(sim, hop, traffic) for hop in hops if hop != story.hop]
-    return replace(row, outcome=f"[{story.label}]", why=row.outcome), *others
+def _rows(sim: MessagingRun, hops: list[Hop], traffic: Traffic, selected: Hop | None) -> tuple[Journey, ...]:
+    """Return the rows of `hops`, with the story's first. The `selected` hop, or else that, has its id in brackets."""
+    story = sim.fault_log.stories.current
+    told = [story.hop] if isinstance(story, LostAck) and story.hop and story.hop in traffic.messages else []
+    first = [*told, selected] if selected and selected not in hops else told
+    rows = {hop: hop_row(sim, hop, traffic) for hop in dict.fromkeys([*first, *hops])}
+    for hop in [selected] if selected else told:
+        origin, number, _ = hop[2]
+        rows[hop] = replace(rows[hop], outcome=f"[{sim.names[origin]}#{number}]", why=rows[hop].outcome)
+    return tuple(rows.values())
+
+
+def find_hop(sim: MessagingRun, traffic: Traffic, key: str) -> Hop | None:
+    """Return the hop whose row has this key, or None."""
+    return next((hop for hop in traffic.messages if hop_key(sim, hop) == key), None)
 
 
 class _HopSample:
@@ -142,8 +148,7 @@ class _HopSample:
 def detail(sim: MessagingRun, key: str) -> Words | None:
     """List the transmissions of the row with this key. Return None if they are no longer in the trace."""
     traffic = Traffic(sim, 0)
-    hop = next((hop for hop in traffic.messages if hop_key(sim, hop) == key), None)
-    if hop is None:
+    if (hop := find_hop(sim, traffic, key)) is None:
         return None
     lines: list[tuple[str, Tone]] = [(f"“{traffic.messages[hop].text}”", "plain")]
     for transmission in (*traffic.hops[hop], *traffic.tasks.get(hop[2], ())):

@@ -93,10 +93,11 @@ def node_style(sim: MessagingRun, agent: Agent) -> tuple[Tone, str]:
     return ("plain", "") if isinstance(agent, Endpoint) else ("accent", agent.role[0].upper())
 
 
-def main_view(sim: MessagingRun) -> StageView:
+def main_view(sim: MessagingRun, selected: str = "") -> StageView:
     """Return the view of recent messages, followed by the parts that show the run's pattern and optimizations."""
     traffic = journeys.recent_traffic(sim)
-    parts: list[MainViewPart] = [journeys.journeys_view(sim, traffic)]
+    hop = journeys.find_hop(sim, traffic, selected) if selected else None
+    parts: list[MainViewPart] = [journeys.journeys_view(sim, traffic, hop)]
     match sim.params.pattern:
         case "queue":
             parts.append(worker_pool(sim))
@@ -108,7 +109,8 @@ def main_view(sim: MessagingRun) -> StageView:
             parts.append(_translations(sim, traffic))
     if sim.params.pool:
         parts.append(_connection_pools(sim))
-    return StageView("Message delivery", tuple(parts), height=MAIN_VIEW_HEIGHT)
+    view = StageView("Message delivery", tuple(parts), height=MAIN_VIEW_HEIGHT)
+    return view.following(f"message {sim.names[hop[2][0]]}#{hop[2][1]}") if hop else view
 
 
 def _plain_list(title: str, lines: Iterable[str]) -> Words:

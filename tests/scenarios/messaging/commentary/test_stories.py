@@ -4,8 +4,9 @@ import re
 
 import pytest
 
+from engine.views.framing import Framer
 from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by, whole_story
-from tests.support.told_stories import check_rewinds_and_replay
+from tests.support.told_stories import check_rewinds_and_replay, start_demo
 
 
 @pytest.mark.parametrize("seed", SEEDS)
@@ -27,13 +28,15 @@ def test_a_lost_ack_causes_a_duplicate(seed):
     stop = next(stops)
     assert label in stop.text and "a second time" in stop.text and count("duplicate") == 1
     assert f"[{label}]" in "".join(drawn(sim))
+    control = start_demo("messaging", seed)
+    control.go_to_time(sim.now)
+    assert len(notes_of(sim, "duplicate", start)) > len(notes_of(control.sim, "duplicate", start))
 
     stop = next(stops)
-    delivered = {note.data.id for note in notes_of(sim, "delivered")}
-    waiting = {id for agent in sim.agents for _, id in agent.unacked} - delivered
-    assert f"{len(delivered)} were delivered, {len(waiting)} pending" in stop.text
-    assert f"; {len(notes_of(sim, 'duplicate', start))} duplicate" in stop.brief and stop.tone == "good"
-    assert [stop.text for stop in stops] == ["The message loss has ended."]
+    delivered, retries, duplicates = (len(notes_of(sim, kind, start)) for kind in ("delivered", "retried", "duplicate"))
+    assert f"{delivered} messages delivered, at a cost of {retries} retries and {duplicates} duplicates." in stop.text
+    assert stop.tone == "good"
+    assert [stop.text for stop in stops] == ["The message loss is back to 10%."]
 
 
 @pytest.mark.integration
@@ -76,3 +79,14 @@ def test_other_faults_and_guarantees_have_no_story(script, params):
 @pytest.mark.integration
 def test_a_rewind_and_a_replay_tell_the_same():
     check_rewinds_and_replay("messaging", 1, ["loss 50%", "loss 70%", "loss 10%"])
+
+
+@pytest.mark.integration
+def test_the_selected_message_has_the_brackets_and_keeps_its_row():
+    sim, stops = first_story("messaging", 0)
+    next(stops), next(stops)
+    rows = Framer(sim).main_view().parts[0].journeys
+    view = Framer(sim).main_view(rows[2].key)
+    assert [row.key for row in view.parts[0].journeys] == [row.key for row in rows]
+    (marked,) = [row for row in view.parts[0].journeys if row.outcome.startswith("[")]
+    assert marked.key == rows[2].key and view.title.endswith(f"selected message {marked.outcome[1:-1]}")
