@@ -23,13 +23,14 @@ GUIDE = Guide(
     main_view=(
         "Each row is the route of a task: from the client to an agent, and on to the server that does the work. "
         "Below it are the protocol by which the client found the agent, and the agent's skill. At the right is the "
-        "oldest open order, with the time until its next attempt.\n\n"
+        "oldest open order, with the time until its next attempt. While the status line follows a tool call, a "
+        "diagram of its attempts replaces the routes.\n\n"
         "Press {stage}, {zoom} and {face} for the sequence diagram and the latest messages. Select a message there to "
         "read its JSON. This is the body that the protocol sends over HTTP."
     ),
     symbols={
         "─▶ ━▶": "a link, and one with an open request",
-        "[ ]": "the order that the status line follows",
+        "✕": "in the diagram of one call: a message is lost",
         "◆": "in the sequence diagram: a tool execution or an ACP run",
         "!": "a repeated execution",
         "=": "a retry that the server recognized",
@@ -53,16 +54,23 @@ def faults_to_try(sim: InteropRun) -> Iterator[FaultToTry]:
             causes="call-retried and call-deduplicated and repeated_executions = 0",
             story=LostResult,
         )
-    with_session = [
-        name for name in agents if profile_of(name, params.discovery, params.mcp).mcp_version == WITH_SESSION
+    restarts = [
+        FaultToTry(
+            title="Restart the tool server",
+            command="restart tools",
+            effect=f"{agent} has lost its session, and initializes again. Only MCP {WITH_SESSION} has sessions.",
+            causes=f"{agent} session-lost and {agent} connected",
+        )
+        for agent in agents
+        if profile_of(agent, params.discovery, params.mcp).mcp_version == WITH_SESSION
     ]
     yield StoryStep(
         title="Crash the tool server",
         command="crash tools",
         effect="Tool calls time out, and the agents retry them.",
         causes="call-retried 8 times",
-        then=_restart(with_session[0]) if with_session else None,
-        lead_in=LeadIn(_are_connected, LEAD_IN_TIMEOUT_S, "an open MCP session") if with_session else None,
+        then=restarts[0] if restarts else None,
+        lead_in=LeadIn(_are_connected, LEAD_IN_TIMEOUT_S, "an open MCP session") if restarts else None,
     )
     yield FaultToTry(
         title="Drop the artifacts",
@@ -75,13 +83,3 @@ def faults_to_try(sim: InteropRun) -> Iterator[FaultToTry]:
 def _are_connected(sim: InteropRun) -> bool:
     """Return whether each agent has connected to the tool server. Earlier message loss may have delayed that."""
     return all(agent.tool_server is not None for agent in sim.alive(RemoteAgent))
-
-
-def _restart(agent: str) -> FaultToTry:
-    """Return the restart of the tool server, with which `agent` has a session."""
-    return FaultToTry(
-        title="Restart the tool server",
-        command="restart tools",
-        effect=f"{agent} has lost its session, and initializes again. Only MCP {WITH_SESSION} has sessions.",
-        causes=f"{agent} session-lost and {agent} connected",
-    )

@@ -16,14 +16,15 @@ from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, describe_absence
 from scenarios.interop.protocol import notes
-from scenarios.interop.protocol.a2a_server import ActiveTask
 from scenarios.interop.protocol.messages.envelopes import request_id, subject_of
 from scenarios.interop.protocol.messages.mcp import CallTool, ToolResult
 from scenarios.interop.protocol.profiles import TOOLS
 from scenarios.interop.protocol.remote_agent import RemoteAgent
+from scenarios.interop.queries import counters
 from scenarios.interop.queries.run import InteropRun
 
 MIN_LOSS, MAX_LOSS = 0.05, 0.75  # between these, a result is soon lost, and a retry soon gets its own
+MIN_RETRIES = 3  # before a call is chosen, so that the loss has a cost that Metrics can show
 
 
 class LostResult(Story):
@@ -33,7 +34,7 @@ class LostResult(Story):
 
     def __init__(self, sim: InteropRun, loss: float = 0) -> None:
         super().__init__(sim)
-        self.loss = loss
+        self.loss, self.earlier_retries = loss, counters.RETRIES.value(sim)
         self.agent = self.server = self.order = self.step = self.attempts = self.lost_at = self.answered_at = 0
         self.task_id = self.name = self.tool = self.call = ""
 
@@ -81,19 +82,20 @@ class LostResult(Story):
             f"{loss} of tool results are now lost, so agents must retry.",
         )
 
-    def _waiting_task(self, sim: InteropRun) -> ActiveTask | None:
-        """Return the task, unless its agent has the result of the call."""
-        task = one_of(RemoteAgent, sim, self.agent).store.active.get(self.task_id)
-        return task if task and len(task.outputs) < self.step else None
-
     def follow(self, sim: InteropRun) -> None:
-        if self.task_id and (task := self._waiting_task(sim)):
+        if not self.task_id:
+            return
+        task = one_of(RemoteAgent, sim, self.agent).store.active.get(self.task_id)
+        if task and len(task.outputs) < self.step:
             self.attempts = task.attempts
-        elif self.task_id:
+        else:
             self.answered_at = self.answered_at or sim.now + 1
 
     @stage("Wait for a lost result", "No tool result was lost")
     def lost_result(self, sim: InteropRun) -> StoryStop | None:
+        is_early = not sim.params.tasks and sim.now - self.start < self.stage_timeout(sim) // 2
+        if is_early and counters.RETRIES.value(sim) - self.earlier_retries < MIN_RETRIES:
+            return None
         since = max(self.start, sim.now - 2 * sim.fault_log.stories.interval)
         for _, event in sim.trace.ring.newest():
             if event[TIME] < since:
@@ -104,16 +106,13 @@ class LostResult(Story):
                     if task.attempts == 1 and event[MESSAGE].id == request_id(f"{task.id}.{step}", 1):
                         self.choose_call(sim, event, task.id, step, task.order.number, TOOLS[task.order.skill])
                         self.lost_at = event[TIME]
-                        return self._report_loss()
+                        return StoryStop(
+                            f"tools ran {self.tool} for {self.call}, and stored the result under the call's id, its "
+                            f"idempotency key. The reply was lost, so {self.name} cannot tell if it ran.",
+                            f"tools ran {self.call}, but its result was lost.",
+                            tone="warn",
+                        )
         return None
-
-    def _report_loss(self) -> StoryStop:
-        return StoryStop(
-            f"tools ran {self.tool} for {self.call}, and stored the result under the call's idempotency key. The "
-            f"reply was lost, so {self.name} cannot tell if it ran.",
-            f"tools ran {self.call}, but its result was lost.",
-            tone="warn",
-        )
 
     @stage("Wait for the retry", "{name} did not retry {call}")
     def retry(self, sim: InteropRun) -> StoryStop | None:
@@ -156,12 +155,6 @@ class LostResult(Story):
             f"Order {self.order:,}, call {self.step}: {attempts}, 1 execution{late}.",
             tone="good",
         )
-
-
-def followed_task(sim: InteropRun, agent: int) -> str:
-    """Return the id of the task of `agent` that the present story follows, or an empty string."""
-    story = sim.fault_log.stories.current
-    return story.task_id if isinstance(story, LostResult) and story.agent == agent else ""
 
 
 STORIES = Stories(responses=(LostResult,))

@@ -10,7 +10,6 @@ from engine.base.viewdata.main_view import TableCell, TextTable
 from engine.declarations.agent import Agent
 from engine.views.parts.countdowns import timer_countdown
 from engine.views.stopped import stopped_label
-from scenarios.interop.commentary.stories import followed_task
 from scenarios.interop.protocol.a2a_server import A2aServer
 from scenarios.interop.protocol.adapter import Adapter
 from scenarios.interop.protocol.client import Client, Delegation
@@ -88,7 +87,7 @@ def _discovery(sim: InteropRun, client: Client, server: A2aServer) -> TableCell:
 def _status(sim: InteropRun, client: Client, server: A2aServer, backend: Agent, order: Delegation | None) -> Status:
     """Describe the oldest task of `server`, or else the oldest `order` for which the client waits."""
     if server.store.active and sim.lifecycle.is_up(server.id):
-        return _task_status(sim, server)
+        return _task_status(server)
     if order is not None:
         remark = _attempt(client, ("retry", order.message.message_id), order.attempts)
         awaited = "result" if order.task_id else "reply"
@@ -99,18 +98,15 @@ def _status(sim: InteropRun, client: Client, server: A2aServer, backend: Agent, 
     return "idle", "", "dim"
 
 
-def _task_status(sim: InteropRun, server: A2aServer) -> Status:
-    """Describe the task of `server` that a story follows, or else its oldest one."""
-    followed = server.store.active.get(followed_task(sim, server.id))
-    task = followed or next(iter(server.store.active.values()))
+def _task_status(server: A2aServer) -> Status:
+    """Describe the oldest task of `server`."""
+    task = next(iter(server.store.active.values()))
     if isinstance(server, RemoteAgent) and server.tool_server is None:
         return f"order {task.order.number:,}: connecting", _attempt(server, "connect", 0), "warn"
     work = "ACP run" if isinstance(server, Adapter) else TOOLS[task.order.skill]
     more = f" +{len(server.store.active) - 1:,}" if len(server.store.active) > 1 else ""
     remark = _attempt(server, ("retry", task.id), task.attempts)
-    order = f"order {task.order.number:,}"
-    status = f"[{order}] call {len(task.outputs) + 1}" if followed else f"{order}: {work}"
-    return f"{status}{more}", remark, "warn" if task.attempts > 1 else "plain"
+    return f"order {task.order.number:,}: {work}{more}", remark, "warn" if task.attempts > 1 else "plain"
 
 
 def _attempt(caller: Agent, timer_name: Hashable, attempts: int) -> str:

@@ -16,6 +16,7 @@ from engine.views.details import message_lines
 from engine.views.messages.traffic import FATES, spacetime
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
+from scenarios.interop.commentary.stories import LostResult
 from scenarios.interop.protocol.adapter import Adapter
 from scenarios.interop.protocol.client import Client
 from scenarios.interop.protocol.legacy_agent import LegacyAgent
@@ -23,6 +24,7 @@ from scenarios.interop.protocol.messages.envelopes import HttpRequest, body_of, 
 from scenarios.interop.protocol.remote_agent import RemoteAgent
 from scenarios.interop.protocol.tool_server import ToolServer
 from scenarios.interop.queries.run import InteropRun
+from scenarios.interop.screen.call import call_diagram
 from scenarios.interop.screen.routes import routes
 
 MAX_REMOTE_LANES = 16
@@ -52,14 +54,15 @@ def main_view(sim: InteropRun) -> StageView:
     diagram = spacetime(sim, lanes, marks=_MARKS, notes={agent: _lane_note(sim, agent) for agent in lanes})
     marks = [replace(mark, meaning=_MEANINGS.get(mark.glyph, mark.meaning)) for mark in diagram.marks]
     diagram = replace(diagram, marks=tuple(marks), label_gap=LABEL_GAP)
-    table, messages = routes(sim), _latest_messages(sim)
+    table, messages, story = routes(sim), _latest_messages(sim), sim.fault_log.stories.current
+    call = call_diagram(sim, story) if isinstance(story, LostResult) else None
     return StageView(
-        "Which protocols carry a task (━ open request)",
-        (table,),
+        "One tool call over MCP" if call else "Which protocols carry a task (━ open request)",
+        (call or table,),
         height=1 + len(table.rows),
         zoomed_parts=(diagram, messages),
         zoomed_title="Agent protocols",
-        large_parts=(table, diagram, messages),
+        large_parts=(call or table, diagram, messages),
     )
 
 

@@ -31,7 +31,10 @@ def test_a_retried_call_runs_once(seed):
             call.meta.idempotency_key for call in calls if (call.arguments.order, call.arguments.step) == (order, step)
         ]
 
-    assert executions() == len(keys()) == 1 and f"[order {order}] call {step}" in "".join(drawn(sim))
+    assert executions() == len(keys()) == 1
+    title, _, request, result = [line for line in drawn(sim) if line.strip()]
+    assert f"Call {step} of order {order}" in title and f"key {keys()[0]} " in request
+    assert "✕" in result and "result lost" in result and "ran it" in result
 
     assert f"retried call {step} of order {order}" in next(stops).brief
     assert order in [note.data.order for note in notes_of(sim, "call-retried", lost_at)]
@@ -42,6 +45,10 @@ def test_a_retried_call_runs_once(seed):
     stop = next(stops)
     assert f"{len(keys())} attempts, 1 execution" in stop.brief and stop.tone == "good"
     assert executions() == len(set(keys())) == 1
+    picture = "\n".join(drawn(sim))
+    assert picture.count(f"key {keys()[0]} ") == min(len(keys()), 4) and "no result yet" not in picture
+    assert "◀" in picture.strip().splitlines()[-1] and "knew the key" in picture.strip().splitlines()[-1]
+    assert len(notes_of(sim, "call-retried")) > 3
     assert [stop.text for stop in stops] == ["The message loss has ended."]
 
 
