@@ -18,7 +18,7 @@ from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
 from scenarios.knowledge.commentary.stories import Absence, Recovery
 from scenarios.knowledge.protocol.beliefs import trust_in
-from scenarios.knowledge.protocol.facts import DEPENDS_ON, Fact, Statement, fact_text
+from scenarios.knowledge.protocol.facts import DEPENDS_ON, NEEDS, Fact, Statement, fact_text
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.protocol.questions import impact
 from scenarios.knowledge.protocol.reasoner import Proof
@@ -87,15 +87,20 @@ def main_view(sim: KnowledgeRun) -> StageView:
 
 
 def _marked_facts(sim: KnowledgeRun) -> tuple[GraphFact, ...]:
-    """Return the facts, with marks on those about stopped agents and on the skill that the story follows."""
+    """Return the facts, with marks on those about stopped agents, on the failing chain and on the story's subject."""
     facts, stopped, story = _fact_views(sim), set(stopped_agents(sim)), sim.fault_log.stories.current
-    skill = story.skill if isinstance(story, Absence | Recovery) else None
-    if not stopped and skill is None:
+    subject = story.skill if isinstance(story, Absence | Recovery) else None
+    subject = story.chain or subject if isinstance(story, Absence) and not story.is_over else subject
+    if not stopped and subject is None:
         return facts
+    failed = {*stopped, *casualties(sim)}
 
     def mark(fact: GraphFact) -> GraphFact:
-        is_down, is_followed = fact.subject in stopped, (fact.subject, fact.relation, fact.object) == skill
-        return replace(fact, is_down=is_down, is_followed=is_followed) if is_down or is_followed else fact
+        is_down, is_followed = fact.subject in stopped, (fact.subject, fact.relation, fact.object) == subject
+        is_unmet = fact.relation == NEEDS and not matches(sim).get(fact.subject)
+        is_failing = fact.subject in failed and (is_unmet or (fact.relation == DEPENDS_ON and fact.object in failed))
+        is_marked = is_down or is_followed or is_failing
+        return replace(fact, is_down=is_down, is_followed=is_followed, is_failing=is_failing) if is_marked else fact
 
     return tuple(map(mark, facts))
 
@@ -188,15 +193,13 @@ def _latest_query(sim: KnowledgeRun) -> Words | None:
 
 def _tasks(sim: KnowledgeRun) -> Words | None:
     """Return each task with its providers, or with the reason why it cannot be done, and what else fails."""
-    tasks = matches(sim)
-    lines = [_task_line(sim, task, able) for task, able in list(tasks.items())[:MAX_SUMMARY_LINES]]
-    if lines and (others := [name for name in casualties(sim) if name not in tasks]):
-        lines.append((f"✗ also failing: {abbreviate_list(others)}", "bad"))
-    return Words("Tasks", tuple(lines)) if lines else None
+    names = list(dict.fromkeys([*matches(sim), *casualties(sim)]))[:MAX_SUMMARY_LINES]
+    return Words("Tasks", tuple([_task_line(sim, name) for name in names])) if matches(sim) else None
 
 
-def _task_line(sim: KnowledgeRun, task: str, able: list[str]) -> tuple[str, Tone]:
-    if not able:
+def _task_line(sim: KnowledgeRun, task: str) -> tuple[str, Tone]:
+    able = matches(sim).get(task, [])
+    if task in matches(sim) and not able:
         return f"✗ {task}: no provider", "bad"
     if task in casualties(sim):
         failed = {*stopped_agents(sim), *casualties(sim)} - {task}

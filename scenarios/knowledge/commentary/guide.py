@@ -6,7 +6,8 @@ from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.knowledge.commentary.stories import Absence, is_graph_shared
+from scenarios.knowledge.commentary.stories import Absence
+from scenarios.knowledge.queries.cluster import disagreement
 from scenarios.knowledge.queries.run import KnowledgeRun
 
 LEAD_IN_TIMEOUT_S = 30
@@ -29,6 +30,7 @@ GUIDE = Guide(
     symbols={
         "─▶ ◀─": "a stated fact, from its subject to its object",
         "┄▶ ┄▲": "an inference",
+        "━▶": "in the graph of all facts: a dependency along which a failure spreads",
         "★": "in the graph of all facts: a new inference",
         "✗": "a fact that has lost a contradiction, or a task that has no provider or depends on what has failed",
         "✕": "an agent that has stopped",
@@ -49,7 +51,7 @@ def faults_to_try(sim: KnowledgeRun) -> Iterator[FaultToTry]:
             effect="A task that needs the skills of a3 loses its provider. What depends on that task fails too.",
             causes="a3 crashed and matched < 2",
             story=Absence,
-            lead_in=LeadIn(is_graph_shared, LEAD_IN_TIMEOUT_S, "a graph that all agents share"),
+            lead_in=LeadIn(lambda sim: not disagreement(sim), LEAD_IN_TIMEOUT_S, "a graph that all agents share"),
         )
     if len(peers) > 1:
         yield FaultToTry(
@@ -57,12 +59,6 @@ def faults_to_try(sim: KnowledgeRun) -> Iterator[FaultToTry]:
             command=f"partition {peers[1]} | *",
             effect=f"{peers[1]} and the others learn different facts, so their agreement falls.",
             stops="agreement = 100%",
-            then=FaultToTry(
-                title="Heal",
-                command="heal",
-                effect="Gossip brings the graphs together again.",
-                causes="agreement = 100%",
-            ),
         )
         yield FaultToTry(
             title="Withhold statements",

@@ -9,6 +9,7 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
+    Effect,
     Stories,
     Story,
     StoryStop,
@@ -19,19 +20,14 @@ from engine.declarations.stories import (
 )
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import describe_absence, side_of
-from scenarios.knowledge.protocol.facts import CAN, NEEDS, Fact, fact_text
+from scenarios.knowledge.protocol.facts import CAN, DEPENDS_ON, NEEDS, Fact, fact_text
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.protocol.questions import impact
-from scenarios.knowledge.queries.cluster import disagreement, groups, matches
+from scenarios.knowledge.queries.cluster import groups, matches
 from scenarios.knowledge.queries.run import KnowledgeRun
 
 MAX_CANDIDATES = 8  # of the agents of one fault, among which the story looks for a task's only provider
 MISSED_STATEMENTS = 3  # so that the outage lasts long enough for the graphs to differ visibly
-
-
-def is_graph_shared(sim: KnowledgeRun) -> bool:
-    """Return whether all running agents have the same statements."""
-    return not disagreement(sim)
 
 
 def _running(sim: KnowledgeRun) -> list[int]:
@@ -58,6 +54,14 @@ def _lost_task(sim: KnowledgeRun, name: str) -> tuple[str, Fact | None]:
     return "", None
 
 
+def _explain(sim: KnowledgeRun, fact: Fact | None) -> str:
+    """Return a space and a sentence on the premises of an inferred `fact`, other than those about its relation."""
+    if fact is None or not (proof := groups(sim)[0].peer.graph.proofs.get(fact)):
+        return ""
+    path = [f"“{fact_text(premise)}”" for premise in proof.premises if premise[0] != fact[1]]
+    return f" The graph infers “{fact_text(fact)}” from {' and '.join(path)}."
+
+
 class Absence(Story):
     """Follows an agent that cannot gossip with the `others`, and any task that has stopped with it."""
 
@@ -67,6 +71,7 @@ class Absence(Story):
         super().__init__(sim)
         self.agent, self.name, self.others = agent, sim.names[agent], others
         self.task, self.skill = _lost_task(sim, self.name)
+        self.chain: Fact | None = None  # an inferred dependency on the task
         if not self.task:
             self.omit("dependents")
         if len(others) < 2 or not sim.params.rate or sim.now >= (sim.params.duration or math.inf) * SECOND:
@@ -87,12 +92,9 @@ class Absence(Story):
             rule = f"Each agent has its own copy of the graph, so none waits for {self.name}."
             return StoryStop(f"{self.change.cause}. {rule}", self.change.brief)
         need = f"The task {self.task} needs “{self.skill[2]}”, and no other agent has that skill."
-        proof = groups(sim)[0].peer.graph.proofs[self.skill]
-        premises = " and ".join([f"“{fact_text(premise)}”" for premise in proof.premises]) if proof else ""
-        reason = f" The graph infers “{fact_text(self.skill)}” from {premises}." if proof else ""
         brief = f"{absence}. Only it can {self.skill[2]}, so {self.task} has no provider."
         return StoryStop(
-            fitting_text(f"{absence}. {need}{reason}", f"{absence}. {need}", brief),
+            fitting_text(f"{absence}. {need}{_explain(sim, self.skill)}", f"{absence}. {need}", brief),
             fitting_brief(brief, f"{absence}, and a task has no provider."),
             names_harm=True,
         )
@@ -104,8 +106,9 @@ class Absence(Story):
             return StoryStop("The graph has found another provider.", is_ending=True)
         others = abbreviate_list([name for name in failing if name != self.task]) or "nothing else"
         brief = f"What depends on {self.task} fails too: {others}."
+        self.chain = next((fact for name in failing if _explain(sim, fact := (name, DEPENDS_ON, self.task))), None)
         return StoryStop(
-            fitting_text(f"{brief} That follows from the depends-on facts in the graph.", brief),
+            fitting_text(f"{brief}{_explain(sim, self.chain)}", brief),
             fitting_brief(brief, "What depends on that task fails too."),
             names_harm=True,
         )
@@ -175,4 +178,11 @@ class Recovery(Story):
         )
 
 
-STORIES = Stories(responses=(Absence, Recovery))
+def _next_round(sim: KnowledgeRun, change: FaultOrRepair) -> StoryStop:
+    return StoryStop(
+        "Gossip needs no retries: in each round, two agents compare versions, and send whatever is still missing.",
+        "A later gossip round sends whatever is still missing.",
+    )
+
+
+STORIES = Stories(responses=(Absence, Recovery), rules=dict.fromkeys((Effect.LOSS, Effect.DELAY), _next_round))

@@ -68,7 +68,7 @@ class Overruled(Note):
     winner: str
     winning_source: AgentId
     stated_at: int
-    event_text = "Contradiction: {winner} by {winning_source} overrules {fact} by {source}."
+    event_text = "Contradiction: “{winner}” ({winning_source}) beats the less trusted or older “{fact}” ({source})."
     key_event = "≠ {winning_source} overrules {source}"
     tone = "warn"
 

@@ -8,7 +8,7 @@ from engine.base.duration import format_span
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.screen import main_view
 from tests.support.responses import responses_to, stop_with
-from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
+from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose
 
@@ -33,8 +33,14 @@ def test_a_task_fails_with_its_provider_and_the_graph_recovers(seed, start_s):
     assert "✕ a3 can cut" in drawn(main_view(sim).parts, 78, 12)
     assert "✕ a3 ┬" in drawn(main_view(sim).wide_parts, 118, 17)
 
-    failing = re.search(r"fails too: (.+?)\.", next(stops).told.stop.text)[1].split(", ")
+    stop = next(stops).told.stop
+    failing = re.search(r"fails too: (.+?)\.", stop.brief)[1].split(", ")
     assert failing == sorted(sim.agents[0].graph.subjects("depends-on", "tubes"))
+    assert "from “bike depends-on frame” and “frame depends-on tubes”" in stop.text
+    assert "bike ─depends-on─▶ frame ─depends-on─▶ tubes" in drawn(main_view(sim).parts, 78, 12)
+    picture = drawn(main_view(sim).wide_parts, 136, 17)
+    assert all(edge in picture for edge in ("━depends-on━▶ frame", "━depends-on━▶ tubes", "━needs━▶ cut"))
+    assert "━needs━▶ join" not in picture and "bike: blocked by frame" in drawn(main_view(sim).parts, 78, 12)
 
     text = next(stops).told.stop.text
     missed = set(sim.agents[0].replica) - set(sim.agents[2].replica)
@@ -44,6 +50,7 @@ def test_a_task_fails_with_its_provider_and_the_graph_recovers(seed, start_s):
     inferred = [fact for fact, proof in sim.agents[2].graph.proofs.items() if proof]
     assert f"inferred {len(inferred)} facts again" in restart.stop.text
     assert "✓ tubes: a3" in drawn(main_view(sim).parts, 78, 12)
+    assert "━" not in drawn(main_view(sim).wide_parts, 136, 17)
 
     last = next(stops).told
     (facts,) = {frozenset(peer.graph.proofs) for peer in sim.agents}
@@ -74,3 +81,10 @@ def test_any_fault_that_stops_an_agents_gossip_is_told(fault, repair):
 @pytest.mark.integration
 def test_rewinds_and_replays_tell_the_same_story():
     check_rewinds_and_replay("knowledge", 1, ["crash a3", "restart a3", "crash a3", "restart a3", "crash a2"])
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("fault", ["loss 40%", "latency 0.5s"])
+def test_loss_and_latency_conclude_with_the_rule_of_gossip(fault):
+    *_, last = play_through(start_demo("knowledge", 1, f"at 3s {fault}"), 40)
+    assert last.told.is_last and "whatever is still missing" in last.told.stop.text
