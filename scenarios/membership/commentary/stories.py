@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from engine.base.duration import format_span
-from engine.base.plural import abbreviate_list, plural
+from engine.base.plural import join_with_and, list_names, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
     Effect,
@@ -20,10 +20,12 @@ from engine.declarations.stories import (
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import describe_absence, side_of
+from scenarios.membership.checks.faults import OVERLOADED
 from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.peer import suspicion_timeout
 from scenarios.membership.protocol.swim import SwimMember
+from scenarios.membership.queries import counters
 from scenarios.membership.queries.cluster import ALIVE, DEAD, SUSPECT, census, census_without_frozen, opinion
 from scenarios.membership.queries.run import MembershipRun
 
@@ -66,17 +68,6 @@ def running_suspects(sim: MembershipRun) -> list[str]:
     return [sim.names[member] for member in sorted(suspects) if sim.lifecycle.is_up(member)]
 
 
-def _with_other_suspects(sim: MembershipRun, text: str) -> str:
-    """Add to `text` the running members that the main view shows as suspects, if there are any and they fit."""
-    names = running_suspects(sim)
-    if not names:
-        return text
-    listed = abbreviate_list(names)
-    return fitting_text(
-        f"{text} A missed ack has also made a suspect of {listed}.", f"{text} Also suspected: {listed}.", text
-    )
-
-
 class Detection(Story):
     """Follows a member from the first unanswered ping until its `judges` have it as dead, or it refutes them."""
 
@@ -88,6 +79,7 @@ class Detection(Story):
         super().__init__(sim)
         self.member, self.name, self.judges = member, sim.names[member], judges
         self.timeout = suspicion_timeout(sim.params, one_of(Member, sim, member).view.size)
+        self.failures, self.mistakes = counters.FAILED_REQUESTS.value(sim), counters.FALSE_POSITIVES.value(sim)
 
     @classmethod
     def at_change(cls, sim: MembershipRun, change: FaultOrRepair) -> Story | None:
@@ -107,8 +99,9 @@ class Detection(Story):
         """Begin at a suspicion of a running member, if the fault can have kept its ack from the accuser."""
         member, accuser = cue.data.member, cue.agent
         is_affected = not change.agents or not {member, accuser}.isdisjoint(change.agents)
-        is_slowed = is_affected and change.effect in (Effect.LOSS, Effect.DELAY, Effect.PACE, Effect.LIES)
-        is_provoked = is_slowed or change.separates(member, accuser)
+        is_slowed = is_affected and change.effect in (Effect.LOSS, Effect.DELAY, Effect.PACE)
+        reads_late = any(sim.agents[one].mode == OVERLOADED.name for one in (member, accuser) if one in change.agents)
+        is_provoked = is_slowed or reads_late or change.separates(member, accuser)
         if not (is_provoked and _has_every_step(sim) and sim.lifecycle.is_up(member)):
             return None
         return cls(sim, member, _unreached(sim, member) or [one for one in _running(sim) if one != member])
@@ -121,6 +114,21 @@ class Detection(Story):
         """Forget the notes about other members, which would fill the limit in a large group."""
         for heard in self.heard.values():
             heard[:] = [note for note in heard if note.data.member == self.member]
+
+    def restate(self, sim: MembershipRun) -> StoryStop | None:
+        """Add the harm since the start to the latest stop, which would otherwise hide it."""
+        failures = counters.FAILED_REQUESTS.value(sim) - self.failures
+        mistakes = counters.FALSE_POSITIVES.value(sim) - self.mistakes
+        if not (mistakes or (failures and self.is_over)):
+            return None
+        counts = {"false death": mistakes, "failed request": failures}
+        harm = f"Meanwhile: {join_with_and([plural(count, noun) for noun, count in counts.items() if count])}."
+        stop = sim.fault_log.stories.stops[-1].stop
+        return stop._replace(
+            text=fitting_text(f"{stop.text} {harm}", f"{stop.brief} {harm}"),
+            brief=harm if mistakes else stop.brief,
+            tone="warn" if mistakes and stop.tone != "bad" else stop.tone,
+        )
 
     def open(self, sim: MembershipRun) -> StoryStop:
         is_trusted = SUSPECT not in _opinions(sim, self.member, _running(sim))
@@ -154,7 +162,7 @@ class Detection(Story):
             return None
         accuser, timeout = sim.names[note.agent], format_span(self.timeout)
         return StoryStop(
-            f"No ack came by the end of the period, so {accuser} suspects {self.name} and gossips that. "
+            f"{accuser} got no ack from {self.name} in time, so it suspects {self.name} and gossips that. "
             f"A suspect may only be slow, so {self.name} gets {timeout} to refute it.",
             f"No ack: {accuser} suspects {self.name}, which gets {timeout} to refute it.",
             note,
@@ -166,8 +174,8 @@ class Detection(Story):
         delay, is_running = format_span(sim.now + 1 - self.start), sim.lifecycle.is_up(self.member)
         is_cleared = suspicion and _opinions(sim, self.member, [suspicion.agent])[0] < SUSPECT
         if suspicion and is_cleared and suspicion.agent not in _unreached(sim, self.member):
-            fact = f"{self.name} refuted {'its death' if death else 'the suspicion'} with a higher incarnation number"
-            text = f"{fact}, which overrides it. {sim.names[suspicion.agent]} has it as alive again, after {delay}."
+            fact = f"{self.name} refuted {'its death' if death else 'the suspicion'} after {delay}"
+            text = f"{fact}: it raised its incarnation, a version number that overrides the accusation."
             return StoryStop(text, f"{fact}.", tone="warn" if death else "plain")
         if death is None or set(_opinions(sim, self.member, self.judges)) != {DEAD}:
             return None
@@ -178,12 +186,9 @@ class Detection(Story):
             return StoryStop(f"{rule}. {fact}: SWIM cannot tell silence from a crash.", f"{fact}.", tone="warn")
         fault = "its crash" if sim.lifecycle.is_down(self.member) else "it stopped"
         views = f"all {count:,} views" if count > 1 else "the only view"
-        text = (
-            f"{self.name} did not refute the suspicion within {timeout}, so {judge} declared it dead and gossiped "
-            f"that. It is dead in {views}, {delay} after {fault}."
-        )
+        text = f"{self.name} did not refute the suspicion within {timeout}, so {judge} declared it dead"
         return violation_stop(sim, f"The detection took {delay}.") or StoryStop(
-            _with_other_suspects(sim, text),
+            f"{text}. It is dead in {views}, {delay} after {fault}.",
             f"No refutation: {self.name} is dead in {views} after {delay}.",
             tone="good",
         )
@@ -206,7 +211,7 @@ class Rejoin(Story):
 
     def open(self, sim: MembershipRun) -> StoryStop:
         number = one_of(Member, sim, self.member).incarnation
-        rule = "A higher incarnation number overrides the record of its death."
+        rule = "An incarnation is a version number, and a higher one overrides the record of its death."
         if not self.change.has_restarted(sim, self.member):
             fact = f"{self.name} will refute its death when it hears of it."
             return StoryStop(f"{self.change.cause}. {fact} {rule}", fitting_brief(f"{self.change.cause}. {fact}", fact))
@@ -221,9 +226,10 @@ class Rejoin(Story):
             return None
         fact = f"{self.name} is alive in all {len(_running(sim)):,} views"
         delay = format_span(sim.now + 1 - self.start)
-        cost = f"Gossip took {delay} to spread its new incarnation."
+        cost, suspects = f"Gossip took {delay} to spread its new incarnation.", running_suspects(sim)
+        others = f" Missed acks have put {list_names(suspects)} under suspicion." if suspects else ""
         return violation_stop(sim, cost) or StoryStop(
-            _with_other_suspects(sim, f"{fact}. {cost}"), f"{fact}, {delay} after its return.", tone="good"
+            f"{fact}. {cost}{others}", f"{fact}, {delay} after its return.", tone="good"
         )
 
 

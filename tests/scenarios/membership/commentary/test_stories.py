@@ -3,8 +3,10 @@
 import pytest
 
 from engine.base.duration import SECOND, format_span
+from engine.views.framing import Framer
 from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.member import Member
+from scenarios.membership.queries import counters
 from scenarios.membership.screen.views import main_view
 from tests.support.responses import responses_to, stop_with
 from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
@@ -33,7 +35,8 @@ def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
     assert main_view(sim).parts[0].rows[victim][-1].pieces[-1][0] == f"; {prober.name} probes it"
 
     suspicion = next(stops).told.stop
-    assert f"so {sim.names[suspicion.note.agent]} suspects m3" in suspicion.text and "gets 9 s" in suspicion.text
+    assert suspicion.text.startswith(f"{sim.names[suspicion.note.agent]} got no ack from m3")
+    assert "suspects m3" in suspicion.text and "gets 9 s" in suspicion.text
     assert "suspect" in statuses() and "dead" not in statuses()
 
     last = next(stops).told
@@ -45,13 +48,15 @@ def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
     assert death.time - suspicion.note.time == 9 * SECOND and f"so {sim.names[death.agent]} declared" in last.stop.text
     assert last.is_last and statuses() == {"dead"}
     assert f"dead in all 7 views, {format_span(last.time - crash.time)} after its crash." in last.stop.text
+    failures = [one for one in sim.trace.notes if isinstance(one.data, notes.RequestFailed) and one.time > crash.time]
+    assert (f" {len(failures)} failed request" in Framer(sim).headline().texts[0]) == bool(failures)
 
     text = next(stops).told.stop.text
     assert f"announces incarnation {sim.agents[victim].incarnation}." in text
     text = next(stops).told.stop.text
     assert text.startswith("m3 is alive in all 8 views.") and statuses() == {"alive"}
     records = [record for member in sim.alive(Member) for record in member.view.changes.values()]
-    assert ("made a suspect of" in text) == any(record.status == "suspect" for record in records)
+    assert ("under suspicion" in text) == any(record.status == "suspect" for record in records)
     assert not list(stops)
 
 
@@ -93,3 +98,17 @@ def test_a_member_that_is_suspected_under_loss_refutes_that():
 @pytest.mark.integration
 def test_rewinds_and_replays_tell_the_same_story():
     check_rewinds_and_replay("membership", 1, ["crash m3", "restart m3", "crash m3", "restart m3", "freeze m1"])
+
+
+@pytest.mark.integration
+def test_the_story_of_an_overloaded_member_does_not_hide_its_false_deaths():
+    driver = start_demo("membership", 1, "at 1s byzantine m1 overloaded")
+    driver.go_to_time(18 * SECOND)
+    deaths, line = counters.FALSE_POSITIVES.value(driver.sim), Framer(driver.sim).headline()
+    assert deaths and line.label and line.tone == "warn"
+    assert all(f"{deaths} false death" in text for text in line.texts)
+
+
+@pytest.mark.integration
+def test_a_usual_suspicion_is_not_blamed_on_a_member_that_only_serves_slowly():
+    assert not list(responses_to("membership", "at 1s byzantine m3 degrading", 15.9)[1])
