@@ -61,8 +61,8 @@ def faults_to_try(sim: SecurityRun) -> Iterator[FaultToTry]:
         yield FaultToTry(
             title="Steal a key",
             command="attack stolen-key",
-            effect="The adversary steals the key of c-1, and the authority revokes it.",
-            causes="key-stolen about c-1 and revoked about c-1",
+            effect="Forgeries pass every check until the key of c-1 is revoked, after about {params.revoke_after} s.",
+            causes="key-stolen about c-1 and forged_accepted > 0 and revoked about c-1",
         )
     yield FaultToTry(
         title="Rewrite an audit log",

@@ -12,8 +12,11 @@ from scenarios.security.checks.adversary import adversary_of
 from scenarios.security.protocol import notes
 from scenarios.security.protocol.messages import BROKER
 from scenarios.security.protocol.worker import Worker
+from scenarios.security.queries import counters
 from scenarios.security.queries.evidence import Case, evidence_of
 from scenarios.security.queries.run import SecurityRun
+
+MIN_ATTEMPTS = 4  # before the conclusion, so that real tasks are completed between them
 
 
 def _ending_without_work(sim: SecurityRun, text: str) -> StoryStop | None:
@@ -28,7 +31,8 @@ class AttackStory(Story):
         super().__init__(sim)
         self.case: Case | None = None
         """The decision that the story tells, which the main view marks."""
-        self.client = self.worker = ""
+        self.client = self.worker = self.action = ""
+        self.answered = counters.ANSWERED.value(sim)
 
     @classmethod
     def at_change(cls, sim: SecurityRun, change: FaultOrRepair) -> Story | None:
@@ -56,6 +60,7 @@ class AttackStory(Story):
 
     def choose_case(self, sim: SecurityRun, case: Case) -> None:
         self.case, self.client, self.worker = case, sim.name_of(case.decision.subject), sim.names[case.agent]
+        self.action = case.decision.action
 
 
 class Forgery(AttackStory):
@@ -85,11 +90,15 @@ class Forgery(AttackStory):
         )
 
     @stage("Check the guarantee", "The attack was not checked")
-    def guarantee(self, sim: SecurityRun) -> StoryStop:
-        cost = f"The fake {self.client} cost {self.worker} one certificate check and one audit log entry."
+    def guarantee(self, sim: SecurityRun) -> StoryStop | None:
+        attempts, answered = evidence_of(sim).score.attempts, counters.ANSWERED.value(sim) - self.answered
+        if attempts < MIN_ATTEMPTS and sim.now - self.start < self.stage_timeout(sim) // 4:
+            return None
+        cost = "Each rejection costs one certificate check and one audit log entry."
         return violation_stop(sim, cost) or StoryStop(
-            f"Every task that a worker has accepted in this run came from its claimed sender. {cost}",
-            f"No forgery was accepted; the fake {self.client} cost one log entry.",
+            f"In {plural(attempts, 'attempt')}, no forgery was accepted, while the workers answered "
+            f"{plural(answered, 'real task')}. {cost}",
+            f"No forgery was accepted in {plural(attempts, 'attempt')}.",
             tone="good",
         )
 
@@ -98,10 +107,6 @@ class Replay(AttackStory):
     """Follows the first copy of a client's request that the adversary sends, or that another fault causes."""
 
     cues = (notes.Denied,)
-
-    def __init__(self, sim: SecurityRun) -> None:
-        super().__init__(sim)
-        self.action = ""
 
     @staticmethod
     def is_due(sim: SecurityRun) -> bool:
@@ -132,13 +137,12 @@ class Replay(AttackStory):
     def rejection(self, sim: SecurityRun) -> StoryStop | None:
         if (case := self.case or self.find_denial(sim, "replayed", "replay_protection")) is None:
             return _ending_without_work(sim, "No copy has reached a worker's replay check.")
-        self.action, reason = case.decision.action, case.decision.reason
         return StoryStop(
-            f"The copy of “{self.action}” from {self.client} passed the signature check, but {self.worker} rejected "
-            f"it: {reason}. Each task has a nonce, a number for a single use.",
+            f"Each task has a nonce, a number for a single use. The copy of “{self.action}” from {self.client} passed "
+            f"the signature check, but {self.worker} rejected it: {case.decision.reason}.",
             fitting_brief(
-                f"{self.worker} rejects a copy of “{self.action}”: {reason}.",
-                f"{self.worker} rejects a copy: {reason}.",
+                f"{self.worker} rejects a copy of “{self.action}”: {case.decision.reason}.",
+                f"{self.worker} rejects a copy: {case.decision.reason}.",
             ),
         )
 

@@ -4,7 +4,7 @@ import pytest
 
 from scenarios.security.queries.evidence import evidence_of
 from scenarios.security.screen import main_view
-from tests.support.first_story import told_by, whole_story
+from tests.support.first_story import notes_of, told_by, whole_story
 from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
 
 RUNS = [
@@ -33,6 +33,9 @@ def test_a_forgery_fails_the_signature_check_and_a_copy_the_replay_check(seed, s
 
     last = next(stops).told
     assert last.is_last and last.stop.tone == "good" and not sim.meters.value("forged accepted")
+    attempts = len([note for note in notes_of(sim, "attacked", start) if note.data.how == "forged"])
+    answered = len(notes_of(sim, "answered", start))
+    assert f"In {attempts} attempts, no forgery" in last.stop.text and f"answered {answered} real" in last.stop.text
     start = next(stops).told.time
 
     text, case = next(stops).told.stop.text, marked_case(sim)
