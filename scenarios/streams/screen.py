@@ -25,8 +25,8 @@ from engine.declarations.agent import Agent
 from engine.views.parts.lifelines import lifelines
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
-from scenarios.streams.commentary import stories
 from scenarios.streams.commentary.headlines import group_status
+from scenarios.streams.commentary.stories import Takeover
 from scenarios.streams.protocol.broker import Broker
 from scenarios.streams.protocol.consumer import Consumer
 from scenarios.streams.protocol.controller import Controller
@@ -190,7 +190,7 @@ def _input_strip(sim: StreamsRun, partition: str, owners: Mapping[str, Consumer]
     log = cluster.leader_log(sim, partition)
     committed = cluster.first_uncommitted(sim, partition, log)
     strip = _strip(sim, partition, log, committed)
-    if partition == stories.followed_partition(sim):
+    if isinstance(story := sim.fault_log.stories.current, Takeover) and story.partition == partition:
         strip = replace(strip, is_marked=True)
     owner = owners.get(partition)
     if owner is None:

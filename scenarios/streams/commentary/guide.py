@@ -53,6 +53,12 @@ def faults_to_try(sim: StreamsRun) -> Iterator[FaultToTry]:
             causes=f"evicted about {consumer} and rebalanced and partitions_moved > {{start.partitions_moved}}",
             story=Takeover,
             lead_in=LeadIn(has_lag, LEAD_IN_TIMEOUT_S, f"uncommitted records at {consumer}"),
+            then=FaultToTry(
+                title=f"Restart {consumer}",
+                command=f"restart {consumer}",
+                effect=f"{consumer} has rejoined the group. Another rebalance gives it a share of the partitions.",
+                causes=f"{consumer} assigned",
+            ),
         )
     if len(brokers) > 1 and sim.params.replication > 1:
         yield FaultToTry(

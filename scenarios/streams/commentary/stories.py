@@ -7,14 +7,7 @@ from itertools import takewhile
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import (
-    Stories,
-    Story,
-    StoryStop,
-    fitting_text,
-    stage,
-    violation_stop,
-)
+from engine.declarations.stories import Stories, Story, StoryStop, fitting_text, stage, violation_stop
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
@@ -135,8 +128,8 @@ class Takeover(Story):
             return StoryStop(f"{fact} at {offset}, but retention has deleted that record.", brief, noted, "warn")
         again = f" It processes {plural(self.repeated, 'uncommitted record')} again." if self.repeated else ""
         return StoryStop(
-            f"{fact} with a lag of {plural(self.backlog, 'record')}. It resumed at {offset}, the group's record of "
-            f"its progress.{again}",
+            f"{fact} with a lag of {plural(self.backlog, 'record')}. It resumed at {offset}, the last position that "
+            f"the group saved.{again}",
             f"{fact} at {offset}; lag {self.backlog:,}.",
             noted,
             is_ending=not self.backlog,
@@ -154,21 +147,16 @@ class Takeover(Story):
         if self._committed(sim) < self.offset + self.backlog:
             return self._stalled(sim)
         records, pause = plural(self.backlog, "record"), format_span(self.pause)
+        lag = cluster.lag_of(sim, self.partition)
         cost, brief = f"The takeover took {pause}.", f"takeover in {pause}"
         if self.change.agents == (self.consumer,) and sim.lifecycle.is_down(self.consumer):
             cost, brief = f"The crash left {self.partition} unread for {pause}.", f"unread for {pause}"
         return violation_stop(sim, cost) or StoryStop(
-            f"The group has processed and committed the {records} that waited in {self.partition}, and skipped none. "
-            f"Any lag there is from newer records. {cost}",
+            f"The group has committed the {records} that waited in {self.partition}, and skipped none. {cost}"
+            + (f" Its lag is now {plural(lag, 'newer record')}." if lag else ""),
             f"{self.partition}: {records} committed, none skipped; {brief}.",
             tone="good",
         )
 
 
 STORIES = Stories(responses=(Takeover,), role=lambda sim, agent: sim.agents[agent].role)
-
-
-def followed_partition(sim: StreamsRun) -> str:
-    """Return the partition that the present story follows, or an empty string."""
-    story = sim.fault_log.stories.current
-    return story.partition if isinstance(story, Takeover) else ""
