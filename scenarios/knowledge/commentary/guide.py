@@ -6,8 +6,7 @@ from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.knowledge.commentary.stories import Absence
-from scenarios.knowledge.queries.cluster import disagreement
+from scenarios.knowledge.commentary.stories import Absence, is_graph_shared
 from scenarios.knowledge.queries.run import KnowledgeRun
 
 LEAD_IN_TIMEOUT_S = 30
@@ -51,7 +50,7 @@ def faults_to_try(sim: KnowledgeRun) -> Iterator[FaultToTry]:
             effect="A task that needs the skills of a3 loses its provider. What depends on that task fails too.",
             causes="a3 crashed and matched < 2",
             story=Absence,
-            lead_in=LeadIn(lambda sim: not disagreement(sim), LEAD_IN_TIMEOUT_S, "a graph that all agents share"),
+            lead_in=LeadIn(is_graph_shared, LEAD_IN_TIMEOUT_S, "a graph that all agents share"),
         )
     if len(peers) > 1:
         yield FaultToTry(

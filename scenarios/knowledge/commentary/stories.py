@@ -23,11 +23,20 @@ from scenarios.common.silence import describe_absence, side_of
 from scenarios.knowledge.protocol.facts import CAN, DEPENDS_ON, NEEDS, Fact, fact_text
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.protocol.questions import impact
-from scenarios.knowledge.queries.cluster import groups, matches
+from scenarios.knowledge.queries.cluster import disagreement, groups, matches
 from scenarios.knowledge.queries.run import KnowledgeRun
 
 MAX_CANDIDATES = 8  # of the agents of one fault, among which the story looks for a task's only provider
 MISSED_STATEMENTS = 3  # so that the outage lasts long enough for the graphs to differ visibly
+NEXT_ROUND = StoryStop(
+    "Gossip needs no retries: in each round, two agents compare versions, and send whatever is still missing.",
+    "A later gossip round sends whatever is still missing.",
+)
+
+
+def is_graph_shared(sim: KnowledgeRun) -> bool:
+    """Return whether all running agents have the same statements."""
+    return not disagreement(sim)
 
 
 def _running(sim: KnowledgeRun) -> list[int]:
@@ -178,11 +187,4 @@ class Recovery(Story):
         )
 
 
-def _next_round(sim: KnowledgeRun, change: FaultOrRepair) -> StoryStop:
-    return StoryStop(
-        "Gossip needs no retries: in each round, two agents compare versions, and send whatever is still missing.",
-        "A later gossip round sends whatever is still missing.",
-    )
-
-
-STORIES = Stories(responses=(Absence, Recovery), rules=dict.fromkeys((Effect.LOSS, Effect.DELAY), _next_round))
+STORIES = Stories((Absence, Recovery), dict.fromkeys((Effect.LOSS, Effect.DELAY), lambda sim, change: NEXT_ROUND))

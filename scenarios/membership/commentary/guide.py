@@ -9,6 +9,7 @@ from scenarios.membership.commentary.stories import Detection, is_undisputed, ru
 from scenarios.membership.queries.run import MembershipRun
 
 LEAD_IN_PERIODS = 30
+VICTIM = 3  # the number of the member that fails
 
 GUIDE = Guide(
     summary=(
@@ -40,7 +41,7 @@ def faults_to_try(sim: MembershipRun) -> Iterator[FaultToTry]:
     members = names_of(sim, "member")
     if len(members) < 2:
         return
-    first, victim = members[0], _victim(sim)
+    first, victim = members[0], nth_name(sim, "member", VICTIM)
     yield StoryStep(
         title="Crash a member",
         command=f"crash {victim}",
@@ -64,9 +65,5 @@ def faults_to_try(sim: MembershipRun) -> Iterator[FaultToTry]:
     )
 
 
-def _victim(sim: MembershipRun) -> str:
-    return nth_name(sim, "member", 3)
-
-
 def _is_calm(sim: MembershipRun) -> bool:
-    return is_undisputed(sim, sim.ids[_victim(sim)]) and not running_suspects(sim)
+    return is_undisputed(sim, sim.ids[nth_name(sim, "member", VICTIM)]) and not running_suspects(sim)

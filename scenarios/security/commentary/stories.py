@@ -66,6 +66,8 @@ class AttackStory(Story):
 class Forgery(AttackStory):
     """Follows the first task that the adversary forges in a client's name."""
 
+    hears = (notes.Attacked,)
+
     @staticmethod
     def is_due(sim: SecurityRun) -> bool:
         return adversary_of(sim).attack == "impersonate" and adversary_of(sim).stolen_serial is None
@@ -91,13 +93,13 @@ class Forgery(AttackStory):
 
     @stage("Check the guarantee", "The attack was not checked")
     def guarantee(self, sim: SecurityRun) -> StoryStop | None:
-        attempts, answered = evidence_of(sim).score.attempts, counters.ANSWERED.value(sim) - self.answered
+        attempts = sum([note.data.how == "forged" for note in self.notes(notes.Attacked)])
         if attempts < MIN_ATTEMPTS and sim.now - self.start < self.stage_timeout(sim) // 4:
             return None
         cost = "Each rejection costs one certificate check and one audit log entry."
         return violation_stop(sim, cost) or StoryStop(
             f"In {plural(attempts, 'attempt')}, no forgery was accepted, while the workers answered "
-            f"{plural(answered, 'real task')}. {cost}",
+            f"{plural(counters.ANSWERED.value(sim) - self.answered, 'real task')}. {cost}",
             f"No forgery was accepted in {plural(attempts, 'attempt')}.",
             tone="good",
         )
