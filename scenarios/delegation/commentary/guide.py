@@ -40,12 +40,12 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     if len(names_of(sim, "worker")) < 2:
         return
     lead_in = LeadIn(is_early_in_batch, LEAD_IN_TIMEOUT_S, "a new batch") if sim.scenario.is_endless else None
-    later = f"time > {{start.time + {OUTAGE_TASKS * sim.params.size:f}}}"
+    outage = f"scheduler crashed and time > {{start.time + {OUTAGE_TASKS * sim.params.size:f}}}"
     yield StoryStep(
         title="Crash the top",
         command="crash scheduler,root",
         effect="The central workers are idle, but the teams keep working. Only the teams got their tasks in advance.",
-        causes=f"Central: worker state:idle and {later}; Hierarchy: root crashed and any worker state:busy",
+        causes=f"Central: worker state:idle and {outage}; Hierarchy: root crashed and any worker state:busy",
         lead_in=lead_in,
     )
     worker = nth_name(sim, "worker", 2)

@@ -60,14 +60,14 @@ def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
             title="Crash the best buyers",
             command=f"crash {','.join(buyers[: len(buyers) // 2 + 1])}",
             effect=(
-                "Efficiency, the share of the possible gains that the traders realize, has fallen. The crashed buyers "
-                "valued the good most, and missed a whole period."
+                "Efficiency has fallen. It is the share of the possible gains from trade that is realized, and the "
+                "crashed buyers valued the good most."
             ),
             causes="closed 2 times and (efficiency < 70% or (time > 100s and efficiency < {start.efficiency - 0.005}))",
         )
     yield FaultToTry(
         title="Spoof the book",
         command=f"byzantine {sellers[0]} spoof",
-        effect=f"{sellers[0]} places fake bids to raise the price, and cancels them before they can trade.",
+        effect=f"{sellers[0]} places fake bids and cancels them.",
         causes="cancelled > {start.cancelled}",
     )

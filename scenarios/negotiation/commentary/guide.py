@@ -29,6 +29,7 @@ GUIDE = Guide(
         "━ ┃ ┏ ┓ ┗ ┛ ┣ ┫ ┳ ┻ ╋": "an arrow on a cycle",
         "•": "a process, with its state beside it if there is room",
         "█ ▒ ·": "units that are held, held by an agent that is down, and free",
+        "! ╸": "the time until the lease of a silent holder ends",
     },
 )
 

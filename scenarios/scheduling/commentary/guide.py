@@ -58,6 +58,6 @@ def faults_to_try(sim: SchedulingRun) -> Iterator[FaultToTry]:
         yield FaultToTry(
             title="Overload the workers",
             command=f"submit {min(5 * len(workers), MAX_EXTRA_TASKS)}",
-            effect="The workers cannot keep up, so the queue grows and tasks miss their deadlines (✗).",
+            effect="The workers cannot keep up, and deadlines are missed.",
             causes="submitted and finished-late 10 times",
         )

@@ -9,7 +9,7 @@ from widgets.kit.legend import LegendEntry, put_title
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, clip, first_fitting, format_count, shorten
 from widgets.kit.viewport import Hotspot, Picture, Viewport
-from widgets.main_view.shared.countdown import waits_line
+from widgets.main_view.shared.countdown import min_wait_width, waits_line
 from widgets.main_view.shared.legend import drawn_entries
 from widgets.main_view.shared.renderer import Renderer, Width
 
@@ -58,7 +58,9 @@ def draw(part: Allocations, width: int, height: int, viewport: Viewport) -> Pict
             sheet.put_text(x, queue_y, clip(f"queue: {clean(row.queue)}", width - x), "warn")
         if row.waits and row_height > 1:
             x = left + (cells(f"queue: {clean(row.queue)}  ") if row.queue else 0)
-            sheet.put_line(x, y + 1, waits_line(row.waits, width - x))
+            is_below = row_height == _MAX_ROW_HEIGHT and x > left and x + min_wait_width(row.waits[0]) > width
+            x = left if is_below else x
+            sheet.put_line(x, y + 1 + is_below, waits_line(row.waits, width - x))
     legend = LegendEntry(_USED_BY_DEAD, "bad", "stuck"), LegendEntry(_FREE, "dim", "free")
     put_title(sheet, part.title, [*more, *drawn_entries(legend, sheet)])
     return Picture(sheet.lines(), items)
