@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from math import ceil
-
 from engine.declarations.counters import Count
 from engine.simulation import Simulation
 from scenarios.hierarchy.protocol.member import Member
@@ -40,7 +38,7 @@ def is_early_in_batch(sim: Simulation) -> bool:
     if not isinstance(root, Root):
         return central_waiting(sim) >= len(scheduler_of(sim).workers)
     finished = hierarchy_unreported(sim) + len(root.values)
-    return root.job is not None and 0 < finished <= ceil(EARLY_SHARE * len(root.job.tasks))
+    return root.job is not None and 0 < finished <= max(1, EARLY_SHARE * len(root.job.tasks))
 
 
 def central_finished(sim: Simulation) -> int:

@@ -1,6 +1,7 @@
 """The guide to the hierarchy scenario."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from engine.base.viewdata.chart_guides import DELEGATION_TREE, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
@@ -32,17 +33,14 @@ GUIDE = Guide(
 )
 
 
-def _has_first_team_results(sim: HierarchyRun) -> bool:
-    return has_first_results(sim, FIRST_LEAD)
-
-
 def faults_to_try(sim: HierarchyRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     layout, present = Layout(sim.params.span, sim.params.depth), set(sim.present())
     team = [FIRST_LEAD, *layout.members(FIRST_LEAD)[:2]]  # the lead and its two successors
     if len(team) == 3 and present.issuperset(team):
         lead, successor, next_successor = map(sim.name_of, team)
-        lead_in = LeadIn(_has_first_team_results, LEAD_IN_JOBS * job_time(sim.params), f"work in the team of {lead}")
+        is_ready = partial(has_first_results, agent=FIRST_LEAD)
+        lead_in = LeadIn(is_ready, LEAD_IN_JOBS * job_time(sim.params), f"work in the team of {lead}")
         yield StoryStep(
             title="Crash a lead",
             command=f"crash {lead}",

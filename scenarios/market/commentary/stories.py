@@ -83,13 +83,12 @@ class Halt(Story):
 
     @stage("Watch the outage", "The outage did not last")
     def halt(self, sim: MarketRun) -> StoryStop | None:
-        return self._outage(sim) if sim.now + 1 - self.start >= screen_time(sim, OUTAGE_SHOWN_S) else None
+        return self.restate(sim)
 
     def restate(self, sim: MarketRun) -> StoryStop | None:
-        return self._outage(sim) if self.is_over else None
-
-    def _outage(self, sim: MarketRun) -> StoryStop:
-        brief = f"Trading has been halted for {format_span(sim.now + 1 - self.start)}."
+        if (waited := sim.now + 1 - self.start) < screen_time(sim, OUTAGE_SHOWN_S):
+            return None
+        brief = f"Trading has been halted for {format_span(waited)}."
         effect = f"nothing new can trade until {'a trader can reach it' if sim.lifecycle.is_up(HOST) else 'it runs'}"
         if self.orders and not sim.lifecycle.is_up(HOST):
             repair = "restarts" if sim.lifecycle.is_down(HOST) else "thaws"

@@ -1,6 +1,7 @@
 """The guide to the scheduling scenario."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from engine.base.viewdata.chart_guides import BAR_CHART, GANTT_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
@@ -29,17 +30,12 @@ GUIDE = Guide(
 )
 
 
-def _is_second_worker_half_done(sim: SchedulingRun) -> bool:
-    return any(is_half_done(sim, sim.ids[name]) for name in names_of(sim, "worker")[1:2])
-
-
 def faults_to_try(sim: SchedulingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     workers = names_of(sim, "worker")
     if len(workers) > 1:
-        lead_in = LeadIn(
-            _is_second_worker_half_done, LEAD_IN_TASKS * sim.params.size, f"the middle of a task on {workers[1]}"
-        )
+        is_ready = partial(is_half_done, agent=sim.ids[workers[1]])
+        lead_in = LeadIn(is_ready, LEAD_IN_TASKS * sim.params.size, f"the middle of a task on {workers[1]}")
         yield StoryStep(
             title="Crash a worker",
             command=f"crash {workers[1]}",

@@ -134,7 +134,8 @@ def _bars(
     def add(worker: int, record: TaskRecord, start: int, end: int, state: BarState, *, has_label: bool = True) -> None:
         task = record.task
         label = task.id if has_label else ""
-        tone = "warn" if task.id == subject else _tone(sim, record)
+        shade = task.priority if sim.params.source == "periodic" else record.number  # a periodic task's jobs share one
+        tone = "warn" if task.id == subject else TONES[shade % len(TONES)]
         for period in running_periods(sim, worker, start, end):
             bar = GanttBar(KEY_PREFIX + task.id, label, *period, state, tone, task.deadline, worker)
             bars[worker].append((record, bar))
@@ -161,11 +162,6 @@ def _bars(
             free_at = start + scheduler.workers[worker.id].spec.run_time(record.task)
             add(worker.id, record, start, free_at, "planned")
     return bars
-
-
-def _tone(sim: SchedulingRun, record: TaskRecord) -> Tone:
-    """Return a task's colour. The jobs of a periodic task share one."""
-    return TONES[(record.task.priority if sim.params.source == "periodic" else record.number) % len(TONES)]
 
 
 def _deadlines(records: list[TaskRecord], now: int) -> tuple[GanttDeadline, ...]:

@@ -1,6 +1,7 @@
 """The guide to the workflow scenario."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
@@ -41,18 +42,13 @@ GUIDE = Guide(
 )
 
 
-def _is_first_worker_at_later_step(sim: WorkflowRun) -> bool:
-    return any(runs_later_step(sim, sim.ids[name]) for name in names_of(sim, "worker")[:1])
-
-
 def faults_to_try(sim: WorkflowRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     workers = names_of(sim, "worker")
     if len(workers) > 1:
         first = workers[0]
-        lead_in = LeadIn(
-            _is_first_worker_at_later_step, LEAD_IN_TASKS * sim.params.task_time, f"a later step on {first}"
-        )
+        is_ready = partial(runs_later_step, agent=sim.ids[first])
+        lead_in = LeadIn(is_ready, LEAD_IN_TASKS * sim.params.task_time, f"a later step on {first}")
         yield StoryStep(
             title="Crash a worker",
             command=f"crash {first}",
