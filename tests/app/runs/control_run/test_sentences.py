@@ -457,3 +457,12 @@ def test_a_recovery_during_a_fault_is_not_said_to_follow_it():
     told = sentences_between(Run("scaling", 19638, "at 12.6s partition 50% of worker | *", {}), 13, 80, 2)
     recoveries = [text for text in told if text.startswith("Recovered") and "partition" in text]
     assert recoveries and all(text.startswith("Recovered despite the partition") for text in recoveries)
+
+
+def test_a_recovery_without_another_harm_counts_the_work_of_both_runs():
+    script = "at 10.2s crash w-1; at 15.25s restart w-1"
+    run = Run("workflow", 19721, script)
+    pattern = r"Recovered after the crash, with (\d+) tasks completed since t=([\d.]+)s \((\d+) with no fault\)"
+    own, start, usual = re.fullmatch(pattern, run.sentence(21)).groups()
+    end = run.snapshot(21).recovery.reading.time / SECOND
+    assert [int(own), int(usual)] == [done_between("workflow", 19721, one, float(start), end) for one in (script, "")]
