@@ -9,7 +9,7 @@ from scenarios.common.agent_names import names_of
 from scenarios.market.commentary.stories import Halt, has_busy_book
 from scenarios.market.queries.run import MarketRun
 
-LEAD_IN_TIMEOUT_S = 180
+LEAD_IN_TIMEOUT_S = 600
 
 GUIDE = Guide(
     summary=(
@@ -47,7 +47,7 @@ def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
         effect="Trading halts.",
         stops="placed",
         story=Halt,
-        lead_in=LeadIn(has_busy_book, LEAD_IN_TIMEOUT_S, "a busy order book"),
+        lead_in=LeadIn(has_busy_book, LEAD_IN_TIMEOUT_S, "a busy order book") if sim.scenario.is_endless else None,
         then=FaultToTry(
             title="Restart the maker",
             command="restart maker",

@@ -26,17 +26,16 @@ from scenarios.market.queries.equilibrium import schedules_of
 from scenarios.market.queries.run import MarketRun
 
 OUTAGE_SHOWN_S = 8  # on the screen; long enough for a busy market to trade
-BUSY_BOOK_ORDERS = 2  # on each side
+BUSY_BOOK_ORDERS = 3  # on each side
 
 
 def has_busy_book(sim: MarketRun) -> bool:
-    """Return whether the period is young, has had a trade, and has an order beyond the equilibrium price."""
+    """Return whether a later period has many orders, one of them beyond the equilibrium price, but no trade yet."""
     period, (_, _, equilibrium) = maker_of(sim).period, schedules_of(sim)
     bids, asks = period.book.bids.orders, period.book.asks.orders
-    if not (period.is_open and period.accounts and equilibrium) or min(len(bids), len(asks)) < BUSY_BOOK_ORDERS:
+    if not (period.is_open and period.last_trade and equilibrium) or min(len(bids), len(asks)) < BUSY_BOOK_ORDERS:
         return False
-    is_young = 4 * period.quotes < sim.params.quotes and len(period.accounts) < equilibrium.quantity
-    return is_young and not bids[0].price < equilibrium.price < asks[0].price
+    return not period.accounts and not bids[0].price < equilibrium.price < asks[0].price
 
 
 def _orders(sim: MarketRun) -> list[RestingOrder]:
@@ -158,8 +157,8 @@ class Resumption(Story):
         bought, sold = (sum([max(0, sign * account.goods) for account in accounts]) for sign in (1, -1))
         cost = f"The {self.fault} stopped trading for {outage}."
         return violation_stop(sim, cost) or StoryStop(
-            f"No money or goods were lost: at {format_moment(sim.now + 1)}, buyers had paid {paid:,} for "
-            f"{plural(bought, 'unit')}, and sellers had received {received:,} for {sold:,}. {cost}",
+            f"No money or goods were lost: by {format_moment(sim.now + 1)}, this period's buyers paid {paid:,} "
+            f"for {plural(bought, 'unit')}, and sellers received {received:,} for {sold:,}. {cost}",
             f"No money or goods were lost; trading stopped for {outage}.",
             tone="good",
         )

@@ -43,7 +43,7 @@ def test_the_book_survives_the_crash(seed):
 
     stop = next(stops)
     prices = [note.data.price for note in notes_of(sim, "traded", notes_of(sim, "opened")[-1].time)]
-    assert f"paid {sum(prices)} for {len(prices)} units" in stop.text
+    assert f"paid {sum(prices)} for {len(prices)} unit" in stop.text
     assert f"received {sum(prices)} for {len(prices)}." in stop.text
     assert f"for {outage:.1f}".removesuffix(".0") in stop.brief and stop.tone == "good"
     assert not list(stops)
