@@ -16,6 +16,12 @@ def fault_badges(faults: Sequence[ActiveFault], width: int, *, with_names: bool 
     return _first_form_that_fits([_badges(faults, texts) for texts in forms], width)
 
 
+def glyph_badges(faults: Sequence[ActiveFault]) -> list[Line]:
+    """Return only the glyph of each fault, with padding and without, for a line that a sentence almost fills."""
+    padded = _badges(faults, [fault.symbol[:1] for fault in faults])
+    return [_spaced(padded), [(text[-2], ink) for text, ink in padded]]
+
+
 def badges_with_countdown(faults: Sequence[ActiveFault], width: int) -> Line:
     """Return the badges with the time until the next repair, or nothing if none is due or they do not fit."""
     if not any(fault.countdown for fault in faults):

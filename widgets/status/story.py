@@ -8,9 +8,9 @@ from engine.base.viewdata.headline_text import dated_texts
 from engine.base.viewdata.panes import ActiveFault
 from engine.base.viewdata.story_lines import StoryHeadline
 from widgets.kit.text import Line, cells, clean, clip_lines, line_cells, wrap
-from widgets.status.faults import badges_with_countdown, fault_badges
+from widgets.status.faults import badges_with_countdown, fault_badges, glyph_badges
 
-MIN_CELLS_FOR_BADGES = 100
+MIN_CELLS_FOR_FULL_BADGES = 100
 GAP = 1  # cells before the number, and after the sentence
 
 
@@ -19,16 +19,17 @@ def compose_story(
 ) -> list[Line]:
     """Return up to `rows` lines with the badges and the longest text of `stop` that fits beside them.
 
-    If none does, the sentence takes the badges' place. The `notice` of a replay ends the last row if that has room.
+    In a small terminal, the badges shrink before a numbered stop does. The `notice` of a replay ends the last row if
+    that has room.
     """
     label = f"{stop.label} " if stop.label else ""
     texts = [clean(text).removeprefix(label) for text in dated_texts(stop)]
     timed, named = badges_with_countdown(faults, width // 3), fault_badges(faults, width // 3, with_names=True)
-    forms = [(text, badges) for text in texts for badges in (timed or named, fault_badges(faults, width // 5))]
-    forms = [(text, badges) for text, badges in forms if badges or not faults]  # a shorter text may leave them room
-    if stop.is_numbered and rows * width < MIN_CELLS_FOR_BADGES:  # or they would come and go from stop to stop
-        forms = [(text, []) for text in texts]
-    for text, badges in (*forms, *[(text, []) for text in texts]):
+    full = [badges for badges in (timed or named, fault_badges(faults, width // 5)) if badges]
+    small = glyph_badges(faults)
+    is_tight = stop.is_numbered and rows * width < MIN_CELLS_FOR_FULL_BADGES
+    choices: list[list[Line]] = [[*full, *small], [[]]] if is_tight else [full, small, [[]]]
+    for text, badges in [(text, badges) for choice in choices for text in texts for badges in choice]:
         indent = line_cells(badges) + GAP + cells(label)
         wrapped = wrap(text, width - indent - GAP)
         if len(wrapped) <= rows:

@@ -1,7 +1,12 @@
 """The text of the status line."""
 
-from engine.base.viewdata.panes import Headline
+import pytest
+
+from engine.base.viewdata.panes import ActiveFault, Headline
+from engine.base.viewdata.story_lines import StoryHeadline
+from engine.declarations.stories import MAX_BRIEF_CELLS
 from widgets.status.line import compose_headline
+from widgets.status.story import compose_story
 
 
 def shown(text, width):
@@ -24,3 +29,22 @@ def test_a_narrow_line_shortens_a_past_event_and_keeps_its_time():
         "  The coordinator … (at 20.0s)",
         "",
     ]
+
+
+CRASH = ActiveFault("crashed", "✕ 1 crashed", "1 crashed", "✕ 1", "bad", named="✕ r0 crashed")
+LOSS = ActiveFault("loss", "≈ loss 25%", "loss", "≈ loss", "warn")
+
+
+@pytest.mark.parametrize(
+    ("faults", "length", "badges"),
+    [
+        ([CRASH], 60, " ✕ r0 crashed "),
+        ([CRASH], 71, " ✕ "),
+        ([CRASH, LOSS], 66, " ✕   ≈ "),
+        ([CRASH, LOSS], MAX_BRIEF_CELLS, "✕≈"),
+    ],
+)
+def test_a_stop_in_80_columns_is_whole_and_keeps_a_badge_for_each_fault(faults, length, badges):
+    text = f"2/5 {'x' * length}"
+    [line] = compose_story(faults, StoryHeadline((text, "2/5 x"), label="2/5", is_numbered=True), [], 80, 1)
+    assert "".join(text for text, _ in line) == f"{badges} {text}"

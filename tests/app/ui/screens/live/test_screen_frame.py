@@ -13,7 +13,7 @@ from app.base.storage.saved_layouts import LAYOUTS
 from app.ui.screens.live.layout.layout_presets import AGENTS, EVENTS, MAIN_VIEW, MESSAGES, METRICS
 from app.ui.settings.settings import Settings
 from engine.base.duration import NEVER, SECOND
-from scenarios.registry import SCENARIOS, find
+from scenarios.registry import SCENARIOS
 from tests.support.app import (
     NARROW,
     WIDE,
@@ -27,7 +27,6 @@ from tests.support.app import (
     toasts,
     write,
 )
-from tests.support.commentary import set_stories
 from tests.support.live_screen import branch_off, dimmed, regions
 from tests.support.paths import RELEASES
 
@@ -116,13 +115,6 @@ async def advance(screen, pilot, seconds):
     screen.driver.runs.follow()
     screen.draw(everything=True)
     await settle(pilot)
-
-
-@pytest.fixture
-def without_stories(monkeypatch):
-    """Leave a narrow status line to the badges. A story's sentence would take their place."""
-    for name in ("pbft", "pow", "raft"):
-        set_stories(monkeypatch, find(name), None)
 
 
 # Panes
@@ -267,16 +259,17 @@ A fault of the whole network marks no agent.
 
 
 @pytest.mark.parametrize(("fault", "size"), [*zip(FAULTS, cycle([NARROW, WIDE]))])
-@pytest.mark.usefixtures("without_stories")
 async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_paused(fault, size):
     keys, status, in_agents, undo = fault
+    glyph = "✂" if "PARTITIONED" in status else status[0]
+    short_badges = f" {glyph} ", f"{glyph} ", " PARTITIONED 1>3 ", " bandwidth "  # beside a stop of the story
 
     async def visible(typed):
         for key in typed:
             send(pilot, "enter" if key == "\r" else key)
         await settle(pilot)
         return (
-            status_line(screen).startswith(f" {status}"),
+            status_line(screen).startswith((f" {status}", *(short_badges if size == NARROW else ()))),
             (in_agents or "≈") in pane_text(screen, AGENTS),
         )
 
@@ -289,34 +282,30 @@ async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_pause
 
 
 @pytest.mark.parametrize("scenario", [*SCENARIOS])
-@pytest.mark.usefixtures("without_stories")
-async def test_the_footers_fault_keys_work_in_every_scenario(scenario, monkeypatch):
-    set_stories(monkeypatch, find(scenario), None)  # a numbered stop would take the place of the badges
+async def test_the_footers_fault_keys_work_in_every_scenario(scenario):
     async with open_live_screen({}, scenario=scenario, size=NARROW) as (screen, pilot):
         await advance(screen, pilot, screen.sim.scenario.default_speed)
         await press(pilot, "c", "p", "enter")
-        assert status_line(screen).startswith(" PARTITIONED ") and re.search(r"✕ \S+ crashed", status_line(screen))
+        assert re.match(r" PARTITIONED .*(✕ \S+ crashed|\+\d)| ?✂ *✕", status_line(screen))
         assert "✕ crashed" in pane_text(screen, AGENTS) and " A " in pane_text(screen, AGENTS)
         await press(pilot, "r", "h")
-        assert "PARTITIONED" not in screen_text(pilot.app) and not re.search(r"✕ \S+ crashed", status_line(screen))
+        assert "PARTITIONED" not in screen_text(pilot.app) and not re.search("[✂✕]", status_line(screen))
         assert not pilot.app.errors
 
 
-@pytest.mark.usefixtures("without_stories")
 async def test_faults_stay_in_the_status_line_and_follow_a_rewind():
-    async with open_live_screen({}, scenario="pow", size=NARROW) as (screen, pilot):
+    async with open_live_screen({}, scenario="pow", size=(160, 42)) as (screen, pilot):
         await advance(screen, pilot, 8)
         screen.run_command("partition miner-1,miner-2,miner-3,miner-4 | *")
         screen.run_command("crash miner-7,miner-8")
         await advance(screen, pilot, 60)
-        assert status_line(screen).startswith(" PARTITIONED 4|4   ✕ miner-7, miner-8 crashed")
+        assert status_line(screen).startswith(" PARTITIONED 4|4   ✕ 2 crashed ")
         await press(pilot, "home")
         assert "PARTITIONED" not in screen_text(pilot.app) and "crashed" not in screen_text(pilot.app)
 
 
-@pytest.mark.usefixtures("without_stories")
 async def test_the_status_line_and_messages_list_the_sides_in_the_same_order():
-    async with open_live_screen({}, scenario="pow", size=NARROW) as (screen, pilot):
+    async with open_live_screen({}, scenario="pow", size=(160, 42)) as (screen, pilot):
         await advance(screen, pilot, 8)
         await press(pilot, "down", "p", "2", "enter")
         assert status_line(screen).startswith(" PARTITIONED 7|1")
