@@ -84,7 +84,8 @@ def _with_harm(sim: Simulation, told: ToldStop, texts: Sequence[str], harms: Seq
 def with_story(sim: Simulation, headline: Headline, candidates: Sequence[Headline]) -> Headline:
     """Return the present stop in place of `headline`, unless that is news about a command or a failure.
 
-    The stop follows a violation where there is room. The header keeps a violation from before the story.
+    The stop follows a violation where there is room, unless it reports that violation itself. The header keeps a
+    violation from before the story.
     """
     log, stop = sim.fault_log.stories, story_headline(sim, candidates)
     if stop is None or log.latest is None:
@@ -94,6 +95,9 @@ def with_story(sim: Simulation, headline: Headline, candidates: Sequence[Headlin
         return headline
     failures = [*[one.index for one in sim.invariant_checker.broken.values()], *[one.event for one in sim.failures]]
     if headline.rank >= FAILED and max(failures, default=0) >= log.latest.change.event:
+        reported = sim.invariant_checker.broken.get(log.stops[-1].stop.invariant)
+        if reported is not None and reported.index == headline.index:
+            return replace(stop, rank=headline.rank, answer=headline.answer, index=headline.index)
         joined = [f"{headline.texts[-1]} · {text}" for text in stop.texts]
         texts = *joined, *dated_texts(headline)
         return StoryHeadline(texts, headline.tone, headline.rank, headline.answer, headline.index)
