@@ -66,7 +66,7 @@ def check_metrics(snapshot, summary):
     """Check that Metrics has the values of a present harm, under the same names."""
     sentence = describe_run(snapshot)
     text, rows = sentence.texts[0] if sentence else "", row_values(summary)
-    if latency := re.fullmatch(r"Slower: (mean \D+) (>?[\d.,]+ m?s) instead of (.+)", text):
+    if latency := re.fullmatch(r"Slower: (mean \D+) is (>?[\d.,]+ m?s) instead of (.+)", text):
         assert rows[latency[1]] == (latency[2], latency[3]), text
     if level := re.fullmatch(r"(?:Backlog|Catching up): ([\d,]+) (.+)", text):
         assert (f"{summary.chart.own[-1][1]:,}", summary.chart.names[0]) == level.groups(), text

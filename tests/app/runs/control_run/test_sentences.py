@@ -215,9 +215,9 @@ def test_a_run_that_is_ahead_has_no_warning():
 
 def test_added_latency_is_reported_although_no_work_is_missing():
     run = Run("pbft", 15114, "at 2.441s latency 0.09s; at 5.942s latency default")
-    assert run.sentence(5.9).startswith("Slower: mean latency 0.")
+    assert run.sentence(5.9).startswith("Slower: mean latency is 0.")
     assert run.snapshot(8).recovery.gap == 0
-    assert re.fullmatch(r"Recovered after a latency of up to 0.\d+ s", run.sentence(8))
+    assert re.fullmatch(r"Recovered after a slowdown: the worst latency was 0.\d+ s", run.sentence(8))
 
 
 @pytest.mark.parametrize(
@@ -375,7 +375,7 @@ def test_a_delay_is_not_an_outage(fault):
 
 def test_a_run_that_has_caught_up_after_a_delay_reports_its_worst_latency():
     sentence = Run("pbft", 1, "at 1s latency 3s; at 16s latency default").sentence(30)
-    assert re.fullmatch(r"Recovered after a latency of up to \d+ s", sentence)
+    assert re.fullmatch(r"Recovered after a slowdown: the worst latency was \d+ s", sentence)
 
 
 def test_a_fork_under_message_loss_is_charted_and_no_blocks_are_compared():
@@ -444,7 +444,7 @@ def test_one_stuck_request_has_a_steady_verdict_with_its_age():
 def test_the_worst_latency_includes_the_work_that_still_waited_after_the_repair():
     params = with_preset(find("scaling"), DEMO, {"policy": "fixed", "workers": 5})
     run = Run("scaling", 50269, "at 17.753s loss 20%; at 33.306s loss 0%", params)
-    assert run.sentence(44.35) == "Recovered after a latency of up to 8.5 s"
+    assert run.sentence(44.35) == "Recovered after a slowdown: the worst latency was 8.5 s"
 
 
 def test_the_downtime_of_a_miner_is_no_propagation_time():
