@@ -37,7 +37,7 @@ async def test_the_first_row_is_never_the_end_of_a_sentence() -> None:
         body = pane.query_one(LineList)
         body.screen.set_focus(None)
         await pilot.pause()
-        assert not body.line_text(0).strip() and pane.corner == "+1 earlier"
+        assert body.line_text(0).strip() == "0.0s   A finds a block…" and not pane.corner
         body.focus()
         await pilot.pause()
         assert body.line_text(0).strip() == "0.0s   A finds a block…"
