@@ -16,6 +16,7 @@ from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
+from engine.declarations.scoreboard import ScoreboardSpec
 from scenarios.catalog import introduction_of
 from scenarios.market.checks import theory
 from scenarios.market.checks.faults import MISBEHAVIOURS
@@ -88,7 +89,9 @@ class Market(MarketMetrics, MarketInvariants):
     # commentary/
     guide = GUIDE
     experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES)
+    commentary = Commentary(
+        faults=faults_to_try, stories=stories.STORIES, summary=ScoreboardSpec(omitted=("trades", "decided"))
+    )
 
     # screen/ (the methods at the end choose the views of the mode)
     columns = labels.COLUMNS

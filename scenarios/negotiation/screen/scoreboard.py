@@ -4,4 +4,4 @@ from __future__ import annotations
 
 from engine.declarations.scoreboard import ScoreboardSpec
 
-SCOREBOARD = ScoreboardSpec(latency=("wait for a grant", "wait"))
+SCOREBOARD = ScoreboardSpec(latency=("wait for a grant", "wait"), omitted=("done",))

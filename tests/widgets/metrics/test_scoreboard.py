@@ -23,7 +23,6 @@ CHART = LevelChart(
     5 * SECOND,
     own=samples(1, 0, 1, 4, 4, 4),
     normal=samples(1, 0, 1, 1, 1, 1),
-    normal_label="no fault",
     faults=((3 * SECOND, NEVER),),
     fault_name="crash",
 )
@@ -61,7 +60,7 @@ def test_a_usual_pane_has_five_aligned_rows_over_a_chart_with_one_title():
         "worst latency           >1.4 s    0.43 s",
         "replicas up (need 3)    3 of 4",
         "view                         1         0",
-        "requests waiting: 4 now       ─ no fault",
+        "requests waiting: 4 now         ▒ excess",
     ]
     assert lines[7].startswith(" 4┤") and lines[11].startswith(" 0┤") and "crash" in lines[12]
     assert lines[13].split() == ["└0s", "└2s", "└4s", "now"]
@@ -105,7 +104,7 @@ def test_every_row_is_drawn_or_counted(chart, width):
 
 
 def test_only_the_values_that_show_harm_have_the_warning_colour():
-    lines = draw_scoreboard(STALLED, 40, 14).lines
+    lines = draw_scoreboard(STALLED, 40, 14).lines[:6]
     assert [text for line in lines for text, ink in line if "warn" in ink] == [">0.75 s", ">1.4 s"]
 
 
@@ -139,14 +138,16 @@ def test_the_name_of_a_repaired_fault_does_not_label_the_healthy_time(start, end
     assert texts(draw_level_chart(chart, 31, 6))[-2].strip() == axis
 
 
-def test_the_control_is_a_line_at_its_own_level_also_above_the_run():
-    chart = replace(CHART, own=samples(0, 0, 0, 0, 0, 0), normal=samples(0, 0, 0, 8, 8, 8))
-    assert texts(draw_level_chart(chart, 23, 6))[1:4] == [
-        " 8┤            ╭───────",
-        "  │            │",
-        " 0┤▁▁▁▁▁▁▁▁▁▁▁▁│▁▁▁▁▁▁▁",
+def test_only_the_part_above_the_control_is_marked():
+    chart = replace(CHART, own=samples(6, 6, 6, 6, 6, 6), normal=((SECOND, 6), (2 * SECOND, 2), (4 * SECOND, 9)))
+    assert texts(draw_level_chart(chart, 23, 6))[:4] == [
+        "waiting: 6     ▒ excess",
+        " 6┤████████▒▒▒▒▒▒▒▒████",
+        "  │████████▒▒▒▒▒▒▒▒████",
+        " 0┤████████████████████",
     ]
 
 
-def test_a_chart_without_a_control_has_no_legend():
-    assert texts(draw_level_chart(replace(CHART, normal=()), 39, 6))[0].strip() == "requests waiting: 4 now"
+def test_a_chart_without_an_excess_has_no_legend():
+    for normal in ((), CHART.own):
+        assert texts(draw_level_chart(replace(CHART, normal=normal), 39, 6))[0].strip() == "requests waiting: 4 now"

@@ -58,7 +58,7 @@ def test_the_chart_of_an_outage_rises_with_the_queues_of_the_clients_and_drains(
     history = history_of("pbft", 1, "at 5s crash r0,r1; at 20s restart r0,r1", 0)
     assert summarize(history, 20)[0].chart.own[-1][1] == 38
     chart = summarize(history, 23)[0].chart
-    assert chart.own[-1][1] == 25 and chart.normal_label == "no fault"
+    assert chart.own[-1][1] == 25
     assert chart.normal[-1][0] == chart.end and max([level for _, level in chart.normal]) < 10
 
 
@@ -138,15 +138,16 @@ def test_a_fork_lasts_in_the_chart_as_long_as_in_the_run():
 
 
 @pytest.mark.parametrize(
-    ("name", "seed", "script", "seconds", "text"),
+    ("name", "seed", "script", "seconds"),
     [
-        ("scaling", 14128, "at 33s spike 10x for 8s", 45, ""),
-        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70, "varies"),
+        ("scaling", 14128, "at 33s spike 10x for 8s", 45),
+        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70),
     ],
 )
-def test_work_that_the_load_or_luck_decides_is_not_compared(name, seed, script, seconds, text):
+def test_work_that_the_load_or_luck_decides_is_not_compared(name, seed, script, seconds):
     summary = summary_at(name, seed, script, seconds)
-    assert summary.columns[1] == "no fault" and (summary.rows[0].other, summary.rows[0].is_worse) == (text, False)
+    assert summary.columns[1] == "no fault" and (summary.rows[0].other, summary.rows[0].is_worse) == ("", False)
+    assert all(any(map(str.isdigit, row.other)) for row in summary.rows if row.other)
 
 
 def test_a_run_without_faults_keeps_only_its_recent_readings():
@@ -174,3 +175,11 @@ def test_no_two_rows_have_the_same_label(name, script, seconds, size):
 )
 def test_a_latency_has_its_unit_and_a_lower_bound_is_rounded_down(latency, text):
     assert format_latency(latency) == text
+
+
+@pytest.mark.parametrize(
+    ("name", "label"), [("market", "trades"), ("negotiation", "jobs done"), ("messaging", "delivered")]
+)
+def test_no_metric_repeats_the_completed_work(name, label):
+    summary = summary_at(name, 3, "", 6)
+    assert label not in [row.labels[0] for row in (*summary.rows[1:], *summary.spare_rows)]

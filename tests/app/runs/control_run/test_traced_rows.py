@@ -82,7 +82,7 @@ def cell(row, column):
 
 def check_work(name, text, first, last):
     """Compare the completed work. The control has none where luck or the load decides it."""
-    uncompared = [(one, shown) for one in MINING_DEMOS for shown in ("", "varies")] + [("scaling", "")]
+    uncompared = [(one, "") for one in (*MINING_DEMOS, "scaling")]
     assert numbers_in(text) == [max(0, last.done - first.done)] or (name, text) in uncompared
 
 

@@ -149,7 +149,7 @@ async def test_the_summary_gives_the_gap_between_the_two_runs(size):
             frame = await rewind(screen, pilot, round(seconds * SECOND), with_chart=True)
             own, normal = (committed(seconds, commands) - committed(2) for commands in (outage, ""))
             assert re.search(rf"answered +{own} +{normal}\b", "\n".join(frame.metrics))
-            assert "─ no fault" in "".join(frame.metrics) or size == NARROW
+            assert "▒ " in "".join(frame.metrics) or size == NARROW
 
 
 async def test_messages_has_no_mark_once_the_run_has_recovered_from_a_fault_that_stays():
@@ -180,7 +180,7 @@ async def test_the_verdict_outlasts_the_recovery_and_returns_on_a_rewind():
     async with demo_screen("pbft", 1, WIDE, script=script("at 2s crash r0\nat 6s restart r0")) as (screen, pilot):
         for seconds, has_verdict in ((1, False), (10, True), (40, False), (10, True)):
             frame = await rewind(screen, pilot, seconds * SECOND, with_chart=True)
-            assert ("─ no fault" in "".join(frame.metrics)) == has_verdict
+            assert ("▒ " in "".join(frame.metrics)) == has_verdict
             assert "replicas up" in "".join(frame.metrics) and "0┤" in "".join(frame.metrics)
             status_line = screen_text(pilot.app).splitlines()[1]
             assert ("Recovered after an outage of 2.3 s" in status_line) == has_verdict
@@ -193,7 +193,7 @@ async def test_a_zoomed_summary_lists_the_harms_the_waiting_work_and_the_delay()
         text = screen_text(pilot.app)
         own, normal = work_of(screen.sim), work_of(screen.control.controls.current.history.sim)
         assert re.search(r"at t=5s +this run +no fault", text)
-        assert re.search(f"tasks unfinished: {own.waiting} now +─ no fault", text)
+        assert re.search(f"tasks unfinished: {own.waiting} now +▒ more than without the fault", text)
         assert re.search(r"leases lost +\d+ +\d+", text)
         assert "wait to start" in text and screen.control.scoreboard(()).chart.normal[-1][1] == normal.waiting
 
