@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.commands import vocabulary as c
 from engine.base.duration import NEVER
+from engine.declarations.work import work_of
 from engine.runtime.events import KIND, NUMBER, TIME, Kind
 from engine.runtime.observers.active_faults import (
     NEVER_FAULTS,
@@ -143,6 +144,11 @@ class FaultPeriodLog:
         return Assessment(moment, sim.events, len(period.faults), totals_of(sim, period.start.time))
 
     # Commands
+
+    def harm_since_fault(self) -> int:
+        """Return how often the last of the work's `harms` has occurred since the latest period began."""
+        work, before = work_of(self._sim), self.periods[-1].before.work if self.periods else None
+        return work.harms[-1].count - before.harms[-1].count if work and before else 0
 
     def start_fault(self, name: str, duration: int | None) -> None:
         """Make the running command a fault. See `Simulation.start_fault`."""
