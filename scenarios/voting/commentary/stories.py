@@ -1,16 +1,10 @@
-"""The story of a poll that misses its quorum, because too few ballots reach the chair."""
+"""The stories of a poll that misses its quorum, and of the first decision after the repair."""
 
 from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
-from engine.declarations.stories import (
-    Stories,
-    Story,
-    StoryStop,
-    stage,
-    violation_stop,
-)
+from engine.declarations.stories import Stories, Story, StoryStop, fitting_text, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import absence_of, can_exchange, is_silent
@@ -36,7 +30,15 @@ def _present_votes(sim: VotingRun) -> int:
     return sum([weight for voter, weight in chair_of(sim).poll.roll.items() if can_exchange(sim, voter, CHAIR)])
 
 
-class NoQuorum(Story):
+class PollStory(Story):
+    """Follows a poll, which may first have to open."""
+
+    def stage_timeout(self, sim: VotingRun) -> int:
+        polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
+        return max(super().stage_timeout(sim), polls)
+
+
+class NoQuorum(PollStory):
     """Follows the first poll in which none of the absent voters takes part, or one that has just lapsed."""
 
     cues = hears = (notes.Lapsed,)
@@ -71,17 +73,12 @@ class NoQuorum(Story):
         if chair_of(sim).poll.proposal.poll == self.poll:
             self.votes = current_tally(sim).weight_present  # a vote that is delegated to an absent voter is lost
 
-    def stage_timeout(self, sim: VotingRun) -> int:
-        polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
-        return max(super().stage_timeout(sim), polls)
-
     def open(self, sim: VotingRun) -> StoryStop:
         absent, votes = _absent_voters(sim), _present_votes(sim)
         states = {absence_of(sim, one.id, CHAIR, is_plural=len(absent) > 1) for one in absent}
         state = states.pop() if len(states) == 1 else "take no part"
         fact = f"{len(absent):,} of {plural(len(chair_of(sim).poll.roll), 'voter')} {state}. Poll {self.poll} needs"
-        others = "other" if any(sim.lifecycle.is_up(one.id) for one in absent) else "running"
-        supply = f"the {others} voters have only {votes:,}" if votes else "the chair can get none"
+        supply = f"the others have only {votes:,}" if votes else "the chair can get none"
         if not votes:
             self.omit("ballots")
         quorum = plural(self.quorum, "vote")
@@ -95,12 +92,9 @@ class NoQuorum(Story):
         if poll.proposal.poll != self.poll or poll.roll.keys() - poll.box.keys() - set(absent):
             return None
         votes = f"{self.votes:,} of {self.quorum:,} required votes"
-        others, missing = (
-            ("running", "a crashed") if all(map(sim.lifecycle.is_down, absent)) else ("other", "an absent")
-        )
         return StoryStop(
-            f"Every {others} voter has voted, and poll {self.poll} has {votes}. "
-            f"The chair cannot tell {missing} voter from a slow one, so it waits until the deadline.",
+            f"The others have all voted, and poll {self.poll} has {votes}. "
+            "The chair cannot tell a missing voter from a slow one, so it waits until the deadline.",
             f"Poll {self.poll} has {votes}, so the chair waits.",
             names_harm=True,
         )
@@ -129,4 +123,31 @@ class NoQuorum(Story):
         return poll.proposal.poll + (poll.counted is not None) > self.poll
 
 
-STORIES = Stories(responses=(NoQuorum,), role=lambda sim, agent: sim.agents[agent].role)
+class NextDecision(PollStory):
+    """The chair has enough voters again, and decides a poll."""
+
+    hears = (notes.Decided,)
+
+    @classmethod
+    def at_change(cls, sim: VotingRun, change: FaultOrRepair) -> Story | None:
+        poll = chair_of(sim).poll
+        is_back = any(change.reconnects(CHAIR, voter) for voter in poll.roll) and sim.fault_log.periods
+        return cls(sim) if is_back and sim.params.poll_gap and _present_votes(sim) >= poll.quorum else None
+
+    def open(self, sim: VotingRun) -> StoryStop:
+        supply = f"A poll can get {plural(_present_votes(sim), 'vote')} again"
+        return StoryStop(f"{self.change.cause}. {supply}, and needs {chair_of(sim).poll.quorum:,}.", self.change.brief)
+
+    @stage("Wait for a decision", "No poll was decided")
+    def decision(self, sim: VotingRun) -> StoryStop | None:
+        if (decided := self.first(notes.Decided)) is None:
+            return None
+        fact, lapsed = f"Poll {decided.data.poll} reached its quorum", sim.fault_log.harm_since_fault()
+        delay = format_span(decided.time - sim.fault_log.periods[-1].start.time)
+        lost = f", and {plural(lapsed, 'poll')} in between decided nothing" if lapsed else ""
+        cost = f"This decision came {delay} after the fault{lost}."
+        text = fitting_text(f"{fact}, and “{decided.data.winner}” wins. {cost}", f"{fact}. {cost}")
+        return violation_stop(sim, cost) or StoryStop(text, f"{fact}, {delay} after the fault.", decided, "good")
+
+
+STORIES = Stories(responses=(NoQuorum, NextDecision), role=lambda sim, agent: sim.agents[agent].role)

@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.base.duration import format_span
 from scenarios.voting.queries import chair_of
 from scenarios.voting.screen.views import headlines, main_view
 from tests.support.responses import responses_to, stop_with
@@ -30,6 +31,23 @@ def test_a_poll_without_a_quorum_decides_nothing(seed, start_s):
     assert last.is_last and last.stop.text.startswith(f"Poll {number} closed without a winner: with 3 of 4")
     assert poll.counted.weight_present == 3 and not poll.winner
     assert last.stop.text.endswith("whole 3 s.") and sim.now - poll.opened == pytest.approx(3e6, abs=5e4)
+
+    assert next(stops).told.stop.text.endswith("A poll can get 7 votes again, and needs 4.")
+    last, poll = next(stops).told, chair_of(sim).poll
+    assert last.is_last and last.stop.text.startswith(f"Poll {number + 1} reached its quorum, and “{poll.winner}” wins")
+    assert last.stop.text.endswith("1 poll in between decided nothing.") and len(poll.box) >= poll.quorum
+    assert not list(stops)
+
+
+@pytest.mark.integration
+def test_the_first_decision_after_a_repair_counts_only_the_polls_that_this_fault_has_cost():
+    voters = "v-1,v-2,v-3,v-4"
+    script = f"at 0s crash {voters}; at 4s restart {voters}; at 10s crash {voters}; at 26s restart {voters}"
+    sim, stops = responses_to("voting", script, 40)
+    stop = next(stop for stop in stops if sim.now > 26e6 and "wins" in stop.text)
+    lapses = [note.time > 10e6 for note in sim.trace.notes if note.kind == "lapsed"]
+    assert not all(lapses) and stop.text.endswith(f"{sum(lapses)} polls in between decided nothing.")
+    assert f"came {format_span(stop.note.time - 10_000_000)} after the fault" in stop.text
 
 
 @pytest.mark.integration
