@@ -84,14 +84,17 @@ _PHASE_LABELS = {PREPARING: "preparing", PROPOSING: "proposing", LEADING: "leadi
 BallotKey = tuple[int, int, int]  # slot, round, owner
 
 
-def main_view(sim: PaxosRun) -> StageView:
-    """Build the main view: the latest ballots and the sequence diagram."""
+def main_view(sim: PaxosRun, selected: str = "") -> StageView:
+    """Build the main view: the latest ballots and the sequence diagram. A `selected` slot stays in view."""
     params = sim.params
     fast = f", {params.fast_quorum} if fast" if params.variant == "fast" else ""
     title = f"Ballots (quorums: {params.phase1_quorum} to promise, {params.phase2_quorum} to accept{fast})"
     participants = [agent for agent in sim.agents if isinstance(agent, Acceptor | Proposer)]
     warning = bound_warning(len(byzantine_agents(sim, participants)), "agent", 0, "agreement")
-    return StageView(title, (ballot_table(sim), sequence_diagram(sim)), height=MAIN_VIEW_HEIGHT, warning=warning)
+    table = ballot_table(sim, selected)
+    view = StageView(title, (table, sequence_diagram(sim)), height=MAIN_VIEW_HEIGHT, warning=warning)
+    is_missing = all(row.group != selected for row in table.polls)
+    return view.following(selected, is_missing=is_missing) if selected.startswith("slot ") else view
 
 
 def sequence_diagram(sim: PaxosRun) -> SpaceTime:
@@ -108,9 +111,9 @@ def sequence_diagram(sim: PaxosRun) -> SpaceTime:
     return replace(diagram, tags=tuple(tags))
 
 
-def ballot_table(sim: PaxosRun) -> Polls:
+def ballot_table(sim: PaxosRun, selected: str = "") -> Polls:
     """Build a table with a row for each recent ballot and a column for each acceptor."""
-    cells, accepted_values, preempted = _recent_replies(sim)
+    cells, accepted_values, preempted = _recent_replies(sim, selected)
     acceptors = [agent for agent in sim.agents if isinstance(agent, Acceptor)]
     latest_round = {(slot, owner): round for slot, round, owner in sorted(cells)}
     chosen: dict[int, str] = {}
@@ -129,27 +132,27 @@ def ballot_table(sim: PaxosRun) -> Polls:
     last_cell = max([OTHER_VALUE if sim.params.variant == "fast" else CHOSEN, *[max(row.votes) for row in rows]])
     legend = LEGEND[: last_cell + 1]
     names = tuple([acceptor.name + _down_mark(sim, acceptor.id) for acceptor in acceptors])
-    return Polls("", names, tuple(_with_subject(sim, rows)), legend, ("", "ballot"))
+    return Polls("", names, tuple(_with_subject(sim, rows, selected)), legend, ("", "ballot"))
 
 
 def _down_mark(sim: PaxosRun, agent: int) -> str:
     return "✕" if sim.lifecycle.is_down(agent) else ""
 
 
-def _with_subject(sim: PaxosRun, rows: list[Poll]) -> list[Poll]:
-    """Return `rows` with the slot of a story's adoption at the end, where it stays in view."""
-    story = sim.fault_log.stories.current
-    if not isinstance(story, Adoption):
-        return rows
-    slot, ballot = _slot_key(story.slot), _ballot_name(sim, Ballot(story.round, story.proposer))
-    subject = []
-    for row in [row for row in rows if row.group == slot]:
-        if row.name == ballot and row.tone == "good":
-            row = replace(row, words=f"adopted “{story.chosen}”")
-        elif row.name == ballot and row.tone == "plain":
-            row = replace(row, words=f"adopts “{story.chosen}”", tone="accent")
-        subject.append(row)
-    return [*[row for row in rows if row.group != slot], *subject]
+def _with_subject(sim: PaxosRun, rows: list[Poll], selected: str) -> list[Poll]:
+    """Return `rows` with the `selected` slot, or else those of a story's adoption, at the end, which stays in view."""
+    story, slots = sim.fault_log.stories.current, []
+    if isinstance(story, Adoption):
+        slots = [_slot_key(story.slot), _slot_key(story.own_slot)]
+        ballot = _ballot_name(sim, Ballot(story.round, story.proposer))
+        rows = [_as_adoption(row, story.chosen) if (row.group, row.name) == (slots[0], ballot) else row for row in rows]
+    return sorted(rows, key=lambda row: (row.group == selected, row.group in slots))
+
+
+def _as_adoption(row: Poll, value: str) -> Poll:
+    if row.tone == "good":
+        return replace(row, words=f"adopted “{value}”")
+    return replace(row, words=f"adopts “{value}”", tone="accent") if row.tone == "plain" else row
 
 
 def _slot_key(slot: int) -> str:
@@ -157,7 +160,7 @@ def _slot_key(slot: int) -> str:
 
 
 def _recent_replies(
-    sim: PaxosRun,
+    sim: PaxosRun, selected: str
 ) -> tuple[dict[BallotKey, dict[int, int]], dict[BallotKey, dict[int, str]], set[Ballot]]:
     """Return, by ballot and acceptor, the cell to draw and the accepted value, which can differ in a fast ballot.
 
@@ -173,7 +176,9 @@ def _recent_replies(
         if not isinstance(note, (notes.Promised, notes.Votes, notes.Refuses)):
             continue
         key = note.slot, note.ballot, note.owner
-        if key not in cells and len(cells) == MAX_SHOWN_BALLOTS:
+        if key not in cells and len(cells) >= MAX_SHOWN_BALLOTS and _slot_key(note.slot) != selected:
+            if selected.startswith("slot "):  # its ballots may be older
+                continue
             break
         row = cells.setdefault(key, {})
         row[noted.agent] = max(row.get(noted.agent, NO_REPLY), _CELL_OF_NOTE[type(note)])

@@ -21,7 +21,7 @@ GUIDE = Guide(
     main_view=(
         "Each row is a ballot, named by its round and proposer, and each column is an acceptor. A cell shows that "
         "acceptor's response. The row ends with the ballot's outcome. The title gives the quorum sizes. While the "
-        "status line follows a restarted proposer, the slot that it missed is at the bottom."
+        "status line follows a restarted proposer, the slot that it missed is at the bottom, as is a selected slot."
     ),
     symbols={
         "·": "no reply",

@@ -6,6 +6,7 @@ from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
+    Effect,
     Stories,
     Story,
     StoryStop,
@@ -99,11 +100,11 @@ class MissedChoice(ProposerStory):
         self.chosen = _chosen_in(sim, self.slot)
         if not self.chosen or _is_vote_in_flight(sim, self.slot):
             return None
-        unaware, state = f"{self.name} does not know.", "is down" if sim.lifecycle.is_down(self.proposer) else ""
+        unaware = f"{self.name} does not know."
         return StoryStop(
-            f"A quorum ({sim.params.phase2_quorum:,} of {plural(sim.params.acceptors, 'acceptor')}) accepted "
+            f"A quorum (at least {sim.params.phase2_quorum:,} of {plural(sim.params.acceptors, 'acceptor')}) accepted "
             f"“{self.chosen}”, so it is chosen in slot {self.slot}. "
-            f"{self.name} {state or 'has not heard their votes'}, and does not know.",
+            f"{self.name} has not heard their votes, and does not know.",
             fitting_brief(f"“{self.chosen}” is chosen in slot {self.slot}; {unaware}", f"A value is chosen; {unaware}"),
             self.first(notes.Decided, lambda note: note.data.slot == self.slot),
         )
@@ -112,6 +113,7 @@ class MissedChoice(ProposerStory):
 class Adoption(ProposerStory):
     """The proposer is back, and its higher ballot chooses the same value."""
 
+    cues = (notes.Proposes,)
     hears = (notes.Proposes, notes.Learnt)
 
     def __init__(self, sim: PaxosRun, proposer: Proposer) -> None:
@@ -120,19 +122,35 @@ class Adoption(ProposerStory):
         self.accepted = max(accepted, default=NO_BALLOT)
         self.round = 0
         """The round of the ballot that adopts the chosen value, or 0."""
+        self.own_slot = 0
+        """The later slot in which its own value is chosen, or 0."""
+        if self.own in ("", self.chosen):
+            self.omit("retry")
 
     @classmethod
     def at_change(cls, sim: PaxosRun, change: FaultOrRepair) -> Story | None:
         for one in sim.alive(Proposer) if sim.params.variant == "basic" else ():
             is_back = any(change.reconnects(one.id, acceptor.id) for acceptor in sim.alive(Acceptor))
             if is_back and _chosen_in(sim, one.first_unchosen) and reaches_quorum(sim, one):
-                return cls(sim, one)
+                story = cls(sim, one)
+                if not _is_vote_in_flight(sim, story.slot):
+                    return story
+                story.omit("guarantee", "retry")  # it will learn the value from those votes
+                return story if one.id in change.agents else None
         return None
+
+    @classmethod
+    def at_cue(cls, sim: PaxosRun, change: FaultOrRepair, cue: Noted[notes.Proposes]) -> Story | None:
+        """Begin at a proposal in a slot that is already chosen, if lost or late votes have kept that from its owner."""
+        if change.effect not in (Effect.LOSS, Effect.DELAY) or sim.params.variant != "basic":
+            return None
+        story = cls(sim, one_of(Proposer, sim, cue.agent))
+        return story if story.chosen and story._is_new_proposal(cue) else None
 
     def open(self, sim: PaxosRun) -> StoryStop:
         cause = self.change.cause
         lead = f"{cause}, and" if cause.startswith(f"{self.name} ") else f"{cause}, and {self.name}"
-        if self.own in ("", self.chosen):
+        if "retry" not in self.plan:
             fact = f"{lead} does not know that “{self.chosen}” is chosen in slot {self.slot}."
             return StoryStop(fitting_text(fact, self.change.brief), fitting_brief(fact, self.change.brief))
         wish = f"{lead} still wants slot {self.slot}"
@@ -159,7 +177,7 @@ class Adoption(ProposerStory):
         rule = f"so {self.name} must propose it"
         return StoryStop(
             f"The promises for the higher ballot {self.round}:{self.name} report that “{self.chosen}” was accepted "
-            f"in slot {self.slot}, {rule}{'' if self.own in ('', self.chosen) else ' instead of its own value'}.",
+            f"in slot {self.slot}, {rule}{' instead of its own value' if 'retry' in self.plan else ''}.",
             fitting_brief(f"Promises report “{self.chosen}”, {rule}.", f"Promises report a value, {rule}."),
             proposed,
         )
@@ -170,11 +188,24 @@ class Adoption(ProposerStory):
         if learned is None:
             return None
         delay, held = format_span(learned.time - self.start), f"Slot {self.slot} still has one value"
-        later = "" if self.own in ("", self.chosen) else ", and its own value needs a later slot"
+        later = ", and its own value needs a later slot" if "retry" in self.plan else ""
         cost = f"{self.name} took {delay} to learn that{later}."
         return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{held}, “{self.chosen}”, so agreement holds. {cost}", f"{held}. {cost}"),
             fitting_brief(f"{held}; {self.name} learned it in {delay}.", f"{held}."),
+            tone="good",
+        )
+
+    @stage("Wait for its own value", "The value of {name} was not chosen")
+    def retry(self, sim: PaxosRun) -> StoryStop | None:
+        if (learned := self.first(notes.Learnt, lambda note: note.data.value == self.own)) is None:
+            return None
+        self.own_slot, delay = learned.data.slot, format_span(learned.time - self.start)
+        fact = f"“{self.own}” is chosen in slot {self.own_slot}"
+        return violation_stop(sim) or StoryStop(
+            f"{self.name} tried again, and {fact}, {delay} after it began to catch up. "
+            "The fault delayed that value, but did not lose it.",
+            fitting_brief(f"{fact}, after {delay}.", f"The value of {self.name} is chosen."),
             tone="good",
         )
 

@@ -1,9 +1,13 @@
 """The stories of a proposer that misses a choice, checked against the run."""
 
+from itertools import pairwise
+
 import pytest
 
+from engine.views.framing import Framer
 from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.acceptor import Acceptor
+from scenarios.paxos.protocol.learner import Learner
 from scenarios.paxos.screen import ballot_table
 from tests.support.responses import responses_to, stop_with
 from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
@@ -39,12 +43,40 @@ def test_a_restarted_proposer_adopts_the_value_that_was_chosen_without_it(seed, 
     assert proposer.ballot > first_ballot and proposer.proposed[slot].text == chosen
     assert ballot_table(sim).polls[-1].words in (f"adopts “{chosen}”", f"adopted “{chosen}”")
 
-    last = next(stops).told
-    assert last.is_last and last.stop.text.startswith(f"Slot {slot} still has one value, “{chosen}”")
+    assert next(stops).told.stop.text.startswith(f"Slot {slot} still has one value, “{chosen}”")
     learned = [one.data for one in sim.trace.notes if isinstance(one.data, notes.Learnt) and one.data.slot == slot]
     assert [one.value for one in learned] == 3 * [chosen]
     assert own in [value.text for value in proposer.waiting.values()]
-    assert not list(stops)
+
+    last = next(stops).told
+    (own_slot,) = {one.data.slot for one in sim.trace.notes if one.kind == "learnt" and one.data.value == own}
+    assert last.is_last and f"“{own}” is chosen in slot {own_slot}," in last.stop.text and own_slot > slot
+    assert ballot_table(sim).polls[-1].group == f"slot {own_slot}" and not list(stops)
+
+
+@pytest.mark.parametrize("seed", [pytest.param(seed, marks=pytest.mark.integration) for seed in (1, 2, 19721)])
+def test_no_suggested_fault_changes_its_total_of_stops(seed):
+    stops = [arrival.told for arrival in press_through(start_demo("paxos", seed))]
+    assert all(told.total == earlier.total for earlier, told in pairwise(stops) if told.number > 1)
+
+
+@pytest.mark.integration
+def test_lost_votes_lead_to_an_adoption():
+    sim, stops = responses_to("paxos", "at 2s loss 30%", 15)
+    proposed = stop_with(stops, "must propose it").note
+    slot = proposed.data.slot
+    assert not sim.agents[proposed.agent].has_learned(slot)
+    assert {one.chosen[slot].text for one in sim.alive(Learner) if slot in one.chosen} == {proposed.data.value}
+
+
+@pytest.mark.integration
+def test_a_selected_slot_overrides_the_story_and_stays_in_view():
+    driver = start_demo("paxos", 1)
+    list(press_through(driver, "Crash a proposer", 150))
+    view = Framer(driver.sim).main_view("slot 2")
+    assert "slot 2" not in [poll.group for poll in ballot_table(driver.sim).polls]
+    assert view.title.endswith("following the selected slot 2") and view.parts[0].polls[-1].group == "slot 2"
+    assert Framer(driver.sim).main_view("slot 999").title.endswith("is not in the trace")
 
 
 @pytest.mark.integration
@@ -71,9 +103,9 @@ def test_any_fault_that_keeps_the_votes_from_a_proposer_is_told(fault, repair):
     text, slot = stop_with(stops, "so it is chosen").text, sim.agents[0].first_unchosen
     chosen = sim.agents[1].chosen[slot].text
     assert f"“{chosen}”, so it is chosen in slot {slot}." in text
-    assert ("is down" in text) == sim.lifecycle.is_down(0)
-    *_, last = stops
-    assert f"slot {slot} " in last.text.lower() and last.tone != "bad" and sim.agents[0].chosen[slot].text == chosen
+    last = [stop for stop in stops if f"slot {slot} " in stop.text.lower()][-1]
+    assert "agreement holds" in last.text or "caught up" in last.text
+    assert sim.agents[0].chosen[slot].text == chosen
 
 
 @pytest.mark.integration
