@@ -7,7 +7,7 @@ from engine.base.viewdata.chart_guides import VIOLATION
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of, nth_name
-from scenarios.quorum.commentary.stories import StaleReplica, has_keys, is_get_on_its_way, tolerates_a_crash
+from scenarios.quorum.commentary.stories import StaleReplica, has_keys, has_values, is_get_on_its_way, tolerates_a_crash
 from scenarios.quorum.queries.run import QuorumRun
 
 LEAD_IN_TIMEOUT_S = 60
@@ -54,6 +54,7 @@ def faults_to_try(sim: QuorumRun) -> Iterator[FaultToTry]:
             effect=f"Each key keeps {params.n - 1} of {params.n} replicas, so operations still succeed.",
             causes=f"{node} crashed and wrote 5 times and unavailable = {{start.unavailable}}",
             story=StaleReplica,
+            lead_in=LeadIn(lambda run: has_values(run, run.ids[node]), LEAD_IN_TIMEOUT_S, "the first writes"),
             then=StoryStep(
                 title=f"Restart {node}",
                 command=f"restart {node}",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
+from engine.base.plural import plural
 from engine.declarations.stories import (
     Effect,
     Stories,
@@ -14,7 +15,7 @@ from engine.declarations.stories import (
     stage,
     violation_stop,
 )
-from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, Kind
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.quorum.protocol import notes
@@ -38,6 +39,11 @@ def has_keys(sim: QuorumRun, node: int) -> bool:
     """Return whether `node` is a replica of a key that the clients use."""
     ring = current_ring(sim)
     return any(node in ring.replicas(key) for key in known_keys(sim))
+
+
+def has_values(sim: QuorumRun, node: int) -> bool:
+    """Return whether `node` has a version of each of its keys, so that a missed put leaves an old value there."""
+    return all(key in node_of(sim, node).data for key in known_keys(sim) if node in current_ring(sim).replicas(key))
 
 
 def is_get_on_its_way(sim: QuorumRun) -> bool:
@@ -87,7 +93,7 @@ class StaleReplica(Story):
     """Follows one key of a replica. At a fault, it waits for a put that misses it; at a repair, for its update."""
 
     cues = (notes.Wrote,)
-    hears = (notes.Wrote, notes.Repaired, notes.Got)
+    hears = (notes.Wrote, notes.Repaired)
 
     def __init__(self, sim: QuorumRun, node: int, key: str = "") -> None:
         super().__init__(sim)
@@ -153,9 +159,7 @@ class StaleReplica(Story):
         fact = f"{self.name} {verb} with a stale {self.label}"
         new = _describe(latest_versions(sim, self.key))
         text = f"{fact}: it has {self.old}, and the latest version is {new}."
-        if not reader:
-            return StoryStop(text, f"{fact}.")
-        return StoryStop(f"{text} {reader} is reading {self.label} right now.", f"{fact}, which {reader} is reading.")
+        return StoryStop(f"{text} {reader} is reading {self.label} right now." if reader else text, f"{fact}.")
 
     @stage("Wait for a write", "No put missed {name}")
     def write(self, sim: QuorumRun) -> StoryStop | None:
@@ -185,25 +189,14 @@ class StaleReplica(Story):
         self.repair_time, event = repaired.time, sim.trace.ring.at(repaired.index)
         if repaired.data.source != "read repair" or event is None:
             return StoryStop(f"{self.name} got a newer {self.label} by {repaired.data.source}.", note=repaired)
-        client = sim.agents[event[SOURCE]]
-        assert isinstance(client, Client)
-        if client.operation and client.operation.number == event[MESSAGE].request[0]:
-            return None  # the get waits for the ack of its repair
-        gets = [note for note in self.notes(notes.Got) if note.agent == client.id]
-        got = next((note for note in reversed(gets) if note.time - note.data.latency < event[SENT]), None)
-        if got is None:
-            return StoryStop(f"{client.name} updated {self.label} on {self.name} by read repair.", note=repaired)
-        old, new = _describe(self.held), _describe(got.data.versions, "deletion")
+        client, old = sim.names[event[SOURCE]], _describe(self.held)
+        new = _describe(event[MESSAGE].versions, "deletion")
         return StoryStop(
-            fitting_text(
-                f"{self.name} answered {client.name}'s get of {self.label} with {old}, but another replica had "
-                f"the newer {new}. The get returned {_describe(got.data.versions)}, "
-                f"and a read repair updated {self.name}.",
-                f"{self.name} sent a stale {self.label}, but {client.name} got the newer {new}.",
-            ),
+            f"{self.name} answered {client}'s get of {self.label} with {old}, but another replica had the newer {new}. "
+            f"{client} wrote that back to {self.name}, which is called read repair.",
             fitting_brief(
-                f"{self.name} sent {old}, but {client.name} got the newer {new} and repaired {self.name}.",
-                f"{client.name} got the newer value, and repaired {self.name}.",
+                f"{self.name} sent {old}, but {client} got the newer {new} and repaired {self.name}.",
+                f"{client} got the newer value, and repaired {self.name}.",
             ),
             repaired,
         )
@@ -212,11 +205,12 @@ class StaleReplica(Story):
     def guarantee(self, sim: QuorumRun) -> StoryStop:
         params, delay = sim.params, format_span(max(MIN_SPAN, self.repair_time - (self.missed_time or self.start)))
         rule = f"{params.r} + {params.w} > {params.n}"
-        cost = f"{self.label} was stale on {self.name} for {delay}{'' if self.missed_time else ' more'}."
+        held = f"No get missed an acknowledged write: read and write quorums overlap, as r + w > n ({rule})."
+        stale = f"{self.label} was stale on {self.name} for {delay}{'' if self.missed_time else ' after the repair'}"
+        cost = f"{stale}, and {plural(sim.fault_log.harm_since_fault(), 'operation')} timed out."
         return violation_stop(sim, cost) or StoryStop(
-            f"No get has missed an acknowledged write: r + w > n ({rule}), so every read quorum overlaps every write "
-            f"quorum. {cost}",
-            fitting_brief(f"No stale read, as {rule}. {cost}", f"No stale read, as {rule}."),
+            fitting_text(f"{held} {cost}", f"No stale read, as r + w > n ({rule}). {cost}"),
+            fitting_brief(f"No stale read, as {rule}. {stale}.", f"No stale read, as {rule}."),
             tone="good",
         )
 

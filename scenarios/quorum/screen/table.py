@@ -40,16 +40,15 @@ def answer_table(sim: QuorumRun, ring: HashRing) -> TextTable:
     rows = [_client_row(sim, client, answers.get(client.id, {})) for client in clients]
     rows += [(), (_text("key", "dim"), TableCell(), _text("value at each replica", "dim"))]
     story = sim.fault_log.stories.current
-    followed = story.key if isinstance(story, StaleReplica) else ""
+    followed, former = (story.key, {story.node: story.old}) if isinstance(story, StaleReplica) else ("", {})
     hidden, placement = ring.other_keys, current_ring(sim)
     for column, key in enumerate(ring.keys):
         copies = [(node.id, copy) for node in ring.nodes if (copy := node.copies[column])]
         if not dict(copies).keys() >= set(placement.replicas(key.name)):  # `ring` has only the first nodes
             hidden += 1
             continue
-        cells = [
-            _agent_cell(sim, node, *_describe_copy(copy, _former_value(sim, node, key.name))) for node, copy in copies
-        ]
+        old = former if key.name == followed else {}  # the stale value with which a replica came back
+        cells = [_agent_cell(sim, node, *_describe_copy(copy, old.get(node, ""))) for node, copy in copies]
         mark = _text("◀", "accent") if key.name == followed else TableCell()
         rows.append((TableCell(((key.name, "plain"),), key.key), mark, *cells))
     headings = "latest call", "result, time", "replicas that it asked"
@@ -81,12 +80,6 @@ def _result_time(sim: QuorumRun, client: Client) -> str:
         if note.agent == client.id and isinstance(note.data, notes.Got | notes.Wrote):
             return f" {seconds(note.time):.1f}s"
     return ""
-
-
-def _former_value(sim: QuorumRun, node: int, key: str) -> str:
-    """Return the stale value with which `node` came back, if the story follows that copy."""
-    story = sim.fault_log.stories.current
-    return story.old if isinstance(story, StaleReplica) and (story.node, story.key) == (node, key) else ""
 
 
 def _describe_copy(copy: KeyCopy, former: str) -> tuple[str, Tone]:

@@ -34,7 +34,7 @@ def test_a_get_meets_a_stale_replica_returns_the_new_value_and_repairs_it(seed, 
 
     stop = next(stops).told.stop
     key = stop.note.data.key
-    old = sim.agents[node].data.get(key, ())
+    old = sim.agents[node].data[key]  # the lead-in has waited for a value
     assert f"put {key} = {stop.note.data.value}." in stop.text and stop.text.endswith(f"still has {describe(old)}.")
     assert [row[0].pieces[0][0] for row in main_view(sim).parts[0].rows if row and row[1].pieces[:1] == MARK] == [key]
 
@@ -46,13 +46,25 @@ def test_a_get_meets_a_stale_replica_returns_the_new_value_and_repairs_it(seed, 
     events = [event for _, event in sim.trace.ring.newest(100) if event[TIME] >= restart.time]
     answers = [one for one in events if (one[KIND], one[SOURCE], one[TARGET]) == (Kind.DELIVER, node, reader)]
     assert [one[MESSAGE].versions for one in answers if isinstance(one[MESSAGE], ReadReply)][-1] == old
-    gets = [one for one in sim.trace.notes if isinstance(one.data, notes.Got) and one.time >= restart.time]
-    assert next(one for one in gets if one.agent == reader).data.versions == new == sim.agents[node].data[key]
-    assert f"get of {key} with {describe(old)}," in text and f"The get returned {describe(new)}," in text
+    assert sim.agents[node].data[key] == new
+    assert f"get of {key} with {describe(old)}," in text and f"the newer {format_versions(new, 'deletion')}." in text
 
     last = next(stops).told
     assert last.is_last and last.stop.tone == "good" and not sim.meters.value("stale-read")
-    assert not list(stops)
+    assert last.stop.text.endswith("and 0 operations timed out.") and not list(stops)
+    driver.go_to_time(sim.now + 200_000)
+    gets = [one for one in sim.trace.notes if isinstance(one.data, notes.Got) and one.time >= restart.time]
+    assert next(one for one in gets if one.agent == reader).data.versions == new
+
+
+@pytest.mark.integration
+def test_the_conclusion_counts_the_operations_that_timed_out_since_the_fault():
+    script = "at 1s crash n1,n2,n3; at 3s restart n1,n2,n3; at 8s crash n1,n2,n3; at 12s restart n1,n2,n3"
+    sim, stops = responses_to("quorum", script, 20)
+    stop = next(stop for stop in stops if sim.now > 12e6 and "timed out" in stop.text)
+    times = [one.time for one in sim.trace.notes if isinstance(one.data, notes.TimedOut)]
+    count = sum([time > 8e6 for time in times])
+    assert 1 < count < len(times) and stop.text.endswith(f"and {count} operations timed out.")
 
 
 @pytest.mark.integration
@@ -78,7 +90,7 @@ def test_any_fault_that_keeps_a_put_from_a_replica_is_told(fault, repair):
     node, put = sim.agents[sim.ids[re.search(r"without (n\d)", stop.brief)[1]]], stop.note.data
     held = node.data.get(put.key, ())
     assert put.version not in held and stop.text.endswith(f"still has {describe(held)}.")
-    assert f"{put.key} was stale on {node.name}" in stop_with(stops, "No get has missed").text
+    assert f"{put.key} was stale on {node.name}" in stop_with(stops, "No get missed").text
     assert node.data[put.key] != held
 
 
