@@ -23,9 +23,8 @@ from engine.base.viewdata.main_view import (
     walk,
 )
 from engine.base.viewdata.panes import AgentRow, Column, Headline
-from engine.base.viewdata.passages import Passage
 from engine.declarations.agent import Agent
-from engine.runtime.events import KIND, MESSAGE, Kind
+from engine.runtime.events import MESSAGE
 from engine.views.headline import NEWS, NOW
 from engine.views.memoize import memoize, state_cache_key
 from engine.views.messages.traffic import message_of, recent_messages, spacetime
@@ -35,7 +34,7 @@ from engine.views.stopped import stopped_label
 from scenarios.common.fault_bound import bound_warning
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.protocol.messages import MESSAGE_TYPES, Order, OrderMessage, Path
-from scenarios.generals.protocol.notes import Orders, Verdict
+from scenarios.generals.protocol.notes import Verdict
 from scenarios.generals.queries import counters
 from scenarios.generals.queries.campaigns import has_verdict, is_order_missing, participating_generals
 from scenarios.generals.queries.run import GeneralsRun
@@ -92,29 +91,13 @@ def _traitor_warning(sim: GeneralsRun) -> tuple[str, ...]:
 
 
 def sequence_diagram(sim: GeneralsRun) -> SpaceTime:
-    """Return the latest messages, with a tag on each lie. Like the tree, it is empty until a new order is sent."""
-    diagram = spacetime(sim, sim.present()[:MAX_LANES], notes={})
-    suspects = [passage for passage in diagram.passages if passage.source in sim.lifecycle.misbehaved]
-    latest = message_of(sim, diagram.passages[-1]) if diagram.passages else None
-    if isinstance(latest, OrderMessage) and latest.campaign != counters.CAMPAIGNS.value(sim):
-        return replace(diagram, passages=(), marks=(), folds=())
-    return replace(diagram, tags=tuple([(one.number, FALSE_MESSAGE) for one in suspects if _is_lie(sim, one)]))
-
-
-def _is_lie(sim: GeneralsRun, passage: Passage) -> bool:
-    """Return whether a message has another order than the one that its sender was given."""
-    message = message_of(sim, passage)
-    if not isinstance(message, OrderMessage):
-        return False
-    sender = sim.agents[passage.source]
-    if isinstance(sender, General) and sender.campaign.number == message.campaign:
-        return message.order not in _truthful_orders(sender, message.path)
-    if passage.source == COMMANDER:  # the state of an earlier campaign is gone, so ask the trace
-        given = (note.data for note in reversed(sim.trace.notes) if note.time <= passage.sent)
-        return message.order != next((note.order for note in given if isinstance(note, Orders)), message.order)
-    arrival = sim.trace.ring.at(_arrival_events(sim).get((message.campaign, passage.source, message.path[:-1]), 0))
-    is_delivered = arrival is not None and arrival[KIND] == Kind.DELIVER
-    return bool(message.order != (arrival[MESSAGE].order if arrival and is_delivered else DEFAULT_ORDER))
+    """Return the messages about the order that the tree shows, with a tag on each lie."""
+    diagram, order = spacetime(sim, sim.present()[:MAX_LANES], notes={}), counters.CAMPAIGNS.value(sim)
+    messages, generals = [(one, message_of(sim, one)) for one in diagram.passages], participating_generals(sim)
+    shown = [(one, sent) for one, sent in messages if isinstance(sent, OrderMessage) and sent.campaign == order]
+    lies = [one for one, sent in shown if sent.order not in _truthful_orders(generals[one.source], sent.path)]
+    tags = tuple([(one.number, FALSE_MESSAGE) for one in lies if one.source in sim.lifecycle.misbehaved])
+    return replace(diagram, passages=tuple([one for one, _ in shown]), marks=diagram.marks if shown else (), tags=tags)
 
 
 def _truthful_orders(sender: General, path: Path) -> list[Order]:

@@ -7,7 +7,7 @@ from engine.base.viewdata.chart_guides import SEQUENCE_DIAGRAM, TREE
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.generals.commentary.stories import Majority, is_order_due
+from scenarios.generals.commentary.stories import Majority, is_attack_due, is_order_due
 from scenarios.generals.queries.run import GeneralsRun
 
 GUIDE = Guide(
@@ -49,15 +49,18 @@ def faults_to_try(sim: GeneralsRun) -> Iterator[FaultToTry]:
             story=Majority,
             lead_in=LeadIn(is_order_due, 2 * sim.params.order_interval, "the next order"),
         )
-    yield FaultToTry(
+    attack = LeadIn(is_attack_due, 3 * sim.params.order_interval, "an order to attack")
+    yield StoryStep(
         title="Crash the commander",
         command="crash commander",
         effect="No order arrives, so each loyal lieutenant falls back to retreat.",
         stops="2 of * state:attacks",
+        lead_in=attack,
     )
-    yield FaultToTry(
+    yield StoryStep(
         title="Delay every message",
         command=f"latency {format_duration(max(SECOND, 2 * sim.params.round_length))}",
         effect="Orders miss their round, so the loyal lieutenants retreat.",
         stops="2 of * state:attacks",
+        lead_in=attack,
     )

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from engine.base.duration import format_span
 from engine.base.plural import list_names, plural
 from engine.declarations.stories import (
     Effect,
@@ -31,6 +32,11 @@ def is_order_due(sim: GeneralsRun) -> bool:
     return all(general.campaign.round == 0 for general in participating_generals(sim))
 
 
+def is_attack_due(sim: GeneralsRun) -> bool:
+    """Return whether the order that is due is to attack. A missing order to retreat would change nothing."""
+    return is_order_due(sim) and participating_generals(sim)[COMMANDER].campaign.received[()][0].order == "attack"
+
+
 class Majority(Story):
     """Follows the first order after the fault, until the lieutenants have decided."""
 
@@ -45,7 +51,7 @@ class Majority(Story):
     @classmethod
     def at_change(cls, sim: GeneralsRun, change: FaultOrRepair) -> Story | None:
         params = sim.params
-        is_provoked = change.effect in (Effect.LIES, Effect.SILENCE, Effect.LOSS, Effect.DELAY)
+        is_provoked = change.effect in (Effect.LIES, Effect.SILENCE, Effect.LOSS, Effect.DELAY, Effect.REPAIR)
         is_tolerant = params.algorithm == "om" and params.tolerated_traitors == params.m > 0
         is_slow = params.round_length >= MIN_TESTS_PER_ROUND * sim.fault_log.stories.interval
         has_order = is_order_due(sim) or params.order_interval
@@ -58,6 +64,12 @@ class Majority(Story):
 
     def open(self, sim: GeneralsRun) -> StoryStop:
         count, m = sim.params.generals, sim.params.m
+        if self.change.is_repair:
+            self.omit("orders", "relays")
+            return StoryStop(f"{self.change.cause}. Order {self.order} is next.", self.change.brief)
+        if self.change.effect is Effect.DELAY:
+            rule = f"A round lasts {format_span(sim.params.round_length)}, and a message that misses it is ignored."
+            return StoryStop(f"{self.change.cause}. {rule}", self.change.brief)
         bound = f"{count:,} generals tolerate {plural(m, 'traitor')}, because {count:,} > 3 × {m:,}."
         traitors = {one.name: one.mode for one in participating_generals(sim) if one.mode != "honest"}
         if traitors != {"g0": "split"} or self.change.effect is not Effect.LIES:
@@ -107,7 +119,7 @@ class Majority(Story):
         if _is_missing_votes(sim):
             rule = f"A missing vote counts as {DEFAULT_ORDER}."
         return StoryStop(
-            f"The lieutenants have relayed order {self.order} to each other. "
+            "The lieutenants have relayed what they heard to each other. "
             f"{fact}: {attack:,} for attack and {retreat:,} for retreat. {rule}",
             f"After the relays, {'each' if is_common else name} counts {attack:,} attack and {retreat:,} retreat.",
         )
@@ -121,7 +133,8 @@ class Majority(Story):
         cost = f"Order {self.order} took {messages}, instead of {count:,} without relays."
         orders = [one.campaign.decision for one in participating_generals(sim, "loyal") if one.id != COMMANDER]
         if verdict.data.is_good and len(orders) == count and all(orders) and not is_order_missing(sim):
-            text = f"All {count:,} loyal lieutenants {orders[0]}, whatever g0 told them: they agree. {cost}"
+            reason = "as g0 ordered" if sim.agents[COMMANDER].mode == "honest" else "whatever g0 told them"
+            text = f"All {count:,} loyal lieutenants {orders[0]}, {reason}: they agree. {cost}"
             brief = f"All {count:,} loyal lieutenants agree to {orders[0]}, after {messages}."
             return violation_stop(sim, cost) or StoryStop(text, brief, verdict, "good")
         faulty = sim.params.generals - len(participating_generals(sim, "loyal"))

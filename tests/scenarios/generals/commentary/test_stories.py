@@ -36,6 +36,24 @@ def test_the_lieutenants_agree_by_majority(seed, start_s):
     assert f"Order {order} took {sim.messages['sent'] - sent} messages" in last.stop.text
     assert [(one.campaign.number, one.campaign.decision) for one in lieutenants] == 3 * [(order, "attack")]
     assert sim.metrics()["valid"] and "valid" not in [row.name for row in sim.scenario.metric_views(sim)]
+    assert len(sequence_diagram(sim).passages) == 9  # of this order only
+
+    assert next(stops).told.stop.text == f"g0 is honest again. Order {order + 1} is next."
+    last, given = next(stops).told, sim.agents[0].campaign.received[()][0].order
+    assert last.is_last and last.stop.text.startswith(f"All 3 loyal lieutenants {given}, as g0 ordered")
+    assert [one.campaign.decision for one in lieutenants] == 3 * [given]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("title", ["Crash the commander", "Delay every message"])
+@pytest.mark.parametrize(("seed", "start_s"), [(1, 3), (2, 12), (3, 21)])
+def test_missing_orders_turn_an_attack_of_the_control_run_into_a_retreat(title, seed, start_s):
+    driver, control = start_demo("generals", seed), start_demo("generals", seed)
+    next(arrival for arrival in press_through(driver, title, start_s) if arrival.told.is_last)
+    control.go_to_time(driver.sim.now + 10_000)
+    loyal = [one.id for one in control.sim.agents[1:] if one.mode == "honest"]
+    assert {control.sim.agents[one].campaign.decision for one in loyal} == {"attack"}
+    assert {driver.sim.agents[one].campaign.decision for one in loyal} == {"retreat"}
 
 
 @pytest.mark.integration
