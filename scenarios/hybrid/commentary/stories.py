@@ -57,8 +57,6 @@ class FinalityStory(Story):
 class Stall(FinalityStory):
     """Too few validators vote, so the chain grows beyond its last finalized block."""
 
-    usual_plan = ("vote", "growth")
-
     def __init__(self, sim: Simulation, since: int) -> None:
         super().__init__(sim)
         self.since, self.validators = since, len(sim.params.stakes)
@@ -75,7 +73,7 @@ class Stall(FinalityStory):
     def open(self, sim: Simulation) -> StoryStop:
         final, count = canonical_node(sim).final.height, _most_voters(sim)
         silent = [sim.names[one] for one in sim.params.stakes if sim.agents[one].mode == "silent"]
-        voters, rule = f"{count:,} of {self.validators:,} validators", "a checkpoint needs two thirds of the stake"
+        voters, rule = f"{count:,} of {self.validators:,} validators", "finality needs two thirds of the stake"
         if count + len(silent) == self.validators and self.change.effect is Effect.LIES:
             text = f"The chain is final up to height {final}. With {list_names(silent)} silent, only {voters} vote"
             return StoryStop(f"{text}, but {rule}.", f"Height {final} is final. Now only {voters} vote.")
@@ -94,8 +92,9 @@ class Stall(FinalityStory):
                 self.epoch = epoch
                 height, share = epoch * sim.params.checkpoint_every, f"{count:,} of {self.validators:,} votes"
                 return StoryStop(
-                    f"The checkpoint at height {height} got {share}. It needs two thirds to be justified, which is "
-                    f"the step before final, so finality stays at height {node.final.height}.",
+                    f"Validators vote on a checkpoint every {plural(sim.params.checkpoint_every, 'block')}. "
+                    f"Two thirds of the votes make it “justified”, the step before final. "
+                    f"The one at height {height} got {share}.",
                     f"Checkpoint {height} got {share}, under two thirds.",
                 )
         return None
@@ -119,7 +118,6 @@ class Resumption(FinalityStory):
     """Enough validators vote again, and link a justified checkpoint to its direct child (§2)."""
 
     hears = (notes.Justified, notes.Finalised)
-    usual_plan = ("justification", "finalization")
 
     def __init__(self, sim: Simulation, stall: Stall) -> None:
         super().__init__(sim)
@@ -152,8 +150,8 @@ class Resumption(FinalityStory):
             return None
         height = justified.data.height
         return StoryStop(
-            f"Two thirds of the stake voted for the checkpoint at height {height}, which justifies it. Finality stays "
-            f"at {self.final} until they link a justified checkpoint to the very next one.",
+            f"Two thirds voted for checkpoint {height}, so it is justified. It becomes final when they vote again, "
+            f"to link it to the very next checkpoint. Finality is still at {self.final}.",
             f"Checkpoint {height} is justified; only a link to the next one finalizes.",
             justified,
             names_harm=True,

@@ -35,7 +35,7 @@ def test_the_chain_grows_while_finality_stalls_and_then_resumes(seed, start_s):
     assert f"Finality is at height {final.height}," in next(stops).told.stop.text
 
     text, node = next(stops).told.stop.text, canonical_node(sim)
-    assert f"at height {node.justified.height}, which justifies it." in text and node.final.id == final.id
+    assert f"checkpoint {node.justified.height}, so it is justified." in text and node.final.id == final.id
 
     last, node = next(stops).told, canonical_node(sim)
     assert last.is_last and f"from height {final.height} to {node.final.height}." in last.stop.text
@@ -82,7 +82,7 @@ def test_any_fault_that_takes_away_half_of_the_votes_stalls_finality(fault, repa
 def test_two_adjacent_justified_checkpoints_are_not_enough_without_their_link():
     script = "at 50s byzantine v1,v2 silent; at 98.5s byzantine v1,v2 honest"
     sim, stops = responses_to("hybrid", script, 150, seed=4)
-    assert "until they link a justified checkpoint to the very next one" in stop_with(stops, "justifies it").text
+    assert "to link it to the very next checkpoint" in stop_with(stops, "so it is justified").text
     text, node = next(stops).text, canonical_node(sim)
     assert {5, 6} <= set(node.tally.justified.values()) and node.final.height > 15
     assert text.startswith(f"Two thirds linked checkpoint {node.final.height} to the next one")
