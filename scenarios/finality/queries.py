@@ -60,6 +60,13 @@ def chain_states(sim: Simulation) -> PaymentStates:
     return _with_majority(sim, payments, rows, len(ever_reverted))
 
 
+def has_each_branch_settled(sim: Simulation) -> bool:
+    """Return whether each node has settled a payment that another has in no block. Any reorg then reverts one."""
+    rows = chain_states(sim).rows
+    disputed = [number for number, states in enumerate(zip(*rows, strict=True)) if PENDING in states]
+    return all(any(row[number] == SETTLED for number in disputed) for row in rows)
+
+
 def count_reverted_since(sim: Simulation, since: int) -> int:
     """Return the number of settled payments that proof of work has reverted on any node from `since` (µs) on."""
     nodes = [agent for agent in sim.agents if isinstance(agent, PayingMiner)]

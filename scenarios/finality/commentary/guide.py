@@ -12,8 +12,12 @@ from engine.base.viewdata.chart_guides import (
     VOTE_MATRIX,
 )
 from engine.base.viewdata.guide import FaultToTry, Guide
+from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
+from scenarios.finality.queries import SETTLED, chain_states, has_each_branch_settled
+
+LEAD_IN_BLOCKS = 60
 
 GUIDE = Guide(
     summary=(
@@ -47,18 +51,21 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     if len(nodes) < sim.params.miners:  # the effects assume that no node has left
         return
     first, last = nodes[0], nodes[-1]
-    tolerated = (len(nodes) - 1) // 3
-    yield FaultToTry(
+    tolerated, timeout = (len(nodes) - 1) // 3, LEAD_IN_BLOCKS * sim.params.interval
+    yield StoryStep(
         title="Split the nodes in half",
         command="partition",
-        effect="Proof of work continues, while PBFT waits for a quorum. Each half mines its own branch.",
+        effect="Each half mines its own branch, while PBFT waits for a quorum. "
+        f"PBFT and the hybrid settle a payment only with votes from {len(nodes) - tolerated} of {len(nodes)} nodes.",
         causes="PoW: fork 4 times",
         stops="PBFT: executed; Hybrid: finalised",
-        then=FaultToTry(
+        lead_in=LeadIn(lambda run: SETTLED in chain_states(run).majority, timeout, "a settled payment"),
+        then=StoryStep(
             title="Heal",
             command="heal",
             effect="Proof of work reverts one branch, with its settled payments. PBFT and finality resume.",
             causes="PoW: reorg and max_reorg_depth >= 3; PBFT: executed; Hybrid: finalised",
+            lead_in=LeadIn(has_each_branch_settled, timeout, "a settled payment in each half"),
         ),
     )
     yield FaultToTry(

@@ -39,7 +39,7 @@ def _outcome_headline(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[Hea
     settled, length = after.done - before.done, format_span(period.repaired - period.start.time)
     response = f"settled {settled:,} in the {length} of the fault" if settled else f"waited for {length}"
     texts = (
-        f"After the repair, proof of work {loss}. PBFT {response}, and reverted none.",
+        f"After the repair, proof of work {loss}. PBFT {response}, and reverted none. Nor did the hybrid.",
         f"Proof of work {loss}. PBFT {response}, and reverted none.",
         f"PoW {loss}. PBFT {'continued' if settled else response}, and reverted none.",
         f"PoW {loss}, PBFT none.",

@@ -8,7 +8,7 @@ from tests.support.stories import open_demo, press_next
 
 RUNS = [
     pytest.param(seed, start_s, marks=pytest.mark.integration if seed < 3 else pytest.mark.slow)
-    for seed, start_s in enumerate([10, 0, 4.3, 27, 61] * 2, 1)
+    for seed, start_s in [*enumerate([10, 0, 4.3, 27, 61] * 2, 1), (19721, 1), (19721, 2), (19721, 10)]
 ]
 
 
@@ -22,7 +22,7 @@ async def test_the_last_stop_gives_the_reverted_payments_and_the_wait_of_pbft(se
         reverted = chain_ledgers(screen.driver.runs.histories[0].sim).shares[1].count
     split, effect, heal, *_ = stops
     assert "PBFT waits for a quorum" in effect.status
-    assert f"reverted {reverted or 'no'} settled payment" in stops[-1].status
+    assert reverted and f"reverted {reverted} settled payment" in stops[-1].status
     assert f"PBFT waited for {(heal.now - split.now) / 1e6:g} s, and reverted none" in stops[-1].status
 
 
