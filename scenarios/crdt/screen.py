@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
@@ -53,14 +53,16 @@ KEY_EVENTS = {"resolved": "conflict resolved"}
 _SYNC_NAMES = {"state": "state-based", "delta": "delta-based", "op": "operation-based"}
 
 
-def main_view(sim: CrdtRun) -> StageView:
+def main_view(sim: CrdtRun, selected: str = "") -> StageView:
     """Return the main view: the values and the conflicts. With room, it has clocks, merges and messages."""
     replicas, reference = replicas_of(sim), reference_replica(sim)
+    chosen = _find_merge(sim, selected) if selected else None
+    followed = (chosen.first, chosen.second) if chosen else _followed_updates(sim)
     rows = [
         ConvergenceRow(
             replica.name,
             replica.id,
-            _shown_value(sim, replica.value) + _element_remark(sim, replica),
+            _shown_value(sim, replica.value) + _element_remark(sim, replica, followed),
             tuple(_clock_entries(sim, replica.clock)),
             replica.value != reference.value,
             sim.health(replica.id),
@@ -68,22 +70,23 @@ def main_view(sim: CrdtRun) -> StageView:
         for replica in replicas
     ]
     merges = list(history_of(sim).merges.values())[-MAX_MERGES:]
-    merges.sort(key=lambda merge: (merge.time, _is_followed(sim, merge)))  # one message can resolve many conflicts
+    merges.sort(key=lambda merge: (merge.time, _is_followed(merge, followed)))  # one message can resolve many conflicts
     part = Convergence(
         f"{sim.params.type}, {_SYNC_NAMES[sim.params.sync]}",
         tuple(sim.names),
         tuple(rows),
-        tuple([_merge_view(sim, merge) for merge in reversed(merges)]),
+        tuple([_merge_view(sim, merge, followed) for merge in reversed(merges)]),
         reference=reference.name,
     )
     full = part, spacetime(sim, sim.present()[:MAX_LANES])
-    return StageView(
+    view = StageView(
         "Replicas",
         (replace(part, is_brief=True),),
         height=(OTHER_ROWS + len(rows), ROWS_WITH_DIAGRAM + 2 * len(rows)),
         zoomed_parts=full,
         wide_parts=full,
     )
+    return view.following("merge") if chosen else view
 
 
 def _followed_updates(sim: CrdtRun) -> tuple[Update, ...]:
@@ -92,14 +95,14 @@ def _followed_updates(sim: CrdtRun) -> tuple[Update, ...]:
     return (story.pair or ()) if isinstance(story, Divergence | Merging) else ()
 
 
-def _is_followed(sim: CrdtRun, merge: Merge) -> bool:
-    return {merge.first.id, merge.second.id} == {update.id for update in _followed_updates(sim)}
+def _is_followed(merge: Merge, followed: Sequence[Update]) -> bool:
+    return {merge.first.id, merge.second.id} == {update.id for update in followed}
 
 
-def _element_remark(sim: CrdtRun, replica: Replica) -> str:
-    """Say whether `replica` has the element that the story follows."""
-    for add in _followed_updates(sim)[:1]:
-        return f"  ◀ {'has' if has_element(sim, replica.id, add) else 'no'} {add.request.text}"
+def _element_remark(sim: CrdtRun, replica: Replica, followed: Sequence[Update]) -> str:
+    """Say whether `replica` has the element of the `followed` updates, if both concern the same one."""
+    if sim.params.type == "or-set" and len({update.request.text for update in followed}) == 1:
+        return f"  ◀ {'has' if has_element(sim, replica.id, followed[0]) else 'no'} {followed[0].request.text}"
     return ""
 
 
@@ -121,13 +124,13 @@ def _update_name(sim: CrdtRun, update: Update) -> str:
     return f"{sim.names[update.origin]}:{update.number}"
 
 
-def _merge_view(sim: CrdtRun, merge: Merge) -> ConvergenceMerge:
+def _merge_view(sim: CrdtRun, merge: Merge, followed: Sequence[Update]) -> ConvergenceMerge:
     first, second = merge.first, merge.second
     return ConvergenceMerge(
         _merge_key(sim, merge),
         merge.time,
         tuple([(sim.names[one.origin], one.origin, describe(one.request)) for one in (first, second)]),
-        explain(first, second) + (" ◀" if _is_followed(sim, merge) else ""),
+        explain(first, second) + (" ◀" if _is_followed(merge, followed) else ""),
         is_conflict(first, second),
     )
 

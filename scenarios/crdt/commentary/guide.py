@@ -25,7 +25,7 @@ GUIDE = Guide(
     symbols={
         "≠": "a value that differs from the first running replica's",
         "→": "the rule that decided a merge",
-        "◀": "the element or the conflict that the status line follows",
+        "◀": "the element or the conflict that you have selected, or else that the status line follows",
         "▾ !": "a clock entry that is behind, and a merge with a conflict",
         "Ψ": "in the sequence diagram: a replica resolves a conflict",
     },

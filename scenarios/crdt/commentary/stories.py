@@ -4,15 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import (
-    Stories,
-    Story,
-    StoryStop,
-    fitting_brief,
-    fitting_text,
-    stage,
-    violation_stop,
-)
+from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import side_of
 from scenarios.crdt.protocol.clocks import Clock
@@ -95,6 +87,7 @@ class Merging(Story):
         self.pair, self.element = (add, remove), divergence.element
         self.adder, self.remover = sim.names[add.origin], sim.names[remove.origin]
         self.conflict_time = divergence.conflict_time
+        self.accepted = sum(history_of(sim).clock.values()) - sum(divergence.clock.values())
         self.merge_time = 0
         """When every replica first had both updates (µs), or 0."""
 
@@ -137,7 +130,7 @@ class Merging(Story):
         if not self.merge_time or any(other.clock != first.clock for other in others):
             return None
         delay, count = format_span(self.merge_time - self.conflict_time), 1 + len(others)
-        cost = f"The conflict over {self.element} took {delay} to resolve everywhere."
+        cost = f"They accepted {self.accepted:,} updates while split, and took {delay} to agree on {self.element}."
         running = "running " if count < len(replicas_of(sim)) else ""
         fact = f"All {count} {running}replicas have the same updates, and so the same set"
         return violation_stop(sim, cost) or StoryStop(

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from engine.views.framing import Framer
 from scenarios.crdt.protocol import notes
 from scenarios.crdt.screen import main_view
 from tests.support.responses import responses_to, stop_with
@@ -29,6 +30,7 @@ def test_opposite_updates_diverge_and_then_merge_to_one_value(seed, start_s):
     values = {row.name: row.value for row in main_view(sim).parts[0].rows}
     assert values[adder].endswith(f"◀ has {element}") and values[remover].endswith(f"◀ no {element}")
 
+    accepted = sum([isinstance(one.data, notes.Updated) and one.time > start for one in sim.trace.notes])
     assert f"{adder}'s add and {remover}'s remove of {element}" in next(stops).told.stop.text
 
     text = next(stops).told.stop.text
@@ -43,7 +45,18 @@ def test_opposite_updates_diverge_and_then_merge_to_one_value(seed, start_s):
     last = next(stops).told
     (value,) = {replica.value for replica in sim.agents}
     assert last.is_last and last.stop.tone == "good" and f"the same set, {value}." in last.stop.text
-    assert not list(stops)
+    assert f"accepted {accepted} updates while split" in last.stop.text and not list(stops)
+
+
+@pytest.mark.integration
+def test_a_selected_merge_overrides_the_subject_of_the_story():
+    driver = start_demo("crdt", 1)
+    list(press_through(driver, "Isolate a replica", 30))
+    other = next(one for one in main_view(driver.sim).parts[0].merges if one.is_conflict and "◀" not in one.outcome)
+    view = Framer(driver.sim).main_view(other.key)
+    assert view.title.endswith("following the selected merge")
+    assert [merge.key for merge in view.parts[0].merges if merge.outcome.endswith("◀")] == [other.key]
+    assert all(row.value.endswith(other.updates[0][2].split()[1]) for row in view.parts[0].rows)
 
 
 @pytest.mark.integration
