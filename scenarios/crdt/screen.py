@@ -56,8 +56,9 @@ _SYNC_NAMES = {"state": "state-based", "delta": "delta-based", "op": "operation-
 def main_view(sim: CrdtRun, selected: str = "") -> StageView:
     """Return the main view: the values and the conflicts. With room, it has clocks, merges and messages."""
     replicas, reference = replicas_of(sim), reference_replica(sim)
-    chosen = _find_merge(sim, selected) if selected else None
-    followed = (chosen.first, chosen.second) if chosen else _followed_updates(sim)
+    chosen, story = _find_merge(sim, selected) if selected else None, sim.fault_log.stories.current
+    told = story.pair if isinstance(story, Divergence | Merging) else None
+    followed = (chosen.first, chosen.second) if chosen else told or ()
     rows = [
         ConvergenceRow(
             replica.name,
@@ -87,12 +88,6 @@ def main_view(sim: CrdtRun, selected: str = "") -> StageView:
         wide_parts=full,
     )
     return view.following("merge") if chosen else view
-
-
-def _followed_updates(sim: CrdtRun) -> tuple[Update, ...]:
-    """Return the add and the remove that the story follows, if there are any."""
-    story = sim.fault_log.stories.current
-    return (story.pair or ()) if isinstance(story, Divergence | Merging) else ()
 
 
 def _is_followed(merge: Merge, followed: Sequence[Update]) -> bool:

@@ -60,6 +60,11 @@ def chain_states(sim: Simulation) -> PaymentStates:
     return _with_majority(sim, payments, rows, len(ever_reverted))
 
 
+def has_settled_payment(sim: Simulation) -> bool:
+    """Return whether most nodes of a chain have settled a recent payment."""
+    return SETTLED in chain_states(sim).majority
+
+
 def has_each_branch_settled(sim: Simulation) -> bool:
     """Return whether each node has settled a payment that another has in no block. Any reorg then reverts one."""
     rows = chain_states(sim).rows

@@ -15,7 +15,7 @@ from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
-from scenarios.finality.queries import SETTLED, chain_states, has_each_branch_settled
+from scenarios.finality.queries import has_each_branch_settled, has_settled_payment
 
 LEAD_IN_BLOCKS = 60
 
@@ -59,7 +59,7 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
         f"PBFT and the hybrid settle a payment only with votes from {len(nodes) - tolerated} of {len(nodes)} nodes.",
         causes="PoW: fork 4 times",
         stops="PBFT: executed; Hybrid: finalised",
-        lead_in=LeadIn(lambda run: SETTLED in chain_states(run).majority, timeout, "a settled payment"),
+        lead_in=LeadIn(has_settled_payment, timeout, "a settled payment"),
         then=StoryStep(
             title="Heal",
             command="heal",

@@ -11,6 +11,7 @@ from scenarios.quorum.commentary.stories import StaleReplica, has_keys, has_valu
 from scenarios.quorum.queries.run import QuorumRun
 
 LEAD_IN_TIMEOUT_S = 60
+FIRST_WRITES_TIMEOUT_S = 15
 
 GUIDE = Guide(
     summary=(
@@ -54,7 +55,7 @@ def faults_to_try(sim: QuorumRun) -> Iterator[FaultToTry]:
             effect=f"Each key keeps {params.n - 1} of {params.n} replicas, so operations still succeed.",
             causes=f"{node} crashed and wrote 5 times and unavailable = {{start.unavailable}}",
             story=StaleReplica,
-            lead_in=LeadIn(lambda run: has_values(run, run.ids[node]), LEAD_IN_TIMEOUT_S, "the first writes"),
+            lead_in=LeadIn(has_values, FIRST_WRITES_TIMEOUT_S, "the first writes"),
             then=StoryStep(
                 title=f"Restart {node}",
                 command=f"restart {node}",

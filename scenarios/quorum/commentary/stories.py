@@ -41,9 +41,9 @@ def has_keys(sim: QuorumRun, node: int) -> bool:
     return any(node in ring.replicas(key) for key in known_keys(sim))
 
 
-def has_values(sim: QuorumRun, node: int) -> bool:
-    """Return whether `node` has a version of each of its keys, so that a missed put leaves an old value there."""
-    return all(key in node_of(sim, node).data for key in known_keys(sim) if node in current_ring(sim).replicas(key))
+def has_values(sim: QuorumRun) -> bool:
+    """Return whether each replica has a version of its keys, so that a missed put leaves an old value there."""
+    return all(key in node_of(sim, node).data for key in known_keys(sim) for node in current_ring(sim).replicas(key))
 
 
 def is_get_on_its_way(sim: QuorumRun) -> bool:
