@@ -8,7 +8,7 @@ from engine.base.viewdata.chart_guides import LINE_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.scaling.commentary.stories.load import MIN_BACKLOG, Burst, Overload
+from scenarios.scaling.commentary.stories.load import Burst, Overload
 from scenarios.scaling.commentary.stories.workers import LateWorker, SilentWorker
 from scenarios.scaling.protocol.manager.silence import SilenceRule
 from scenarios.scaling.protocol.params import ScalingParams
@@ -19,10 +19,11 @@ MAX_LEASES = 10  # that the detection of a crash may take
 MAX_SPIKE_FACTOR = 1000
 CALM_LEASES = 2  # without a spike, in which a crash is detected and its tasks are retried
 SPARE_WORKERS = 2  # that the pool may have left over from a spike
-MAX_AWAITED_SPIKES = 3
+MAX_AWAITED_SPIKES = 12
 MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
-BURST_FACTOR = 3
-BURST_S = 10
+BURST_FACTOR = 12
+BURST_S = 3
+BURST_STORY_S = 19  # without a periodic spike, in which the pool grows and works off the burst
 
 GUIDE = Guide(
     summary=(
@@ -71,11 +72,12 @@ def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
     timeout, calm = MAX_LEASES * _lease_s(params), _lead_in(params, _is_calm)
     has_rate = params.loop == "open" and params.arrival_rate  # in a closed loop, the users wait instead of adding load
     if has_rate and params.policy != "fixed":
+        extra_tasks = (BURST_FACTOR - 1) * params.arrival_rate * BURST_S
         yield StoryStep(
             title="Send a burst of tasks",
             command=f"spike x{BURST_FACTOR} for {BURST_S}s",
-            effect="The queue grows, because new workers need time to start.",
-            causes=f"queue > {{start.queue + {MIN_BACKLOG}}}",
+            effect="The pool grows. Tasks wait in the queue, because new workers need time to start.",
+            causes=f"queue > {{start.queue + {int(extra_tasks / 3)}}} and workers > {{start.workers}}",
             story=Burst,
             lead_in=_lead_in(params, _suits_burst),
         )
@@ -126,8 +128,8 @@ def _is_calm(sim: ScalingRun) -> bool:
 
 
 def _suits_burst(sim: ScalingRun) -> bool:
-    """Return whether the pool is too small for a burst, and the burst would end before the next periodic spike."""
-    return _is_settled(sim, SPARE_WORKERS - 1, BURST_S)
+    """Return whether spare workers absorb the usual load, and a burst would be over before the next periodic spike."""
+    return _is_settled(sim, SPARE_WORKERS, BURST_STORY_S) and not _is_settled(sim, 0, BURST_STORY_S)
 
 
 def _is_settled(sim: ScalingRun, spare_workers: int, seconds: float) -> bool:
@@ -148,10 +150,9 @@ def _overload(params: ScalingParams, workers: int) -> FaultToTry:
     capacity = (workers if is_fixed else params.max_workers) * params.service_rate * params.spread
     factor = min(max(10, math.ceil(2 * capacity / params.arrival_rate)), MAX_SPIKE_FACTOR)
     duration = max(40, math.ceil(4 * params.startup))  # the coordinator sheds only once the pool has grown
+    effect, causes = "Tasks are shed, by priority", "shed > {start.shed + 100}"
     if is_fixed or not params.shed:
         effect, causes = "The queue grows", "queue > {start.queue + 100}"
-    else:
-        effect, causes = "Tasks are shed, by priority", "shed > {start.shed + 100}"
     return StoryStep(
         title="Overload the pool",
         command=f"spike x{factor} for {duration}s",
@@ -159,5 +160,5 @@ def _overload(params: ScalingParams, workers: int) -> FaultToTry:
         causes=causes,
         timeout=duration,
         story=Overload,
-        lead_in=_lead_in(params, _suits_burst),
+        lead_in=_lead_in(params, _is_calm),
     )

@@ -1,53 +1,64 @@
-"""Marks the subject of a story in the timelines: a worker, its task, and its replacement."""
+"""Marks a task and its workers in the timelines: the selected task, or else the subject of the story."""
 
 from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
 
 from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, StateSpan
 from scenarios.scaling.commentary.stories.network import IdleWorkers
-from scenarios.scaling.commentary.stories.workers import WorkerStory
+from scenarios.scaling.commentary.stories.workers import NO_TASK, Attempt, WorkerStory
+from scenarios.scaling.protocol import notes
+from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
 
 SUBJECT_TONE: Tone = "violet"
 TASK_GLYPH = "█"
 
 
-def followed_workers(sim: ScalingRun) -> list[int]:
-    """Return the workers that the present story is about."""
+class Subject(NamedTuple):
+    """A task, the attempts at it, and the note for each worker that must have a row. A note may be empty."""
+
+    task: int
+    attempts: Sequence[Attempt]
+    roles: dict[int, str]
+
+
+def subject_of(sim: ScalingRun, task: int) -> Subject:
+    """Return the selected `task` with its latest attempt. For `NO_TASK`, return the subject of the story."""
     story = sim.fault_log.stories.current
-    if not isinstance(story, WorkerStory):
-        return [story.worker] if isinstance(story, IdleWorkers) and story.task else []
-    replacements = [] if story.replacement is None else [story.replacement]
-    return [story.worker, *[attempt.worker for attempt in story.attempts], *replacements]
+    if isinstance(story, WorkerStory) and task in (NO_TASK, story.task):
+        workers = [story.worker, *[attempt.worker for attempt in story.attempts], story.replacement]
+        workers += [story.result.data.worker] if story.result else []
+        return Subject(story.task, story.attempts, {one: _role(sim, story, one) for one in workers if one is not None})
+    if not task:
+        roles = {story.worker: f"waited on task {story.task}"} if isinstance(story, IdleWorkers) and story.task else {}
+        return Subject(NO_TASK, (), roles)
+    holders = [one for one in cluster.workers(sim) if one.task and one.task.task == task]
+    done = [note for note in sim.trace.notes if isinstance(note.data, notes.Done) and note.data.task == task]
+    attempts = [Attempt(one.id, one.started_at) for one in holders if sim.lifecycle.is_up(one.id)]
+    attempts += [Attempt(note.data.worker, note.time - note.data.service, note.time) for note in done]
+    return Subject(task, attempts, {one.worker: f"{'finished' if one.end else 'runs'} task {task}" for one in attempts})
 
 
-def with_subject(sim: ScalingRun, part: Lifelines) -> Lifelines:
-    """Return `part` with the attempts at the story's task, and with each followed worker's role as its note."""
-    story = sim.fault_log.stories.current
-    if isinstance(story, IdleWorkers):
-        note = f"waited on task {story.task}"
-        marked = [replace(one, note=note, tone=SUBJECT_TONE) if one.id == story.worker else one for one in part.lines]
-        return replace(part, lines=tuple(marked))
-    if not isinstance(story, WorkerStory):
-        return part
-    lines = tuple([_marked_line(sim, story, line, len(part.legend)) for line in part.lines])
-    task = LifeState(TASK_GLYPH, f"task {story.task}", SUBJECT_TONE)
-    return replace(part, lines=lines, legend=(*part.legend, task), others=(*part.others, 0))
+def with_subject(part: Lifelines, subject: Subject) -> Lifelines:
+    """Return `part` with the attempts at the subject's task, and with each of its workers' roles as a note."""
+    lines = tuple([_marked_line(part, subject, line) if subject.roles.get(line.id) else line for line in part.lines])
+    task = LifeState(TASK_GLYPH, f"task {subject.task}", SUBJECT_TONE)
+    return replace(part, lines=lines, legend=(*part.legend, task), others=(*part.others, 0)) if subject.roles else part
 
 
-def _marked_line(sim: ScalingRun, story: WorkerStory, line: Lifeline, state: int) -> Lifeline:
+def _marked_line(part: Lifelines, subject: Subject, line: Lifeline) -> Lifeline:
     spans = [
-        StateSpan(attempt.start, sim.now if attempt.end is None else attempt.end, state, f"task {story.task}")
-        for attempt in story.attempts
-        if attempt.worker == line.id
+        StateSpan(one.start, part.now if one.end is None else one.end, len(part.legend), f"task {subject.task}")
+        for one in subject.attempts
+        if one.worker == line.id
     ]
-    role = _role(sim, story, line.id)
-    if not role:
-        return line
     stretches = sorted([*spans, *line.stretches], key=lambda span: span.end)
-    return replace(line, stretches=tuple(stretches), note=role, tone=SUBJECT_TONE)
+    return replace(line, stretches=tuple(stretches), note=subject.roles[line.id], tone=SUBJECT_TONE)
 
 
 def _role(sim: ScalingRun, story: WorkerStory, worker: int) -> str:

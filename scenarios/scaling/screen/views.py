@@ -32,6 +32,7 @@ from engine.views.parts.lifelines import TimelineSamples, lifelines, samples_sin
 from engine.views.rows import row_of
 from scenarios.scaling.commentary.headlines import has_backlog
 from scenarios.scaling.commentary.stories.load import SpikeStory, can_shed, shedding_threshold
+from scenarios.scaling.commentary.stories.workers import NO_TASK
 from scenarios.scaling.protocol.manager.adaptive import AdaptiveRouting
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR, PRIORITY_NAMES
@@ -41,6 +42,7 @@ from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import arrivals, cluster, counters, task_times, waiting
 from scenarios.scaling.queries.run import ScalingRun
 from scenarios.scaling.screen import subject
+from scenarios.scaling.screen.details import detail
 from scenarios.scaling.screen.worker_status import running_status, suspicion_level, worker_status
 
 TASKS_PER_FULL_TILE = 4
@@ -185,25 +187,27 @@ def node_style(sim: ScalingRun, agent: Agent) -> tuple[Tone, str]:
 # The main view
 
 
-def main_view(sim: ScalingRun) -> StageView:
+def main_view(sim: ScalingRun, selected: str = "") -> StageView:
     """Return the worker timelines, plus the pool if there is no central queue, and the forecast if there is one.
 
     With adaptive routing and no teams, the routing rules take the place of the pool.
     """
-    parts: list[MainViewPart] = [timelines(sim)]
+    number = selected.removeprefix("task ")
+    task = int(number) if number.isdecimal() and detail(sim, selected) else NO_TASK
+    parts: list[MainViewPart] = [timelines(sim, task)]
     if cluster.routing(sim) != "central" or sim.params.lead_count:
         adaptive = cluster.managers(sim)[0].dispatcher.adaptive
         parts.append(pool_view(sim) if adaptive is None or sim.params.lead_count else _rule_bars(adaptive))
     if cluster.managers(sim)[0].sizer.forecasts:
         parts.append(forecast_plot(sim))
-    return StageView("Queue and workers", tuple(parts))
+    view = StageView("Queue and workers", tuple(parts))
+    return view.following(selected, is_missing=not task) if number != selected else view
 
 
-def timelines(sim: ScalingRun) -> Lifelines:
+def timelines(sim: ScalingRun, selected_task: int = NO_TASK) -> Lifelines:
     """Return a timeline for each worker, below a chart of the queue length and the pool size."""
-    current = states(sim)
-    weights = _row_weights(sim, current)
-    weights |= dict.fromkeys(subject.followed_workers(sim), SUBJECT_WEIGHT)
+    current, followed = states(sim), subject.subject_of(sim, selected_task)
+    weights = _row_weights(sim, current) | dict.fromkeys(followed.roles, SUBJECT_WEIGHT)
     shown = sorted(sorted(weights, key=lambda agent: (-weights[agent], agent))[:MAX_TIMELINES])
     hidden_states = [current[agent] for agent in weights.keys() - set(shown)]
     labels = {agent: _row_label(sim, agent) for agent in shown}
@@ -219,8 +223,7 @@ def timelines(sim: ScalingRun) -> Lifelines:
         notes=tuple([(text, tone) for text, tone in _pool_warnings(sim) if tone != "dim"][:2]),
         waits=waiting.waits(sim),
     )
-    part = subject.with_subject(sim, with_faults(sim, part))
-    return replace(part, caption=_autoscaler_caption(sim))
+    return replace(subject.with_subject(with_faults(sim, part), followed), caption=_autoscaler_caption(sim))
 
 
 def _autoscaler_caption(sim: ScalingRun) -> str:

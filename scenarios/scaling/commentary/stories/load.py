@@ -17,6 +17,7 @@ from scenarios.scaling.queries.arrivals import format_rate
 from scenarios.scaling.queries.run import ScalingRun
 
 MIN_BACKLOG = 3  # tasks; a shorter queue is common at any load
+QUEUE_GROWTH_US = 3 * SECOND // 2  # of a burst, after which the chart shows its queue
 
 
 def largest_capacity(sim: ScalingRun) -> float:
@@ -94,7 +95,7 @@ class SpikeStory(PoolStory):
     def conclude_spike(self, sim: ScalingRun, event: str = "") -> StoryStop:
         wait, shed = format_span(self.longest_wait), plural(self.shed, "task")
         if self.shed:
-            cost = f"The coordinator refused {shed} on arrival, and others waited up to {wait}."
+            cost = f"The {self.cause}'s tasks waited up to {wait}, and the full pool refused {shed} on arrival."
             return self.conclude(sim, cost, f"{shed} refused.", event)
         if not self.longest_wait:
             return self.conclude(sim, f"No task of the {self.cause} had to wait.", "No task had to wait.", event)
@@ -111,16 +112,6 @@ class SpikeStory(PoolStory):
         backlog = f"The queue still has {plural(queued, 'task')}, {since} after the {self.cause}."
         stop = self.conclude(sim, f"{backlog} In that time, {arrived:,} arrived.", "")
         return stop._replace(brief=backlog, tone="warn") if stop.tone == "good" else stop
-
-    def tell_shedding(self, sim: ScalingRun, saturated: Noted[notes.Degraded]) -> StoryStop:
-        waiting, workers = saturated.data.waiting, plural(saturated.data.workers, "worker")
-        return StoryStop(
-            f"The pool cannot grow beyond {workers}, and the queue reached {waiting:,}: more than {sim.params.shed:g} "
-            "per worker. So the coordinator sheds load: it refuses new tasks, lowest priority first.",
-            f"The full pool's queue reached {waiting:,}, so low-priority tasks are shed.",
-            saturated,
-            "warn",
-        )
 
     def tell_scale_up(self, sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
         change = f"The autoscaler scales up from {grows.data.before:,} to {grows.data.wanted:,}"
@@ -140,12 +131,14 @@ class SpikeStory(PoolStory):
 class Burst(SpikeStory):
     """The queue grows until new workers are ready, and the pool shrinks after the stabilization window."""
 
-    usual_plan = ("backlog", "scale_up", "drain", "hold", "scale_down")
+    cause = "burst"
+    usual_plan = ("backlog", "scale_up", "new_workers", "drain", "scale_down")
 
     def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
         self.since = sim.now  # µs: the decisions of the autoscaler count from here for the next stage
         self.received_before, self.queued_before = _count_received(sim), cluster.count_queued(sim)
+        self.size_before = len(cluster.ready_workers(sim))
         if cluster.coordinator(sim).sizer.policy == "fixed":
             self.plan = ["backlog", "drain", "outcome"]
 
@@ -165,7 +158,8 @@ class Burst(SpikeStory):
     def backlog(self, sim: ScalingRun) -> StoryStop | None:
         rate, _ = arrivals.measured_rate(sim)
         is_overloaded = round(rate, 1) > round(arrivals.capacity(sim), 1)  # as the title of the chart shows them
-        if sim.now < self.end and is_overloaded and cluster.count_queued(sim) >= self.queued_before + MIN_BACKLOG:
+        is_due = min(self.start + QUEUE_GROWTH_US, (self.start + self.end) // 2) <= sim.now < self.end
+        if is_due and is_overloaded and cluster.count_queued(sim) >= self.queued_before + MIN_BACKLOG:
             self.since = sim.now
             return self._tell_backlog(sim)
         if not self.has_finished_tasks(sim):
@@ -173,20 +167,15 @@ class Burst(SpikeStory):
         return self.conclude_spike(sim, "The burst is over.")
 
     def _tell_backlog(self, sim: ScalingRun) -> StoryStop:
-        """Return the stop whose counts add up to the length of the queue."""
+        """Return the stop about the queue, with the burst's counts if those alone add up to its length."""
         arrived, queued = _count_received(sim) - self.received_before, cluster.count_queued(sim)
-        started = self.queued_before + arrived - self.shed - queued
-        brief = f"The workers fall behind: the queue has grown to {queued:,} tasks."
-        if started < 0:  # tasks have returned to the queue from a faulty worker
-            return StoryStop(brief)
-        earlier = f", on top of {self.queued_before:,} queued" if self.queued_before else ""
-        refused = f", and {self.shed:,} were refused" if self.shed else ""
+        started = arrived - queued
+        if self.queued_before or self.shed or started < 0:
+            return StoryStop(f"The workers fall behind: the queue has grown to {queued:,} tasks.")
         return StoryStop(
-            f"In the burst's first {format_span(sim.now - self.start)}, {plural(arrived, 'task')} arrived{earlier}. "
-            f"The workers could start only {started:,}{refused}, so {queued:,} wait in the queue.",
-            brief
-            if earlier or refused
-            else f"{arrived:,} tasks arrived and {started:,} started, so {queued:,} are queued.",
+            f"In the burst's first {format_span(sim.now - self.start)}, {plural(arrived, 'task')} arrived. "
+            f"The workers could start only {started:,}, so {queued:,} wait in the queue.",
+            f"{arrived:,} tasks arrived and {started:,} started, so {queued:,} are queued.",
         )
 
     @stage("Wait for the autoscaler", "The autoscaler added no worker")
@@ -200,7 +189,6 @@ class Burst(SpikeStory):
             return StoryStop(f"{limit}, so it cannot add any.", f"{limit}.")
         is_capped = sizer.policy == "budget" and sizer.is_capped
         if is_capped and sizer.desired >= sizer.max_affordable_size(cluster.coordinator(sim).sizing.observe_pool()):
-            self.omit("hold")
             limit = f"The budget limits the pool to {plural(sizer.desired, 'worker')}"
             return StoryStop(f"{limit}, although the autoscaler's formula gives more.", f"{limit}.")
         if sim.now >= self.end and not cluster.count_queued(sim):
@@ -210,52 +198,44 @@ class Burst(SpikeStory):
             )
         return None
 
+    @stage("Wait for the new workers", "No new worker became ready")
+    def new_workers(self, sim: ScalingRun) -> StoryStop | None:
+        if any(sim.lifecycle.joined.get(one.id, 0) <= self.since for one in cluster.starting_workers(sim)):
+            return None
+        new, queued = len(cluster.ready_workers(sim)) - self.size_before, plural(cluster.count_queued(sim), "task")
+        added = f"{plural(new, 'new worker') if new > 0 else 'no new worker'} after {format_span(sim.now - self.start)}"
+        pool = f"With {describe_pool(sim)}, it can finish {format_rate(arrivals.capacity(sim))} tasks/s."
+        limit = " It is at its limit, so it refuses tasks of low priority." * cluster.coordinator(sim).sizing.degraded
+        brief = f"The pool has {added}, and {queued} queued."
+        return StoryStop(f"{brief} {pool}{limit}", brief)
+
     @stage("Follow the queue", "The queue did not drain")
     def drain(self, sim: ScalingRun) -> StoryStop | None:
-        saturated = self.first(notes.Degraded)
-        if saturated:
-            return self.tell_shedding(sim, saturated)
-        if cluster.count_queued(sim) or sim.now < self.end:
+        if cluster.count_queued(sim) or sim.now < self.end or cluster.coordinator(sim).sizing.degraded:
             return self.conclude_backlog(sim)
-        self.since = sim.now
+        self.since, sizer = sim.now, cluster.coordinator(sim).sizer
         ready = plural(len(cluster.ready_workers(sim)), "worker")
-        periodic = " A periodic spike has added to the load." if self.has_met_periodic_spike(sim) else ""
-        return StoryStop(
-            f"The burst is over, and with {ready} the queue has drained, from a peak of "
-            f"{plural(self.longest_queue, 'task')}.{periodic}",
-            f"The burst is over. With {ready}, the queue has drained from {self.longest_queue:,}.",
-        )
+        brief = f"With {ready}, the queue has drained from a peak of {plural(self.longest_queue, 'task')}."
+        if self.has_met_periodic_spike(sim):
+            return StoryStop(f"{brief} A periodic spike has added to the load.", brief)
+        has_window = sizer.window.down_window and sizer.policy not in ("fixed", "budget")
+        rule = f" The autoscaler keeps {sizer.desired:,} {sizer.window.describe_wait()}: the stabilization window."
+        return StoryStop(brief + rule if has_window and sizer.desired > self.size_before else brief, brief)
 
-    @stage("Wait for a lower load", "The autoscaler did not recommend fewer workers")
-    def hold(self, sim: ScalingRun) -> StoryStop | None:
-        if self._shrinkage() or self.is_out_of_time(sim):
-            return self.pass_on(sim)
-        sizer = cluster.coordinator(sim).sizer
-        end = sizer.window.expiry_of(sim.now)
-        if sizer.held_size < 0 or arrivals.has_periodic_spike(sim, sim.now - sizer.interval, end):
-            return None
-        _, recommended = sizer.window.recommendations[-1]
-        cause = "After the burst and a periodic spike" if self.has_met_periodic_spike(sim) else "After the burst"
-        return StoryStop(
-            f"{cause}, the autoscaler recommended {plural(recommended, 'worker')}. But it keeps {sizer.desired:,} "
-            f"{sizer.window.describe_wait()}: the stabilization window.",
-            f"The autoscaler recommended {recommended:,}, but keeps {sizer.desired:,} in case the load returns.",
-        )
-
-    @stage("Wait for the scale-down", "The burst's tasks did not end")
+    @stage("Check the outcome", "The burst's tasks did not end")
     def scale_down(self, sim: ScalingRun) -> StoryStop | None:
+        """Wait for the pool to shrink, unless a periodic spike would come first."""
         if not self.has_finished_tasks(sim):
             return self.conclude_backlog(sim)
-        shrinks, sizer = self._shrinkage(), cluster.coordinator(sim).sizer
+        shrinks, sizer = self.first(notes.Shrinks, lambda note: note.time > self.since), cluster.coordinator(sim).sizer
         if shrinks is None:
-            return None if sizer.held_size >= 0 and not self.is_out_of_time(sim) else self.conclude_spike(sim)
+            is_calm = not arrivals.has_periodic_spike(sim, sim.now, sizer.window.expiry_of(sim.now + sizer.interval))
+            can_shrink = is_calm and sizer.desired > self.size_before and not self.is_out_of_time(sim)
+            return None if can_shrink else self.conclude_spike(sim)
         event = f"pool shrinks from {shrinks.data.before:,} to {shrinks.data.wanted:,}."
         window = 0 if sizer.policy == "budget" else sizer.window.down_window / SECOND
         event = f"The {window:g} s stabilization window ends, and the {event}" if window else f"The {event}"
         return self.conclude_spike(sim, event)._replace(note=shrinks)
-
-    def _shrinkage(self) -> Noted[notes.Shrinks] | None:
-        return self.first(notes.Shrinks, lambda note: note.time > self.since)
 
 
 class Overload(SpikeStory):
@@ -273,7 +253,10 @@ class Overload(SpikeStory):
 
     @classmethod
     def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
-        is_excessive = _is_spike(sim, change) and cluster.clients(sim).load.rate(sim.now) > largest_capacity(sim)
+        """A spike that ends before new workers can be ready is a `Burst`, however high it is."""
+        load, sizer = cluster.clients(sim).load, cluster.coordinator(sim).sizer
+        is_long = load.boost_until - sim.now > sizer.interval + sim.params.startup * SECOND
+        is_excessive = _is_spike(sim, change) and is_long and load.rate(sim.now) > largest_capacity(sim)
         return cls(sim) if is_excessive and can_shed(sim) else None
 
     def open(self, sim: ScalingRun) -> StoryStop:
@@ -293,7 +276,16 @@ class Overload(SpikeStory):
     @stage("Wait for the pool's limit", "The coordinator did not shed tasks")
     def shedding(self, sim: ScalingRun) -> StoryStop | None:
         saturated = self.first(notes.Degraded)
-        return self.tell_shedding(sim, saturated) if saturated else self._end_without_shedding(sim)
+        if saturated is None:
+            return self._end_without_shedding(sim)
+        waiting, workers = saturated.data.waiting, plural(saturated.data.workers, "worker")
+        return StoryStop(
+            f"The pool cannot grow beyond {workers}, and the queue reached {waiting:,}: more than {sim.params.shed:g} "
+            "per worker. So the coordinator sheds load: it refuses new tasks, lowest priority first.",
+            f"The full pool's queue reached {waiting:,}, so low-priority tasks are shed.",
+            saturated,
+            "warn",
+        )
 
     def _end_without_shedding(self, sim: ScalingRun) -> StoryStop | None:
         if not self.has_finished_tasks(sim):

@@ -43,7 +43,7 @@ class PoolStory(Story):
             brief = f"{plural(recent or dead_letters, 'task')} ran out of retries{'' if recent else ' earlier'}."
             guarantee = f"{brief} {GUARANTEE}"
         text = f"{event} {guarantee} {cost}".strip()
-        load = describe_periodic_spike(sim, self.earliest)
+        load = "A periodic spike added to the load." if self.has_met_periodic_spike(sim) else ""
         return StoryStop(
             fitting_text(f"{text} {load}".strip(), text, f"{event} {guarantee} {brief_cost}".strip(), brief),
             fitting_brief(f"{brief} {brief_cost}", brief),
@@ -52,18 +52,12 @@ class PoolStory(Story):
         )
 
 
-def describe_periodic_spike(sim: ScalingRun, start: int) -> str:
-    """Return a sentence if the scenario's own load has had a spike since `start` (µs)."""
-    return "A periodic spike added to the load." if arrivals.has_periodic_spike(sim, start, sim.now) else ""
-
-
 def tell_decision(sim: ScalingRun) -> StoryStop:
     """Return the stop that compares the queue with what the autoscaler used for its last decision."""
     sizer, queued = cluster.coordinator(sim).sizer, cluster.count_queued(sim)
     queue = f"the {plural(queued, 'queued task')}" if queued else "the queue"
-    brief, calculation = f"The autoscaler sees heartbeats, not {queue}", sizer.calculation[0]
-    full = f"{brief}, and wants {plural(sizer.desired, 'worker')}: {calculation}."
-    return StoryStop(fitting_text(full, f"{brief}: {calculation}.", f"{brief}."), f"{brief}.")
+    brief = f"The autoscaler sees heartbeats, not {queue}"
+    return StoryStop(fitting_text(f"{brief}: {sizer.calculation[0]}.", f"{brief}."), f"{brief}.")
 
 
 def describe_pool(sim: ScalingRun) -> str:

@@ -43,13 +43,9 @@ def _describe_outage(sim: ScalingRun) -> str:
     """Say why the pool cannot overcome its obstacle, and where the tasks wait."""
     if not coordinator_obstacle(sim):
         return f"The autoscaler cannot see their load, and the pool has {describe_pool(sim)}."
-    rule = (
-        "New workers cannot help."
-        if sim.lifecycle.is_up(COORDINATOR)
-        else "It has no standby, and only it assigns tasks."
-    )
-    waiting = plural(cluster.count_unfinished(sim), "task")
-    return f"{rule} The clients and the coordinator still have {waiting}."
+    if not sim.lifecycle.is_up(COORDINATOR):
+        return "It has no standby, and only it assigns tasks. The clients keep each new task until it is accepted."
+    return "New workers cannot help. The coordinator keeps each task that it has accepted until it has the result."
 
 
 def _loss(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:

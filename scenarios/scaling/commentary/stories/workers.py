@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from engine.base.duration import SECOND, format_moment, format_span
-from engine.base.plural import join_with_and, plural
+from engine.base.plural import list_names, noun_for, plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.stories.change import FaultOrRepair
@@ -25,7 +25,6 @@ from scenarios.scaling.queries import cluster, counters
 from scenarios.scaling.queries.run import ScalingRun
 
 NO_TASK = 0  # tasks are numbered from 1
-MAX_NAMED_TASKS = 3
 
 
 class Attempt(NamedTuple):
@@ -55,10 +54,8 @@ def _separated_workers(sim: ScalingRun, change: FaultOrRepair) -> list[int]:
 
 
 def _name_tasks(tasks: Sequence[int]) -> str:
-    """Return a text such as `task 11`, `tasks 11 and 13` or `task 11 and 4 others`."""
-    if len(tasks) > MAX_NAMED_TASKS:
-        return f"task {tasks[0]} and {len(tasks) - 1:,} others"
-    return f"{'task' if len(tasks) == 1 else 'tasks'} {join_with_and([str(task) for task in tasks])}"
+    """Return a text such as `task 11` or `tasks 11 and 13`."""
+    return f"{noun_for(len(tasks), 'task')} {list_names([str(task) for task in tasks])}"
 
 
 def _describe_later_start(sim: ScalingRun, decision: int) -> str:
@@ -140,6 +137,8 @@ class WorkerStory(PoolStory):
 
     @stage("Wait for the retry", "No worker finished task {task}")
     def retry(self, sim: ScalingRun) -> StoryStop | None:
+        if not self.task:
+            return StoryStop(f"{self.name} had no unfinished task, so no work is repeated.")
         if dead_letter := self.first(notes.DeadLetter, lambda note: note.data.task == self.task):
             brief = f"Task {self.task} has no retries left, so the coordinator dead-letters it."
             return StoryStop(brief, note=dead_letter, tone="bad")
@@ -164,11 +163,11 @@ class WorkerStory(PoolStory):
         reconciled = self.reconciliation()
         if reconciled is None:
             draining = self.first(notes.Draining, self.is_about_worker)
-            return (
-                self._tell_scale_down(sim, draining)
-                if draining and self.worker not in coordinator.health.ejected
-                else None
-            )
+            if draining is None or self.worker in coordinator.health.ejected:
+                return None
+            removal = f"A scale-down at {format_moment(draining.time)} chose {self.name} for removal"
+            later = _describe_later_start(sim, draining.time)
+            return StoryStop(f"{removal}, so the autoscaler started no replacement.{later}", f"{removal}.")
         record = None if self.replacement is None else coordinator.records.get(self.replacement)
         if record and record.state == "starting":
             return None
@@ -183,11 +182,6 @@ class WorkerStory(PoolStory):
             f"{record.name} has started, and replaces {self.name}, {delay} after the fault.",
             ready,
         )
-
-    def _tell_scale_down(self, sim: ScalingRun, draining: Noted[notes.Draining]) -> StoryStop:
-        removal = f"A scale-down at {format_moment(draining.time)} chose {self.name} for removal"
-        later = _describe_later_start(sim, draining.time)
-        return StoryStop(f"{removal}, so the autoscaler started no replacement.{later}", f"{removal}.")
 
     def _tell_no_replacement(self, sim: ScalingRun, reconciled: Noted[notes.Reconciled]) -> StoryStop:
         wanted, had = plural(reconciled.data.desired, "worker"), f"{reconciled.data.workers:,}"
@@ -285,15 +279,13 @@ class SilentWorker(WorkerStory):
     def expiry(self, sim: ScalingRun) -> StoryStop | None:
         if self.worker in cluster.coordinator(sim).records:
             return None
-        if not self.task:
-            self.omit("retry")
         self.cost = f"Removing {self.name} took {format_span(sim.now - self.earliest)}."
         dead = self.first(notes.Dead, self.is_about_worker)
         if dead is None:
             return StoryStop(f"A scale-down removed {self.name} before its lease expired.")
         lease = f"{cluster.coordinator(sim).health.rule.lease / SECOND:g} s lease"
         reclaimed = dead.data.reclaimed
-        tasks = f"takes back {_name_tasks(reclaimed)}" if reclaimed else "has no task to take back"
+        tasks = f"takes back {_name_tasks(reclaimed)}" if reclaimed else "removes it from the pool"
         expired = f"{self.name}'s {lease} expired."
         alive = f" It cannot tell that {self.name} is still running." if sim.lifecycle.is_up(self.worker) else ""
         text = (

@@ -102,10 +102,6 @@ class Stabiliser:
         """Say for how long the autoscaler keeps its size."""
         return f"until it has recommended fewer for {format_span(self.down_window)}"
 
-    def describe_release(self, size: int) -> str:
-        """Say why the pool may now shrink to `size`."""
-        return f"for {self.down_window / SECOND:g} s, no recommendation was above {size:,}"
-
 
 class RateLimiter:
     """Limits a change of the pool size, given its recent changes."""

@@ -57,9 +57,9 @@ def check_claims(sim, text):
     if found := claim(r"(\d+) workers? ready, (\d+) desired"):
         ready = [one for one in coordinator.records.values() if one.state == "ready" and sim.lifecycle.is_up(one.id)]
         assert (int(found[1]), int(found[2])) == (len(ready), coordinator.sizer.desired)
-    if found := claim(r"(\d+) tasks? arrived(?:, on top of (\d+) queued)?\. .* only (\d+), so (\d+) wait"):
-        arrived, earlier, started, queued = (int(count or 0) for count in found.groups())
-        assert arrived + earlier == started + queued and queued == cluster.count_queued(sim)
+    if found := claim(r"(\d+) tasks? arrived\. .* only (\d+), so (\d+) wait"):
+        arrived, started, queued = map(int, found.groups())
+        assert arrived == started + queued and queued == cluster.count_queued(sim)
         start, clients = sim.fault_log.stories.latest.start, cluster.clients(sim)
         done = [note.data for note in sim.trace.notes if isinstance(note.data, notes.Done)]
         received = [task for task in (*done, *coordinator.open.values()) if task.since >= start]
@@ -80,15 +80,14 @@ def check_claims(sim, text):
         assert int(found[3]) in coordinator.plans[worker.id].tasks
         assert (int(found[3]) in worker.finished) == ("its result" in text)
         assert next(line for line in views.timelines(sim).lines if line.id == worker.id).note.endswith(found[3])
-    if found := claim(r"sees heartbeats, not the (\d+) queued tasks?, and wants (\d+) workers?: (.*)\."):
-        assert (int(found[1]), int(found[2])) == (cluster.count_queued(sim), coordinator.sizer.desired)
-        assert found[3] in views.timelines(sim).caption
+    if found := claim(r"sees heartbeats, not the (\d+) queued tasks?: (.*)\."):
+        assert int(found[1]) == cluster.count_queued(sim) and found[2] in views.timelines(sim).caption
     if found := claim(r"ran task (\d+) again, since no result came from (w-\d+)"):
         assert int(found[1]) in sim.agents[sim.ids[found[2]]].finished
     if found := claim(r"Task (\d+) should take .* but (w-\d+) has not received it"):
         assert int(found[1]) not in sim.agents[sim.ids[found[2]]].held
-    if found := claim(r"the coordinator still have (\d+) tasks"):
-        assert int(found[1]) == len({*coordinator.open, *cluster.clients(sim).pending})
+    if found := claim(r"new workers? after .* s, and (\d+) tasks? queued"):
+        assert int(found[1]) == cluster.count_queued(sim)
     if claim("the queue has drained"):
         assert not coordinator.dispatcher.waiting and sim.now >= cluster.clients(sim).load.boost_until
     if found := claim(r"pool shrinks from (\d+) to (\d+)"):
@@ -292,8 +291,34 @@ def test_no_stop_reassures_during_an_outage(fault):
         assert line.tone == "warn" and re.search(harm, line.texts[0])
 
 
-def test_a_burst_ends_with_the_scale_down_that_its_offer_names():
-    assert "stabilization window ends, and the pool shrinks" in stops_of("at 36s spike x3 for 10s", 71)[-1]
+def test_a_burst_ends_with_the_scale_down_if_no_periodic_spike_comes_first():
+    last = stops_of("at 6s spike x12 for 3s", 60, arrivals="poisson")[-1]
+    assert "stabilization window ends, and the pool shrinks" in last
+
+
+@pytest.mark.parametrize("seed", [2, *[pytest.param(seed, marks=pytest.mark.slow) for seed in (19705, *range(3, 12))]])
+def test_the_suggested_burst_is_what_makes_the_pool_grow(seed):
+    driver = start_demo("scaling", seed)
+    sim, stops = driver.sim, press_through(driver, "Send a burst of tasks")
+    states = [(one.told.total, len(cluster.ready_workers(sim)), cluster.count_queued(sim)) for one in stops]
+    totals, ready, queued = zip(*states, strict=True)
+    story = sim.fault_log.stories.latest
+    assert totals == (6,) * 6 and not story.has_met_periodic_spike(sim)
+    assert ready[3] > ready[0] and queued[3] > 2 * ready[3] and queued[4] == 0
+    control, control_queue = launch("scaling", with_preset(find("scaling"), DEMO, {}), seed), 0
+    for time in range(max(0, story.start - views.TIMELINE_WINDOW_US), sim.now, SECOND // 2):
+        control.run_to(time)
+        control_queue = max(control_queue, cluster.count_queued(control))
+    assert story.longest_queue > control_queue and ready[-1] > len(cluster.ready_workers(control))
+
+
+def test_a_selected_task_replaces_the_task_of_the_story():
+    driver = start_demo("scaling", 1, "at 8s crash w-1")
+    driver.go_to_time(10 * SECOND)
+    done = latest(driver.sim, notes.Done).data
+    view = Framer(driver.sim).main_view(f"task {done.task}")
+    marked = {(line.id, span.name) for line in view.parts[0].lines for span in line.stretches if span.name}
+    assert marked == {(done.worker, f"task {done.task}")} and f"selected task {done.task}" in view.title
 
 
 def test_a_conclusion_counts_the_dead_letters_of_the_whole_run():
