@@ -32,11 +32,12 @@ GUIDE = Guide(
     main_view=(
         "The task timeline has a row for each manager and each contractor. The current round of bidding is on the "
         "right: each contractor's bid or refusal, and the winner. The manager's row says where the price comes "
-        "from. Select a task for details. During a failover, or when a contractor stops reporting, a countdown "
+        "from. Select a task for its bids. During a failover, or when a contractor stops reporting, a countdown "
         "below the rows shows the time until the manager or its standby acts. Press {stage}, {zoom} "
         "and {face} for the board, which lists tasks with their bids, progress and remaining lease.\n\n"
         "After a fault, the timeline follows the task that the status line speaks of. That task has its "
-        "own colour, and the bids on the right are those of its latest round.\n\n"
+        "own colour, and the bids on the right are those of its latest round. A failover adds the witness's row, "
+        "the heartbeats and the votes.\n\n"
         f"Each failed award multiplies the manager's trust in the contractor by {FAILURE_TRUST_FACTOR:g}. The manager "
         f"{PROCUREMENT.weight_verb} each bid by that trust, so at 50% a bid of 1.27 counts as "
         f"{PROCUREMENT.weighted(1.27, 0.5):.2f}. Below {MIN_TRUST:.0%}, the "
@@ -52,6 +53,7 @@ GUIDE = Guide(
         "╱ ▞": "a cheat only pretends to work: on that task, or on another",
         "✓": "a task is completed",
         "▇": "on the board: the size of a bid, or the time left on a lease",
+        "♥ ? ▲": "a voter gets the leader's heartbeat, asks for votes, or gives its vote",
         "↯": "a lease expired",
         "↶": "a task was returned or abandoned",
         "✕ ◐": "the agent is down, or frozen; dots continue its row",

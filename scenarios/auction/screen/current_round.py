@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from itertools import islice
 from typing import Any, NamedTuple
 
@@ -9,12 +10,14 @@ from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.declarations.agent import Agent
 from engine.runtime.trace.trace import Noted
+from scenarios.auction.commentary.stories.followed_task import TaskStory
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.records import TaskRecord
 from scenarios.auction.protocol.messages import Refusal
 from scenarios.auction.protocol.participant import Worker
+from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
 
@@ -58,8 +61,17 @@ def _round_of(sim: AuctionRun, note: Noted[Any]) -> Round | None:
     return Round(manager, record) if is_open or sim.now - note.time <= SHOWN_US else None
 
 
-def round_notes(sim: AuctionRun, round: Round) -> dict[int, RowNote]:
-    """Return the manager's announcement or price, and each contractor's reply, by agent."""
+def round_of_task(sim: AuctionRun, task: str) -> Round | None:
+    """Return the latest round of `task`, or None if no acting manager held one."""
+    rounds = [Round(one, one.tasks[task]) for one in cluster.acting_managers(sim) if task in one.tasks]
+    return next((round for round in rounds if round.record.called), None)
+
+
+def round_notes(sim: AuctionRun, round: Round, works: Mapping[int, list[str]]) -> dict[int, RowNote]:
+    """Return the manager's announcement or price, and each contractor's reply, by agent.
+
+    `works` has the tasks that each contractor ran during the round, if those are known.
+    """
     manager, record = round
     is_open = record.state == "bidding"
     notes: dict[int, RowNote] = {}
@@ -67,7 +79,7 @@ def round_notes(sim: AuctionRun, round: Round) -> dict[int, RowNote]:
         notes = dict.fromkeys([one.id for one in cluster.workers(sim)], RowNote("out of this round"))
     notes |= dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "no reply"))
     for contractor, refusal in record.refusals.items():
-        notes[contractor] = RowNote(_refusal_text(refusal))
+        notes[contractor] = RowNote(_refusal_text(sim, refusal, works.get(contractor)))
     reasons = RoundReasons(record, sim.params, sim.name_of)
     decisive = [*reasons.ranking[:2], *reasons.passed_over()] if reasons.has_winner else []
     for contractor in record.bids:
@@ -110,8 +122,22 @@ def _amount_text(sim: AuctionRun, amount: float) -> str:
     return text.removesuffix(".00") if sim.params.stated.worths else text
 
 
-def _refusal_text(refusal: Refusal) -> str:
-    """Give the reason in the refusal itself, because the contractor may do something else by now."""
-    if refusal.never:
-        return "refused, lacks the skill"
-    return "refused, had no free slot" if refusal.busy else f"refused, {refusal.why}"
+def _refusal_text(sim: AuctionRun, refusal: Refusal, tasks: list[str] | None) -> str:
+    """Give the reason at the time of the refusal. An open bid holds a slot, as each of the running `tasks` does."""
+    if not refusal.busy:
+        return "refused, lacks the skill" if refusal.never else f"refused, {refusal.why}"
+    if tasks is None or len(tasks) < sim.params.capacity:
+        return "refused" if tasks is None else "refused, had another bid"
+    return f"refused, was doing {tasks[0]}" if sim.params.capacity == 1 else "refused, had no free slot"
+
+
+def with_trust(sim: AuctionRun, story: TaskStory, notes: dict[int, RowNote], round: Round | None) -> dict[int, RowNote]:
+    """Return `notes` with the reduced trust in the task's first holder, unless its bid already shows that."""
+    holder = story.subject.leases[0].holder
+    manager = story.subject.manager(sim)
+    trust = cluster.next_trust(manager, holder)
+    if trust >= 1 or (round and holder in round.record.bids and sim.lifecycle.is_up(holder)):
+        return notes
+    note = notes.get(holder, RowNote())
+    standing = f"{'barred; ' * cluster.is_barred(manager, holder)}trust {format_trust(trust)}"
+    return notes | {holder: note._replace(text="; ".join(filter(None, [note.text, standing])))}

@@ -49,7 +49,6 @@ class LostTask(TaskStory):
         super().__init__(sim, followed)
         self.contractor = followed.leases[0].holder
         self.name = sim.names[self.contractor]
-        self.lease_offer = "Watch the lease" if sim.lifecycle.is_up(self.contractor) else "Let the lease expire"
 
     @classmethod
     def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
@@ -80,7 +79,7 @@ class LostTask(TaskStory):
             fitting_brief(f"{absence}. It holds {self.task} under a lease that reports must renew.", f"{absence}."),
         )
 
-    @stage("{lease_offer}", "The lease of {name} on {task} did not end")
+    @stage("Watch the lease", "The lease of {name} on {task} did not end")
     def lease_ends(self, sim: AuctionRun) -> StoryStop | None:
         return sentences.failed_award(sim, self.subject) or self._early_ending(sim, "within its lease")
 
@@ -162,7 +161,7 @@ class HolderRestart(LostTask):
     def __init__(self, sim: AuctionRun, loss: LostTask) -> None:
         super().__init__(sim, loss.subject)
         self.follow(sim)
-        self._lost_work = loss.start - self.subject.leases[0].start
+        self._crash_time = loss.start
         if self.subject.first(notes.TrustLowered):
             self.omit("lease_ends")
         if self.subject.first(notes.Awarded):
@@ -188,17 +187,19 @@ class HolderRestart(LostTask):
         text, brief = sentences.trust_effect(sim, self.subject.manager(sim), self.contractor)
         return StoryStop(f"{forgets}. {text}", f"{self.name} restarts. {brief}")
 
-    @stage("Check the payment", "No contractor was paid for {task}")
+    @stage("Wait for the recovery", "No contractor was paid for {task}")
     def outcome(self, sim: AuctionRun) -> StoryStop | None:
         if (failure := sentences.failed_task(sim, self.subject)) or not sentences.is_settled(sim, self.subject):
             return failure
+        if (backlog := sentences.describe_backlog(sim, self.subject.manager(sim), self._crash_time, "crash")) is None:
+            return None
         done, paid = len(sentences.doers(sim, self.task)), len(sentences.payees(sim, self.task))
         counts = f"{self.task} was done {sentences.count_times(done)}, and paid {sentences.count_times(paid)}."
-        lost = format_span(self._lost_work)
+        lost, (text, tone) = format_span(self._crash_time - self.subject.leases[0].start), backlog
         return StoryStop(
-            f"{counts} {self.name} had held it for {lost} when it crashed, and was paid nothing for that time.",
+            f"{text} {counts} {self.name} was paid nothing for the {lost} that it had held the task.",
             f"{counts} The crash wasted {lost} of work.",
-            tone="good" if done == paid == 1 else "warn",
+            tone=tone if done == paid == 1 else "warn",
         )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.plural import join_with_and
+from engine.base.tone import Tone
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.events import SOURCE
@@ -15,7 +16,6 @@ from scenarios.auction.commentary.why.status import NO_CONTRACTOR_RULE
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.leases import MAJORITY, VOTERS
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
 from scenarios.common.silence import can_exchange, is_silent
@@ -23,29 +23,17 @@ from scenarios.common.silence import can_exchange, is_silent
 MAX_NAMED_TASKS = 3
 
 
-def _with_guarantee(sim: AuctionRun, event: str, cost: str, brief_cost: str) -> StoryStop:
+def _with_guarantee(sim: AuctionRun, event: str, cost: str, brief_cost: str, tone: Tone = "good") -> StoryStop:
     """Return the last stop of a story about leadership, with the result of the invariant `one-manager`."""
     is_broken = sentences.is_broken(sim, "one-manager")
     guarantee = "Two managers have led at once." if is_broken else "Two managers never led at once."
-    return StoryStop(f"{event} {guarantee} {cost}", f"{guarantee} {brief_cost}", tone="bad" if is_broken else "good")
+    return StoryStop(f"{event} {guarantee} {cost}", f"{guarantee} {brief_cost}", tone="bad" if is_broken else tone)
 
 
 def _concerns(change: FaultOrRepair, manager: Manager) -> bool:
     """Return whether `change` closes or opens a link between `manager` and another voter."""
     voters = manager.leadership.voters
     return any(change.separates(manager.id, one) or change.reconnects(manager.id, one) for one in voters)
-
-
-def _uncopied_trust(sim: AuctionRun, voter: int) -> tuple[int, float] | None:
-    """Return a contractor that a stopped leader trusted less than its standby does, with that trust, or None."""
-    leader = sim.agents[voter]
-    if not isinstance(leader, Manager) or not leader.leadership.acting or sim.lifecycle.is_up(voter):
-        return None
-    standby = one_of(Manager, sim, leader.leadership.partner)
-    lower = [
-        (one, trust) for one, trust in leader.reputation.trust.items() if trust < standby.reputation.trust.get(one, 1.0)
-    ]
-    return min(lower, key=lambda pair: pair[1], default=None)
 
 
 class Outage(Story):
@@ -86,9 +74,6 @@ class Failover(TaskStory):
         self.old = old.name
         self.leader = ""
         self._first_award_time = 0
-        self._uncopied_trust = _uncopied_trust(sim, old.id)
-        if not self._uncopied_trust:
-            self.omit("trust")
         if not (old.is_leader and sim.lifecycle.is_up(old.id)):
             self.omit("lease_ends")
 
@@ -145,9 +130,6 @@ class Failover(TaskStory):
         if takeover is None or grant is None:
             return None
         self.leader, voter = sim.names[takeover.agent], cluster.voter(sim, grant[SOURCE])
-        self._uncopied_trust = _uncopied_trust(sim, self.voter)  # a copy may have been in flight at the crash
-        if not self._uncopied_trust:
-            self.omit("trust")
         lease = format_span(voter.voter.leadership_lease(voter.ctx).silence_before_vote)
         return StoryStop(
             f"{self.leader} hears no heartbeat, and asks for votes. The {sentences.role_of(sim, voter.id)} "
@@ -155,17 +137,6 @@ class Failover(TaskStory):
             f"{VOTERS}, {self.leader} takes over.",
             f"No heartbeat for {lease}: {self.leader} takes over, with its own vote and {voter.name}'s.",
             takeover,
-        )
-
-    @stage("See what it inherits", "{leader} did not start to lead")
-    def trust(self, sim: AuctionRun) -> StoryStop:
-        assert self._uncopied_trust is not None
-        contractor, before = self._uncopied_trust
-        present = format_trust(cluster.next_trust(cluster.acting_manager(sim, self.market), contractor))
-        change = f"{sim.names[self.voter]}'s trust in {sim.names[contractor]} was {format_trust(before)}"
-        return StoryStop(
-            f"{change}. As the standby, {self.leader} had no copy of that trust, so it starts at {present}.",
-            f"{change}. {self.leader} has no copy, and starts at {present}.",
         )
 
     @stage("See why it waits", "{leader} did not start to lead")
@@ -212,20 +183,17 @@ class Failover(TaskStory):
             award,
         )
 
-    @stage("Let old leases expire", "The old leases did not expire")
+    @stage("Wait for the recovery", "The old leases did not expire")
     def outcome(self, sim: AuctionRun) -> StoryStop | None:
         manager = cluster.acting_manager(sim, self.market)
         if manager.ctx.steady < manager.handover.old_leases_expiry:
             return None
-        gap = format_span(self._first_award_time - self.start)
         noun = "restart" if any(self.change.has_restarted(sim, one) for one in self.change.agents) else self.change.noun
         since = noun if self.start == self.change.time else "takeover"
-        return _with_guarantee(
-            sim,
-            f"The old leases have expired, so {manager.name} may auction any task.",
-            f"The first award came {gap} after the {since}.",
-            f"First award {gap} after the {since}.",
-        )
+        if (backlog := sentences.describe_backlog(sim, manager, self.start, since)) is None:
+            return None
+        cost, (text, tone) = f"The first award took {format_span(self._first_award_time - self.start)}.", backlog
+        return _with_guarantee(sim, f"The old leases have expired. {text}", cost, cost, tone)
 
     def _takeover(self) -> Noted[notes.TookOver] | None:
         """Return the latest takeover. Under heavy loss, a new leader can lose its place before it awards a task."""

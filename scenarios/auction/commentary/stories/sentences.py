@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.plural import join_with_and, plural
-from engine.declarations.stories import StoryStop, fitting_text
+from engine.base.tone import Tone
+from engine.declarations.stories import StoryStop, fitting_text, screen_time
 from scenarios.auction.commentary.stories.followed_task import FollowedTask
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.contractor import CANCEL_REASON, EXPIRED_LEASE_REASON
@@ -21,6 +22,7 @@ from scenarios.auction.queries.tally import TaskTally
 from scenarios.common.silence import absence_of, can_exchange
 
 ONE_HOLDER = "No task ever had two holders at once."
+BACKLOG_WAIT_S = 30  # on the screen, from the latest stop
 
 
 def role_of(sim: AuctionRun, agent: int) -> str:
@@ -70,13 +72,16 @@ def trust_effect(sim: AuctionRun, manager: Manager, contractor: int) -> tuple[st
         return f"Its trust is {percent}, but an English auction does not weight bids.", f"Its trust is {percent}."
     counted = f"a bid of 1.00 counts as {sim.params.ranking.weighted(1.0, trust):.2f}"
     return (
-        f"{name}'s trust in {bidder} is {percent}, so {counted}. Each completed task raises the trust, up to 100%.",
+        f"After a failed award, {name} trusts it only {percent}, so {counted}. Each completed task raises the trust.",
         f"At {percent} trust, {counted}.",
     )
 
 
 def failed_award(sim: AuctionRun, followed: FollowedTask) -> StoryStop | None:
-    """Return the stop about the end of the task's first lease and the fall in trust, once that award has failed."""
+    """Return the stop about the end of the task's first lease, once that award has failed.
+
+    The fall in trust matters only if the contractor can still bid.
+    """
     lowered, returned = followed.first(notes.TrustLowered), followed.first(notes.GivenBack)
     if lowered is None:
         return None
@@ -86,11 +91,11 @@ def failed_award(sim: AuctionRun, followed: FollowedTask) -> StoryStop | None:
         brief = f"{name} returns {task}. Its trust falls to {trust}."
         return StoryStop(f"{name} returns {task}, because {returned.data.why}. {fall}", brief, returned)
     expiry = _describe_expiry(sim, followed, lowered.agent)
-    return StoryStop(
-        fitting_text(f"{expiry}, and {sim.names[lowered.agent]} takes {task} back. {fall}", f"{expiry}. {fall}"),
-        f"The lease on {task} expires unrenewed. {name}'s trust falls to {trust}.",
-        followed.first(notes.LeaseLost),
-    )
+    text, lost = f"{expiry}, and {sim.names[lowered.agent]} takes {task} back.", followed.first(notes.LeaseLost)
+    if not can_exchange(sim, lowered.data.contractor, lowered.agent):
+        return StoryStop(text, f"The lease on {task} expires unrenewed, so the task is open again.", lost)
+    brief = f"The lease on {task} expires unrenewed. {name}'s trust falls to {trust}."
+    return StoryStop(fitting_text(f"{text} {fall}", f"{expiry}. {fall}"), brief, lost)
 
 
 def _describe_expiry(sim: AuctionRun, followed: FollowedTask, manager: int) -> str:
@@ -107,6 +112,16 @@ def _describe_expiry(sim: AuctionRun, followed: FollowedTask, manager: int) -> s
     if why == EXPIRED_LEASE_REASON:
         return f"No renewal reached {holder.name} in time, so it stopped work. The lease expires"
     return "No report has renewed the lease, so it expires"
+
+
+def describe_backlog(sim: AuctionRun, manager: Manager, start: int, cause: str) -> tuple[str, Tone] | None:
+    """Return a sentence once each open task has a contractor, or the wait is over. `cause` was at `start` (µs)."""
+    backlog = sum([record.state != "awarded" for record in manager.contract_net.open])
+    if backlog and sim.now - sim.fault_log.stories.stops[-1].time < screen_time(sim, BACKLOG_WAIT_S):
+        return None
+    tasks = f"{plural(backlog, 'task')} still without a contractor" if backlog else "no task left to award"
+    text = f"{manager.name} has {tasks}, {format_span(sim.now - start)} after the {cause}."
+    return text, "warn" if backlog else "good"
 
 
 def doers(sim: AuctionRun, task: str) -> list[str]:

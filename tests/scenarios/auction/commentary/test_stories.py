@@ -63,6 +63,11 @@ def stops_of(title, seed):
     return driver.sim, (arrival.told.stop.text for arrival in press_through(driver, title))
 
 
+def is_recovery_true(sim, text):
+    unawarded = [record for record in leader(sim).tasks.values() if record.state in ("waiting", "bidding")]
+    return (f"has {len(unawarded)} task" if unawarded else "has no task left to award") in text
+
+
 def check_winner_crash(seed):
     sim, stops = stops_of("Crash a busy contractor", seed)
     text = next(stops)
@@ -71,7 +76,7 @@ def check_winner_crash(seed):
 
     text = next(stops)
     [lost] = noted(sim, notes.LeaseLost, task=task)
-    assert lost.data.holder == crashed.id and text.endswith(f"to {leader(sim).reputation.trust[crashed.id]:.0%}.")
+    assert lost.data.holder == crashed.id and text.endswith(f"takes {task} back.")
 
     text = next(stops)
     if "is not done" in text:
@@ -89,9 +94,10 @@ def check_winner_crash(seed):
 
     text = next(stops)
     assert sim.lifecycle.is_up(crashed.id) and f"counts as {1 / leader(sim).reputation.trust[crashed.id]:.2f}" in text
-    assert next(stops).startswith(f"{task} was done once, and paid once.")
+    text = next(stops)
+    assert f"{task} was done once, and paid once." in text and is_recovery_true(sim, text)
     assert len(noted(sim, notes.Delivered, task=task)) == len(noted(sim, notes.Paid, task=task)) == 1
-    return True
+    return "no task left" in text
 
 
 def check_failover(seed):
@@ -107,8 +113,6 @@ def check_failover(seed):
     assert isinstance(vote.message, Grant) and f"{vote.peer} has heard none" in text and "s-1 takes over" in text
 
     text = next(stops)
-    if "starts at" in text:
-        text = next(stops)
     assert format_span(round(takeover.data.wait * SECOND)) in text
     held = re.findall(TASK, text)
 
@@ -120,7 +124,8 @@ def check_failover(seed):
     expiry = takeover.time + takeover.data.wait * SECOND
     early = [note.data.task for note in noted(sim, notes.Announced) if takeover.time <= note.time < expiry - 1]
     assert sim.now >= expiry - 1 and not set(held) & set(early)
-    assert "never led at once" in text and f"{format_span(award.time - crash)} after the crash" in text
+    assert "never led at once" in text and f"first award took {format_span(award.time - crash)}" in text
+    assert is_recovery_true(sim, text)
 
     assert next(stops).startswith("m-1 restarts")
     assert (
@@ -270,7 +275,7 @@ def test_only_a_state_that_needs_a_repair_is_an_obstacle(fault, is_obstacle):
 )
 def test_a_cut_off_manager_loses_its_lease_before_the_takeover(cut, rule):
     driver = start_demo("auction", 5, f"at 5s partition {cut}")
-    sim, stops = driver.sim, play_through(driver, 30)
+    sim, stops = driver.sim, play_through(driver, 50)
     assert "cannot renew its leadership lease" in next(stops).told.stop.text and agent(sim, "m-1").is_leader
     assert rule in next(stops).told.stop.text and not agent(sim, "m-1").is_leader and not noted(sim, notes.TookOver)
     lapse, rest = sim.now, list(stops)
@@ -284,7 +289,8 @@ def test_a_failover_under_heavy_loss_is_told_from_the_takeover():
     takeover = noted(driver.sim, notes.TookOver)[0]
     award = next(note for note in noted(driver.sim, notes.Awarded) if note.agent == takeover.agent)
     assert stops[0].note == takeover
-    assert stops[-1].text.endswith(f"{format_span(award.time - takeover.time)} after the takeover.")
+    assert "after the takeover" in stops[-1].text
+    assert stops[-1].text.endswith(f"took {format_span(award.time - takeover.time)}.")
 
 
 def test_lost_messages_end_a_lease_and_bar_an_honest_contractor():
@@ -352,17 +358,6 @@ def test_a_market_without_leases_on_work_has_no_responses(mode):
     assert {type(one.story) for one in stops} == {Opening}
 
 
-def test_a_failover_reports_the_trust_that_the_standby_lacks():
-    driver = start_demo("auction", 67281, "at 8s crash c-01; at 16.1s restart c-01; at 16.2s crash m-1")
-    text = next(one.told.stop.text for one in play_through(driver, 25) if "starts at" in one.told.stop.text)
-    contractor = driver.sim.ids["c-01"]
-    assert text == "m-1's trust in c-01 was 50%. As the standby, s-1 had no copy of that trust, so it starts at 100%."
-    assert (
-        agent(driver.sim, "m-1").reputation.trust[contractor] == 0.5
-        and leader(driver.sim).reputation.trust.get(contractor, 1) == 1
-    )
-
-
 def test_a_contractor_awaits_its_payment_throughout_a_failover():
     driver = start_demo("auction", 57302, "at 22.05s crash m-1")
     after_takeover = 0
@@ -386,4 +381,5 @@ def test_the_stories_follow_another_trust_factor(monkeypatch):
     for module in reputation, sentences:
         monkeypatch.setattr(module, "FAILURE_TRUST_FACTOR", 0.4)
     texts = [one.told.stop.text for one in told("at 5s crash 1 of state:working; at 12s restart *", 13)]
-    assert "by 0.4, to 40%." in texts[1] and any("counts as 2.50" in text for text in texts)
+    assert any("only 40%, so a bid of 1.00 counts as 2.50" in text for text in texts)
+    assert "by 0.4, to 40%." in told("at 5s byzantine c-01 silent", 20)[1].told.stop.text

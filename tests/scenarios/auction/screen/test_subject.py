@@ -5,6 +5,7 @@ from msgspec.structs import replace
 
 from engine.base.viewdata.main_view import Lifelines
 from engine.runtime.events import MESSAGE, SENT
+from engine.views.framing import Framer
 from scenarios.auction.protocol.messages import Renewed
 from scenarios.auction.screen import lifelines
 from tests.support.told_stories import play_through, press_through, start_demo
@@ -112,3 +113,34 @@ def test_a_response_to_a_faulty_network_shows_its_contractor(phrase, mark, size)
 def test_a_cut_off_manager_is_shown_without_its_lease():
     sim, part, _ = stop_with("still runs", 5, "at 5s partition m-1 | *")
     assert "no lease, so no awards" in row(part, SIZES[1], sim.ids["m-1"])
+
+
+@pytest.mark.parametrize("size", SIZES)
+def test_an_election_shows_the_witness_the_silence_and_the_votes(size):
+    sim, part, story = stop_with("asks for votes", 1, "at 10s crash m-1")
+    standby, witness = sim.ids["s-1"], sim.ids["w-1"]
+    assert all(mark in row(part, size, standby) for mark in ("♥", "?", "won term 2"))
+    assert all(mark in row(part, size, witness) for mark in ("♥", "▲", "voted for s-1"))
+    beats = [span.start for line in part.lines for span in line.stretches if span.state == lifelines.HEARTBEAT]
+    assert max(beats) < story.start + 100_000 and not part.head
+
+
+def test_a_refusal_agrees_with_the_row_of_its_contractor():
+    driver, reasons = start_demo("auction", 19702, "at 1s crash c-05"), set()
+    for tenth in range(20, 200, 3):
+        driver.go_to_time(tenth * 100_000)
+        for line in lifelines.task_timeline(driver.sim).lines:
+            reason, _, task = line.note.partition(" t-")
+            reasons.add(reason)
+            assert reason != "refused, was doing" or f"t-{task}" in [span.name for span in line.stretches]
+    assert {one for one in reasons if "refused," in one} == {"refused, was doing", "refused, had another bid"}
+
+
+@pytest.mark.parametrize("key", ["t-04", "task t-04"])
+def test_a_selected_task_replaces_the_task_of_the_story(key):
+    sim, part, story = stop_with("crashes while", 19702, "at 9s crash 1 of state:working")
+    view, record = Framer(sim).main_view(key), sim.agents[sim.ids["m-1"]].tasks["t-04"]
+    assert part.task == story.task != "t-04" and "selected task t-04" in view.title
+    assert view.parts[0].head == "Bids for task t-04"
+    assert all(mark in row(view.parts[0], SIZES[1], record.winner) for mark in ("█", f"gets {record.price:.2f}"))
+    assert Framer(sim).main_view("task t-99").parts[0].task == story.task

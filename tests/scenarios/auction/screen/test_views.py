@@ -17,7 +17,6 @@ from scenarios.auction.protocol.contractor import Job, OpenBid
 from scenarios.auction.protocol.trader import HeldTask
 from scenarios.auction.scenario import Auction
 from scenarios.auction.screen.board import SHOWN_BIDS, SHOWN_ENDED, SHOWN_TASKS
-from scenarios.auction.screen.current_round import current_round, round_notes
 from scenarios.auction.screen.lifelines import SpanBuilder
 from scenarios.launch import launch
 from swarmscope import simulate
@@ -347,11 +346,12 @@ def test_a_faulty_contractor_has_its_fault_instead_of_a_reply() -> None:
 
 
 @pytest.mark.integration
-def test_a_contractor_that_refuses_because_of_an_open_bid_had_no_free_slot() -> None:
+def test_a_contractor_that_refuses_because_of_an_open_bid_says_so() -> None:
     sim = play(16, "at 8s loss 25%", seed=33, **DEMO)
     contractor = sim.agent(sim.ids["c-01"])
     assert sim.scenario.agent_row(sim, contractor).state == "bidding" and "t-11" in contractor.open_bids
-    assert round_notes(sim, current_round(sim))[contractor.id].text == "refused, had no free slot"
+    part = task_timeline(sim, current_round(sim).record.task.id)
+    assert next(line.note for line in part.lines if line.name == "c-01") == "refused, had another bid"
 
 
 @pytest.mark.integration
@@ -433,7 +433,7 @@ def test_a_contractor_is_no_longer_shown_as_barred_once_its_bar_has_expired() ->
 def test_the_refusal_of_a_contractor_that_is_idle_by_now_has_its_reason() -> None:
     sim = play(21, "", seed=702, **DEMO | {"rule": "english"})
     assert sim.scenario.agent_row(sim, sim.agent(sim.ids["c-05"])).state == "idle"
-    assert next(line.note for line in task_timeline(sim).lines if line.name == "c-05") == "refused, had no free slot"
+    assert next(line.note for line in task_timeline(sim).lines if line.name == "c-05") == "refused, had another bid"
 
 
 @pytest.mark.integration
@@ -442,6 +442,6 @@ def test_a_contractor_has_a_note_after_it_drops_out_of_an_english_auction() -> N
     notes = {line.name: line.note for line in task_timeline(sim).lines}
     assert (notes["c-03"], notes["c-04"], notes["c-06"]) == (
         "bid 4.72",
-        "refused, had no free slot",
+        "refused, was doing t-15",
         "out of this round",
     )
