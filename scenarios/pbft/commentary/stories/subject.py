@@ -9,7 +9,7 @@ from engine.base.duration import MILLISECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.notes import Note
-from engine.declarations.stories import Story, StoryStop
+from engine.declarations.stories import Story, StoryStop, fitting_text
 from engine.runtime.trace.trace import Noted
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
@@ -153,21 +153,19 @@ class RequestStory(Story):
         if self.execution:
             text += f" It committed in view {self.execution.data.view}{without and ' without '}{without}."
         brief = f"{client} has its result after {waited}."
-        if "drain" in self.plan and (backlog := group.count_queued(sim)):
-            return StoryStop(f"{text} The clients still have {plural(backlog, 'request')} queued.", brief, answer)
+        if "drain" in self.plan and any(one.has_work for one in group.served_clients(sim)):
+            if backlog := group.count_queued(sim):
+                text = fitting_text(f"{text} The clients still have {plural(backlog, 'request')} queued.", text)
+            return StoryStop(text, brief, answer)
         self.omit("drain")
         return group.with_guarantee(sim, text, brief)._replace(note=answer)
 
     def find_empty_queues(self, sim: PbftRun) -> StoryStop | None:
-        """Return the last stop, once the client has its result and no request is queued or late."""
-        if (
-            self.answer is None
-            or group.count_queued(sim)
-            or {*waiting.late_clients(sim)} & {*group.served_clients(sim)}
-        ):
+        """Return the last stop, once the requests that waited with the followed one are answered and none is queued."""
+        answer, clients = self.answer, group.served_clients(sim)
+        if answer is None or any(one.backlog or (one.pending and one.sent_at <= answer.time) for one in clients):
             return None
         elapsed = f"{format_span(sim.now - self.start)} after the {'repair' if self.change.is_repair else 'fault'}"
         cost = f"Requests waited up to {format_span(self.longest_wait)}."
-        return group.with_guarantee(
-            sim, f"Service is back, and the clients' queues are empty {elapsed}. {cost}", f"Service is back. {cost}"
-        )
+        text = f"Service is back, and the clients' queues are empty {elapsed}. {cost}"
+        return group.with_guarantee(sim, text, f"Service is back. {cost}")

@@ -137,7 +137,7 @@ def test_the_repair_of_a_slow_primary_names_the_queue():
 
 def test_a_thaw_claims_no_resend():
     told = list(stops("at 5.413s freeze r0; at 5.717s thaw *", 6.5, 75079, checkpoint_interval=0))
-    assert "needed no further resend" in told[-2][1].stop.text and not noted(told[-1][0], notes.AsksAll)
+    assert "needed no further resend" in told[-3][1].stop.text and not noted(told[-1][0], notes.AsksAll)
 
 
 def test_the_latency_counts_from_the_arrival():

@@ -37,11 +37,10 @@ FAULTS_AND_REPAIRS = (
 def follow_fault(title, seed):
     """Return whether the fault's stories reached all their stops, and the checks that their sentences needed."""
     driver, endings, checks = start_demo("pbft", seed), [], set()
-    for told, story, _ in press_through(driver, title):
+    for told, _, _ in press_through(driver, title):
         checks |= check_claims(driver.sim, told.stop.text)
         if told.is_last:
-            has_no_queue = "has the result" in told.stop.text and "drain" in dir(story)  # so it omits a stop
-            endings.append((told.number + has_no_queue, bool(re.search(AGREEMENT, told.stop.text))))
+            endings.append((told.number, bool(re.search(AGREEMENT, told.stop.text))))
     return endings == [(stops, True) for stops in STOPS_OF_FAULTS[title]], checks
 
 
