@@ -17,6 +17,7 @@ from scenarios.auction.protocol.contractor import Job, OpenBid
 from scenarios.auction.protocol.trader import HeldTask
 from scenarios.auction.scenario import Auction
 from scenarios.auction.screen.board import SHOWN_BIDS, SHOWN_ENDED, SHOWN_TASKS
+from scenarios.auction.screen.current_round import current_round
 from scenarios.auction.screen.lifelines import SpanBuilder
 from scenarios.launch import launch
 from swarmscope import simulate
