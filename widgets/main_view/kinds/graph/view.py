@@ -69,7 +69,7 @@ def draw(part: StateGraph, width: int, height: int, viewport: Viewport) -> Pictu
     """Draw the title and as much of the graph as fits in `height` lines of `width` cells."""
     if height <= _HEADING_ROWS or not part.nodes:
         return Picture([], [])
-    captions = [
+    captions: list[Line] = [
         [(clean(text), tone)] for text, tone in part.captions if height >= MIN_PRIMARY_HEIGHT + len(part.captions)
     ]
     room = height - _HEADING_ROWS - len(captions)
