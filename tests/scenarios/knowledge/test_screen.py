@@ -14,7 +14,7 @@ from widgets.main_view.layout import compose
 
 def drawn(sim, traced="", *, is_zoomed=False):
     framer = Framer(sim)
-    inputs = FrameInputs(is_zoomed=is_zoomed)
+    inputs = FrameInputs(is_zoomed=is_zoomed, shows_zoomed_parts=is_zoomed)
     if traced:
         framer.trace_back(traced, 0, sim.trace.event, inputs)
     view = framer.main_view(inputs=inputs)
