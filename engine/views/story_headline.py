@@ -10,8 +10,7 @@ from msgspec.structs import replace
 from engine.base.viewdata.headline_text import dated_texts
 from engine.base.viewdata.panes import Headline
 from engine.base.viewdata.story_lines import StoryHeadline
-from engine.declarations.commentary import commentary_of
-from engine.declarations.stories import screen_time
+from engine.declarations.stories import screen_time, stories_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.stories.harm import worst_obstacle
 from engine.runtime.stories.log import ToldStop
@@ -70,7 +69,7 @@ def _with_harm(sim: Simulation, told: ToldStop, texts: Sequence[str], harms: Seq
 
     Those give the harm at the first and the last stop. Between them, a stop has the line to itself for a while.
     """
-    log, stories = sim.fault_log.stories, commentary_of(type(sim.scenario)).stories
+    log, stories = sim.fault_log.stories, stories_of(type(sim.scenario))
     assert log.change is not None and stories is not None
     if told.is_opening:
         return [*[f"{text} {harm}" for text in (*texts, log.change.brief) for harm in harms], *harms]

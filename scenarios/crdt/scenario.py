@@ -65,7 +65,8 @@ class Crdt(CrdtMetrics, CrdtInvariants):
     # commentary/
     guide = GUIDE
     experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES)
+    stories = stories.STORIES
+    commentary = Commentary(faults=faults_to_try)
 
     # screen.py
     stage = staticmethod(screen.main_view)

@@ -89,9 +89,8 @@ class Market(MarketMetrics, MarketInvariants):
     # commentary/
     guide = GUIDE
     experiments = EXPERIMENTS
-    commentary = Commentary(
-        faults=faults_to_try, stories=stories.STORIES, summary=ScoreboardSpec(omitted=("trades", "decided"))
-    )
+    stories = stories.STORIES
+    commentary = Commentary(faults=faults_to_try, summary=ScoreboardSpec(omitted=("trades", "decided")))
 
     # screen/ (the methods at the end choose the views of the mode)
     columns = labels.COLUMNS

@@ -89,7 +89,8 @@ class QuorumStore(QuorumInvariants):
     # commentary/
     guide = GUIDE
     experiments = EXPERIMENTS
-    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES, summary=SCOREBOARD)
+    stories = stories.STORIES
+    commentary = Commentary(faults=faults_to_try, summary=SCOREBOARD)
 
     # screen/
     stage = staticmethod(views.main_view)

@@ -87,7 +87,8 @@ class Security(SecurityMetrics, SecurityInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
-    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES)
+    stories = stories.STORIES
+    commentary = Commentary(faults=faults_to_try)
 
     # screen.py
     stage = staticmethod(screen.main_view)

@@ -108,7 +108,8 @@ class Streams(StreamsMetrics, StreamsInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
-    commentary = Commentary(faults=faults_to_try, stories=stories.STORIES)
+    stories = stories.STORIES
+    commentary = Commentary(faults=faults_to_try)
 
     # screen.py
     stage = staticmethod(screen.main_view)

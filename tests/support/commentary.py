@@ -9,4 +9,4 @@ def reasons_of(scenario):
 
 def set_stories(monkeypatch, kind, stories):
     """Give the scenario class `kind` these `stories`. With None, it tells none."""
-    monkeypatch.setattr(kind, "commentary", commentary_of(kind)._replace(stories=stories), raising=False)
+    monkeypatch.setattr(kind, "stories", stories, raising=False)

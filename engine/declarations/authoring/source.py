@@ -9,7 +9,7 @@ import ast
 import inspect
 import sys
 import warnings
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import lru_cache
 from pathlib import Path
 from types import FunctionType, ModuleType
@@ -40,6 +40,28 @@ def location_of(kind: type, name: str) -> str:
     classes = [one for one in syntax_nodes(module) or () if isinstance(one, ast.ClassDef) and one.name == kind.__name__]
     lines = [statement.lineno for one in classes for statement in one.body if _defines(statement, name)]
     return f"{Path(getattr(module, '__file__', '')).name}, line {lines[0]}" if lines else ""
+
+
+def location_of_value(kind: type, value: object) -> str:
+    """Return the file and line of a function, or of a string in the modules of the class `kind`; empty if unknown.
+
+    The author's other modules in the same folder count too.
+    """
+    if inspect.isfunction(value):
+        return f"{Path(value.__code__.co_filename).name}, line {value.__code__.co_firstlineno}"
+    own = [sys.modules.get(base.__module__) for base in users_bases(kind)]
+    others = [module for name, module in list(sys.modules.items()) if _is_beside(module, own) and is_users_module(name)]
+    for module in (*own, *others):
+        for node in syntax_nodes(module) or ():
+            if isinstance(node, ast.Constant) and node.value == value:
+                return f"{Path(getattr(module, '__file__', '')).name}, line {node.lineno}"
+    return ""
+
+
+def _is_beside(module: object, modules: Iterable[object]) -> bool:
+    """Return whether the file of `module` is in the folder of one of the `modules`, or below it."""
+    file, *files = [getattr(one, "__file__", None) for one in (module, *modules)]
+    return bool(file) and any(Path(str(file)).is_relative_to(Path(one).parent) for one in files if one)
 
 
 def _defines(statement: ast.stmt, name: str) -> bool:

@@ -11,13 +11,13 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import NEVER, format_span
-from engine.declarations.commentary import commentary_of
 from engine.declarations.exceptions import SCENARIO_ERRORS
-from engine.declarations.stories import Effect, Stage, Stories, Story, StoryStop, screen_time
+from engine.declarations.stories import Effect, Stage, Stories, Story, StoryStop, screen_time, stories_of
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.stories.opening import Opening
+from engine.runtime.stories.response_story import ResponseListener, listeners_of
 from engine.runtime.trace.trace import Noted
 
 if TYPE_CHECKING:
@@ -54,8 +54,9 @@ class StoryLog:
 
     def __init__(self, sim: Simulation) -> None:
         self._sim = sim
-        declared = commentary_of(type(sim.scenario)).stories
+        declared = stories_of(type(sim.scenario))
         self._stories: Stories | None = declared if sim.record and sim.twins is None else None
+        self._responses = listeners_of(self._stories.responses) if self._stories else []
         self.change: FaultOrRepair | None = None
         """The latest change to the faults."""
         self.latest: Story | None = None
@@ -152,8 +153,8 @@ class StoryLog:
             self._end()
             return
         change = FaultOrRepair.of(sim, started, ended, self.latest, stories.role)
-        offered = enumerate(kind.at_change(sim, change) for kind in stories.responses)
-        place, story = next((one for one in offered if one[1] is not None), (len(stories.responses), None))
+        offered = enumerate(kind.at_change(sim, change) for kind in self._responses)
+        place, story = next((one for one in offered if one[1] is not None), (len(self._responses), None))
         response_times = LISTENING_RESPONSE_TIMES // (2 if change.is_repair else 1)
         self.change, self._place, self._cued = change, place, {}
         self._listens_until = sim.now + response_times * stories.response_time(sim) if is_asked_for else 0
@@ -204,11 +205,11 @@ class StoryLog:
                 del self._cued[place]
         return False
 
-    def _awaited_responses(self) -> list[tuple[int, type[Story]]]:
+    def _awaited_responses(self) -> list[tuple[int, type[Story] | ResponseListener]]:
         """Return the responses whose cue would begin a story now, each after its place."""
-        if self._stories is None or self._sim.now >= self._listens_until:
+        if self._sim.now >= self._listens_until:
             return []
-        earlier = enumerate(self._stories.responses[: self._place])
+        earlier = enumerate(self._responses[: self._place])
         return [(place, kind) for place, kind in earlier if kind.cues and place not in self._cued]
 
     def _schedule(self, intervals: int) -> None:
@@ -241,7 +242,7 @@ class StoryLog:
                     if len(heard) < MAX_NOTES:
                         heard.append(note)
 
-    def _offer_cues(self, place: int, kind: type[Story], notes: Sequence[Noted[Any]]) -> None:
+    def _offer_cues(self, place: int, kind: type[Story] | ResponseListener, notes: Sequence[Noted[Any]]) -> None:
         assert self.change is not None
         for note in notes:
             if type(note.data) in kind.cues and (story := kind.at_cue(self._sim, self.change, note)):
@@ -278,7 +279,7 @@ class StoryLog:
 
     def state(self) -> dict[str, Any]:
         """Return the log for a checkpoint."""
-        return {name: value for name, value in vars(self).items() if name not in ("_sim", "_stories")}
+        return {name: value for name, value in vars(self).items() if name not in ("_sim", "_stories", "_responses")}
 
     def load(self, state: dict[str, Any]) -> None:
         """Restore the log from a checkpoint."""

@@ -6,8 +6,17 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
-from engine.declarations.commentary import commentary_of
-from engine.declarations.stories import Effect, Stories, Story, StoryStop, fitting_text, stage, violation_stop
+from engine.declarations.responses import Response
+from engine.declarations.stories import (
+    Effect,
+    Stories,
+    Story,
+    StoryStop,
+    fitting_text,
+    stage,
+    stories_of,
+    violation_stop,
+)
 from engine.declarations.work import Work, work_of
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
@@ -39,7 +48,8 @@ class Opening(Story):
         self._response_time = stories.response_time(sim)
         self._work = work_of(sim)
         self._delays = _delays(sim, self._work)
-        if change.effect not in stories.rules:
+        awaits_notes = any(isinstance(one, Response) for one in stories.responses)  # which no state foretells
+        if change.effect not in stories.rules and not awaits_notes:
             self.plan, self.display_time_s = [], FIRST_STOP_DISPLAY_TIME_S
 
     def stage_timeout(self, sim: Simulation) -> int:
@@ -52,7 +62,7 @@ class Opening(Story):
             return violation
         if waited < self._response_time:
             return None
-        stories, work, before = commentary_of(type(sim.scenario)).stories, work_of(sim), self._work
+        stories, work, before = stories_of(type(sim.scenario)), work_of(sim), self._work
         assert stories is not None
         is_stopped = has_stopped_work(sim)
         is_idle = work is not None and before is not None and work.done <= before.done
@@ -60,7 +70,7 @@ class Opening(Story):
         response_times = MAX_RESPONSE_TIMES if is_idle else ATTACK_RESPONSE_TIMES if is_latent else 1
         if not is_stopped and waited < response_times * self._response_time:
             return None
-        rule = stories.rules[self.change.effect](sim, self.change)
+        rule = self._rule(sim)
         if is_stopped:
             is_fitting = rule is not None and (rule.names_harm or rule.tone == "warn")  # others would reassure
             return rule if is_fitting else StoryStop(stories.guarantee, tone="warn")
@@ -75,13 +85,17 @@ class Opening(Story):
             tone="warn" if is_harmful else "good" if rule.tone == "plain" and not is_latent else rule.tone,
         )
 
+    def _rule(self, sim: Simulation) -> StoryStop | None:
+        stories = stories_of(type(sim.scenario))
+        rule = stories.rules.get(self.change.effect) if stories else None
+        return rule(sim, self.change) if rule else None
+
     def _violation(self, sim: Simulation) -> StoryStop | None:
         """Return the last stop if an invariant was violated since the change, or if the time for a response is over."""
         is_new = any(one.index >= self.start_event for one in sim.invariant_checker.broken.values())
         if not (sim.invariant_checker.broken and (is_new or sim.now - self.start >= self._response_time)):
             return None
-        stories = commentary_of(type(sim.scenario)).stories
-        rule = stories.rules[Effect.LIES](sim, self.change) if stories and self.change.effect is Effect.LIES else None
+        rule = self._rule(sim) if self.change.effect is Effect.LIES else None
         return violation_stop(sim, rule.text if rule and rule.tone == "bad" else "")
 
     def _describe_cost(self, sim: Simulation, work: Work, before: Work) -> tuple[str, bool]:

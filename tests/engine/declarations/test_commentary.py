@@ -15,6 +15,7 @@ class Kept(Raft):
     """Raft with the same rules."""
 
     commentary = Raft.commentary
+    stories = Raft.stories
 
 
 def stops_after_a_crash(kind):

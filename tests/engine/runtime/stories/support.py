@@ -2,7 +2,6 @@
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.story_lines import Obstacle
-from engine.declarations.commentary import Commentary
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage
 from engine.views.framing import Framer
 from scenarios.common.silence import can_exchange
@@ -87,12 +86,10 @@ class Requests(Scenario):
     name = "requests"
     roles = (Role("client-{}", Client, 1), Role("server-{}", Server, 4))
     is_endless = True
-    commentary = Commentary(
-        stories=Stories(
-            responses=(GivingUp, Retry),
-            rules={Effect.DUPLICATES: lambda sim, change: StoryStop("The client counts one answer.")},
-            role=lambda sim, agent: "server" if agent == SERVER else "",
-        )
+    stories = Stories(
+        responses=(GivingUp, Retry),
+        rules={Effect.DUPLICATES: lambda sim, change: StoryStop("The client counts one answer.")},
+        role=lambda sim, agent: "server" if agent == SERVER else "",
     )
 
     @liveness(work=measure_work)

@@ -1,0 +1,49 @@
+"""`swarmscope check` reports each mistake in a response with its file and line."""
+
+import pytest
+
+from app.ui.guides.response_check import response_mistakes
+from scenarios.registry import find
+from tests.support.examples import COMMIT
+
+EXAMPLE = COMMIT.read_text(encoding="utf-8")
+LACKS = '"{who} lacks a vote on T{transaction} after {params.timeout} s. That counts as no."'
+
+pytestmark = pytest.mark.integration
+
+
+def first_mistake(tmp_path, monkeypatch, old, new):
+    monkeypatch.setattr("app.ui.guides.response_check.SEEDS", 1)
+    assert old in EXAMPLE
+    path = tmp_path / "mine.py"
+    path.write_text(EXAMPLE.replace(old, new), encoding="utf-8")
+    line = EXAMPLE[: EXAMPLE.index(LACKS)].count("\n") + 1
+    return next(response_mistakes(find(str(path)), 0)).description, f"(mine.py, line {line})"
+
+
+@pytest.mark.parametrize(
+    ("new", "problem"),
+    [
+        ('"T{transactio}"', "has the placeholder {transactio}, which the note lacks; did you mean 'transaction'?"),
+        ('"{params.timeot}"', "which is no parameter; did you mean 'params.timeout'?"),
+        ('"T{transaction"', "has a brace without its partner"),
+        (f'"Yes. {"x" * 170}"', "which has 175 characters. Only 170 fit its text"),
+        (f'"{"x" * 80}"', "Only 72 fit its brief; shorten it, or pass a shorter `brief`"),
+        ('"Never.", only_if=lambda sim, noted: False', "is reached by no fault that was tried"),
+        ("lambda sim, noted: 1 / 0", "raises ZeroDivisionError"),
+        ('"Wrong.", only_if=lambda sim, noted: noted.record', "raises AttributeError"),
+    ],
+)
+def test_a_mistake_in_a_stop_is_reported_at_its_line(tmp_path, monkeypatch, new, problem):
+    description, location = first_mistake(tmp_path, monkeypatch, LACKS, new)
+    assert problem in description and location in description
+
+
+def test_a_response_may_not_begin_with_a_note_of_a_healthy_run(tmp_path, monkeypatch):
+    description, location = first_mistake(tmp_path, monkeypatch, f"VoteOverdue, {LACKS}", 'Logged, "It logs."')
+    assert f"{location} begins a response, but also occurs without faults" in description
+
+
+def test_the_response_that_another_follows_must_be_listed(tmp_path, monkeypatch):
+    description, _ = first_mistake(tmp_path, monkeypatch, "(BLOCKING, RECOVERY,", "(RECOVERY,")
+    assert "follows a response that `responses` does not list" in description

@@ -1,0 +1,115 @@
+"""A `Response` is told for whichever fault provokes it, with the two-phase commit of the manual as the protocol."""
+
+import pytest
+
+from engine.base.duration import SECOND
+from engine.runtime.stories.response_story import ResponseStory
+from scenarios.launch import launch
+from scenarios.registry import find
+from swarmscope import Quiet, Response, ScenarioError, StopAt, Stories
+from tests.engine.runtime.stories.support import GivesUp, Requests, Retries, run, status, told
+from tests.support.commentary import set_stories
+from tests.support.examples import COMMIT
+
+
+def commit_run(script, seconds, seed=1, refusals=0.0):
+    kind = find(str(COMMIT))
+    sim = launch(kind, {"refusals": refusals}, seed, script.replace("; ", "\n"), record=True)
+    sim.run(until=seconds)
+    assert sim.sample_error is None, repr(sim.sample_error)
+    return sim
+
+
+def declare(monkeypatch, *responses):
+    set_stories(monkeypatch, Requests, Stories(responses, guarantee="No answer was wrong."))
+
+
+@pytest.mark.parametrize("seed", [1, 2, 3])
+@pytest.mark.parametrize(
+    ("fault", "repair"),
+    [("crash coordinator", "restart *"), ("freeze coordinator", "thaw *"), ("partition coordinator | *", "heal")],
+)
+def test_each_fault_that_provokes_a_response_tells_it_and_its_repair_tells_the_next(fault, repair, seed):
+    sim = commit_run(f"when participant logged 4 times {fault}; at 2s {repair}", 4, seed)
+    stops = sim.fault_log.stories.stops
+    assert stops[-4].is_last and [(one.number, one.total) for one in stops[-3:]] == [(1, 0), (2, 3), (3, 3)]
+    blocked, settled = stops[-4].stop, stops[-1].stop
+    assert blocked.text.startswith(f"{sim.names[blocked.note.agent]} is blocked on T1.") and blocked.tone == "warn"
+    assert settled.text.startswith(f"T1 is {sim.agents[0].log[1]}, and no running database is in doubt.")
+    assert not any(1 in one.contacts for one in sim.agents[1:])
+
+
+def test_a_run_that_bypasses_the_ending_reaches_a_later_stop_and_its_repair_has_nothing_to_resolve():
+    sim = commit_run("at 0.505s crash coordinator; at 2s restart *", 4, refusals=0.3)
+    assert told(sim)[2].startswith("3/3 T3 is aborted, and no running database is in doubt.")
+    assert "2/2 No process committed what another one aborted." in told(sim)[-1] and len(told(sim)) == 5
+
+
+def test_a_story_is_the_same_after_a_checkpoint():
+    whole = commit_run("at 0.5s crash coordinator at after-votes; at 2s restart *", 3)
+    sim = commit_run("at 0.5s crash coordinator at after-votes; at 2s restart *", 0.9)
+    assert isinstance(sim.fault_log.stories.current, ResponseStory)
+    saved = sim.checkpoint()
+    sim.run(until=2.5)
+    sim.restore(saved)
+    sim.run(until=3)
+    assert told(sim) == told(whole)
+
+
+def test_a_fault_without_a_response_concludes_with_the_guarantee_and_the_cost(monkeypatch):
+    declare(monkeypatch, Response(StopAt(Retries, "It retries.")))
+    assert told(run("at 0.5s crash server-4", 10))[-1] == (
+        "2/2 No answer was wrong. 8 requests answered in the first 8 s."
+    )
+
+
+def test_two_stops_at_one_class_take_two_notes(monkeypatch):
+    declare(monkeypatch, Response(StopAt(Retries, "{who} retries after {took}."), StopAt(Retries, "And after {took}.")))
+    assert told(run("at 0.5s crash server-1", 5))[1:] == ["2/3 client-1 retries after 1.5 s.", "3/3 And after 2.5 s."]
+
+
+def test_a_stop_that_never_comes_gives_way_to_the_guarantee(monkeypatch):
+    never = StopAt(GivesUp, "It gives up.", only_if=lambda sim, noted: False)
+    declare(monkeypatch, Response(StopAt(Retries, "It retries."), never))
+    last = run("at 0.5s crash server-1", 70).fault_log.stories.stops[-1]
+    assert (last.stop.text, last.is_last, last.time // SECOND) == ("No answer was wrong.", True, 62)
+
+
+def test_an_authors_text_stays_text(monkeypatch):
+    text = "[bold]{{why}}[/] `x`\n  waits. More."
+    declare(monkeypatch, Response(StopAt(Retries, text), StopAt(GivesUp, "It gives up.", "Wait for {it}")))
+    sim = run("at 0.5s crash server-1", 2.5)
+    assert status(sim).texts[0].startswith("2/3 [bold]{why}[/] `x` waits. More.")
+    assert sim.fault_log.stories.stops[-1].stop.brief == "[bold]{why}[/] `x` waits."
+    assert sim.fault_log.stories.offer == "Wait for {it}"
+
+
+@pytest.mark.parametrize("text", ["{missing}", lambda sim, noted: 1 / 0, lambda sim, noted: None])
+def test_an_exception_in_a_sentence_is_kept_for_the_screen_and_changes_no_event(monkeypatch, text):
+    digest = run("at 0.5s crash server-1", 5).digest
+    declare(monkeypatch, Response(StopAt(Retries, text)))
+    sim = launch(Requests, {}, 1, "at 0.5s crash server-1", record=True)
+    sim.run(until=5)
+    assert sim.sample_error is not None and sim.digest == digest
+
+
+class Unstored(Quiet):
+    pass
+
+
+@pytest.mark.parametrize(
+    ("declaration", "message"),
+    [
+        (lambda: StopAt("retries", "It retries."), "takes a subclass of Note first"),
+        (lambda: StopAt(Unstored, "It retries."), "which is Quiet"),
+        (lambda: StopAt(Retries, ("It", "retries")), "must be strings"),
+        (lambda: StopAt(Retries, "It retries.", tone="red"), "unknown tone 'red'"),
+        (lambda: StopAt(Retries, "It retries.", only_if="blocked"), "only_if must be a function"),
+        (lambda: Response([StopAt(Retries, "It retries.")]), "takes one or more stops"),
+        (lambda: Response(*[StopAt(Retries, "It retries.")] * 6), "at most 5 stops, not 6"),
+        (lambda: Stories(Response(StopAt(Retries, "It retries."))), "a single one needs a comma"),
+    ],
+)
+def test_a_wrong_declaration_says_what_to_write(declaration, message):
+    with pytest.raises(ScenarioError, match=message):
+        declaration()
