@@ -51,6 +51,7 @@ class DoubleSpend(MiningStory):
         super().__init__(sim)
         self.attacker, self.merchant, self.confirmations = attacker.id, attack.merchant, attack.confirmations
         self.attacker_name, self.merchant_name = attacker.name, sim.names[attack.merchant]
+        self.height = cluster.canonical_chain(sim).tip.height
         self.shares: set[float] = set()
         """Each share of the hash power that the attacker has had during its attempt."""
         self.payment = ""
@@ -77,9 +78,7 @@ class DoubleSpend(MiningStory):
     def open(self, sim: PowRun) -> StoryStop:
         self.follow(sim)
         attacker, merchant = self.attacker_name, self.merchant_name
-        start = (
-            "It mines a private block before it pays." if sim.params.premined else "It mines in private from now on."
-        )
+        start = f"It mines {'a private block before it pays' if sim.params.premined else 'in private from now on'}."
         return StoryStop(
             f"{attacker}, with {max(self.shares):.0%} of the hash power, will pay {AMOUNT} to the merchant "
             f"{merchant} and try to revert the payment. {start}",
@@ -102,9 +101,7 @@ class DoubleSpend(MiningStory):
         if self.payment and self.refund is None:
             self.refund = self._find_refund(attacker)
         attack = attacker.strategy
-        self.is_racing = isinstance(attack, DoubleSpender) and self.payment == (
-            attack.payment.id if attack.payment else ""
-        )
+        self.is_racing = isinstance(attack, DoubleSpender) and self.payment == getattr(attack.payment, "id", "")
 
     def _find_refund(self, attacker: Miner) -> BlockRecord | None:
         mined = [key for key, (time, _) in attacker.mined_blocks.items() if time >= self.start]
@@ -152,6 +149,10 @@ class DoubleSpend(MiningStory):
 
     def restate(self, sim: PowRun) -> StoryStop | None:
         """Add the score while the race lasts. On a narrow terminal, it replaces the stop after a while."""
+        missed = cluster.canonical_chain(sim).tip.height - self.height
+        if self.is_racing and not self.payment and not self.is_over and missed > 1:
+            wait = f"{self.attacker_name} needs a private block first, and found none of the last {missed}."
+            return StoryStop(f"{sim.fault_log.stories.stops[-1].stop.brief} {wait}", wait)
         branches = self._branches(sim) if self.is_racing and self.stops > 1 and not self.is_over else None
         if branches is None:
             return None
@@ -205,11 +206,8 @@ class DoubleSpend(MiningStory):
             return StoryStop(text, f"{attacker} published its private branch{score}.", tone="warn")
         gave_up = self._about_payment(notes.DoubleSpendEnds)
         reason = "Its chance to catch up was below one in a million." if gave_up else "It was made honest."
-        return StoryStop(
-            f"{attacker} abandoned its private branch{score}{since}. {reason}",
-            f"{attacker} {'fell behind and gave up' if gave_up else 'abandoned its branch'}{score}.",
-            gave_up,
-        )
+        brief = f"{attacker} {'fell behind and gave up' if gave_up else 'abandoned its branch'}{score}."
+        return StoryStop(f"{attacker} abandoned its private branch{score}{since}. {reason}", brief, gave_up)
 
     @stage("Wait for the outcome", "The miners did not agree on a branch")
     def settles(self, sim: PowRun) -> StoryStop | None:

@@ -188,6 +188,9 @@ def test_the_race_of_a_double_spend_shows_the_score_of_the_picture():
             assert score[::-1] == [len(branch.blocks) for branch in log.current.followed_fork(sim).branches]
             scores.add(tuple(score))
     assert len(scores) > 1
+    driver.go_to_time(90 * SECOND)
+    missed = cluster.canonical_chain(sim).tip.height - log.current.height
+    assert f"found none of the last {missed}." in Framer(sim).headline().texts[0] and not sim.agents[7].hidden
 
 
 @pytest.mark.integration

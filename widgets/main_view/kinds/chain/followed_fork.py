@@ -58,9 +58,10 @@ def draw_followed_fork(chain: ChainWithFork, width: int, height: int, viewport: 
 
 
 def _plan(chain: ChainWithFork, blocks: dict[str, ChainBlock], width: int, selected: str) -> _Plan | None:
-    """Return the largest tiles that leave room for the tips, the payments and the selected block."""
+    """Return the largest tiles that leave room for the tips, each branch's main payment and the selected block."""
     base, branches = blocks[chain.fork.base], chain.fork.branches
-    marked = [payment.block for branch in branches for payment in branch.payments]
+    marked = [payment.block for branch in branches for payment in branch.payments[:1]]
+    others = [blocks[payment.block].height for branch in branches for payment in branch.payments[1:]]
     marked += [key for branch in branches for key in branch.blocks if key in (selected, branch.blocks[-1])]
     required = {blocks[key].height for key in marked if key in blocks}
     first, last = base.height + 1, max(required, default=base.height)
@@ -73,7 +74,7 @@ def _plan(chain: ChainWithFork, blocks: dict[str, ChainBlock], width: int, selec
         if base.parent in blocks and room >= (_MIN_COLUMNS + 2) * pitch:
             trunk.insert(0, blocks[base.parent])
             room -= pitch
-        wanted = range(first, min(last, first + room // pitch))
+        wanted = [*others, *range(first, min(last, first + room // pitch))]
         columns = fit_columns(first, required, wanted, pitch, room)
         if columns is not None:
             return _Plan(tile_width, trunk, columns)
