@@ -231,11 +231,10 @@ def _sparse_layout(sim: GossipRun) -> Layout | None:
 
 def _infecting(sim: GossipRun, tracked: Tracked, moving: Sequence[Passage]) -> frozenset[int]:
     """Return the number of the first message in flight that brings the update to each agent that lacks it."""
-    informed = tracked.receipts
     first: dict[int, int] = {}
     for passage in moving:
         message = message_of(sim, passage)
-        if passage.fate != "moving" or passage.target in informed or not isinstance(message, Push | Answer):
+        if passage.fate != "moving" or passage.target in tracked.receipts or not isinstance(message, Push | Answer):
             continue
         is_received = sim.lifecycle.is_up(passage.target)
         if is_received and any(tracked.includes(Version(one.key, one.version, one.origin)) for one in message.entries):
@@ -313,9 +312,8 @@ def update_matrix(sim: GossipRun) -> Matrix:
         column_notes=tuple([f"{100 * updates[key].holders // max(1, len(live))}%" for key in keys]),
         row_ids=tuple(present),
     )
-    return (
-        _with_certificate_first(matrix) if sim.params.death_certificates and counters.DELETIONS.value(sim) else matrix
-    )
+    has_certificates = sim.params.death_certificates and counters.DELETIONS.value(sim)
+    return _with_certificate_first(matrix) if has_certificates else matrix
 
 
 def _with_certificate_first(matrix: Matrix) -> Matrix:

@@ -10,7 +10,7 @@ from engine.declarations.stories import Effect, Stage, Story, StoryStop, fitting
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.gossip.commentary.stories.rules import has_detour
 from scenarios.gossip.commentary.stories.spreading import Spreading, can_follow, can_spread, find_update
-from scenarios.gossip.commentary.stories.wording import brief_rule, is_mesh, who
+from scenarios.gossip.commentary.stories.wording import brief_rule, who
 from scenarios.gossip.commentary.why.exchanges import PULL_RULE, SILENCE_RULE, current_mode
 from scenarios.gossip.commentary.why.trust import expects_replies
 from scenarios.gossip.queries import cluster, propagation
@@ -46,7 +46,7 @@ class Absence(Spreading):
         return self.opening(sim, down, effect, f"{down}. The others try {brief_rule(sim)}.")
 
     def takeaway(self, sim: GossipRun) -> str:
-        if not is_mesh(sim):
+        if sim.params.topology != "mesh":
             return "The links between the other agents still connect them."
         is_missing = len(self.holders(sim)) < cluster.live_count(sim)
         if is_missing or confined_publishers(sim) or propagation.blocked_update(sim):

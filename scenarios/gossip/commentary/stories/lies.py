@@ -52,7 +52,7 @@ class Lie(SubjectStory):
         endings = tuple([LIE_SEPARATOR + sim.names[attacker] for attacker in self.attackers])
         lies = [one for one in self.notes(notes.Heard) if one.data.text.endswith(endings)]
         note = next((one for one in lies if one.agent in _honest(sim) and _version_of(one) in tracked), None)
-        if note is None or note.agent is None:
+        if note is None:
             return None
         self.update = copy_of(tracked[_version_of(note)])
         true, separator, attacker = note.data.text.partition(LIE_SEPARATOR)
@@ -118,11 +118,8 @@ class LieEnded(Spreading):
 
     @classmethod
     def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
-        if (
-            not change.is_repair
-            or not can_follow(sim)
-            or any(change.reconnects(one, other) for one in change.agents for other in sim.present())
-        ):
+        has_reconnected = any(change.reconnects(one, other) for one in change.agents for other in sim.present())
+        if not change.is_repair or not can_follow(sim) or has_reconnected:
             return None
         if any(agent.mode == Falsifier().name for agent in cluster.live_agents(sim)):
             return None

@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from engine.base.duration import format_span
 from engine.declarations.stories import Stage, Story, StoryStop, fitting_brief, stage
 from engine.runtime.stories.change import FaultOrRepair
+from engine.views.stopped import running
 from scenarios.gossip.commentary.stories.faults import Loss
 from scenarios.gossip.commentary.stories.spreading import (
     SHORTEST_DURATION,
@@ -18,6 +19,7 @@ from scenarios.gossip.commentary.stories.spreading import (
 )
 from scenarios.gossip.commentary.stories.wording import everyone, who
 from scenarios.gossip.protocol import precedence
+from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.queries import cluster, reach
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked
@@ -34,7 +36,8 @@ class Repair(Spreading):
         if not change.is_repair or not can_follow(sim):
             return None
         update = _missed_update(sim)
-        if update is None and not _is_in_agreement(sim):
+        first, *others = running(sim, Gossiper)
+        if update is None and any(agent.facts != first.facts for agent in others):
             return None
         story = cls(sim, update)
         if isinstance(change.previous, Loss):
@@ -86,9 +89,8 @@ class Heal(Repair):
             return None
 
         def must_cross(sim: GossipRun, update: Tracked) -> set[int]:
-            return reach.within_reach(sim, update.receipts) - reach.within_reach(
-                sim, update.receipts, change.reconnects
-            )
+            before = reach.within_reach(sim, update.receipts, change.reconnects)
+            return reach.within_reach(sim, update.receipts) - before
 
         blocked = previous_update(sim)  # even if it is superseded
         update = blocked if blocked and must_cross(sim, blocked) else find_update(sim, must_cross)
@@ -139,9 +141,8 @@ class Restart(Repair):
         version, verb = self.subject.version, "restarted" if self.has_restarted else "thawed"
         if not self.behind:
             start, progress = f"{who(sim, self.resumed)} {verb} with update {self.name}", self.describe_progress(sim)
-            if not self.has_restarted:
-                return StoryStop(f"{start}, because a freeze loses no state. {progress}.", f"{start}.")
-            return StoryStop(f"{start}, because stored updates survive a crash. {progress}.", f"{start} in storage.")
+            reason = "stored updates survive a crash" if self.has_restarted else "a freeze loses no state"
+            return StoryStop(f"{start}, because {reason}. {progress}.", f"{start}.")
         held, *others = cluster.entries_of(sim, self.behind, version.key)
         is_older = held and not others and precedence.is_older(held.version, version.version)
         kept = f"with v{held.version}{' in storage' * self.has_restarted}, and " if held and is_older else ""
@@ -172,8 +173,3 @@ class Restart(Repair):
 def _missed_update(sim: GossipRun) -> Tracked | None:
     """Return an update that can reach more agents, or else one that another fault still holds back."""
     return find_update(sim, can_spread) or find_update(sim, reach.beyond_reach)
-
-
-def _is_in_agreement(sim: GossipRun) -> bool:
-    first, *others = [agent for agent in cluster.live_agents(sim) if sim.lifecycle.is_up(agent.id)]
-    return all(agent.facts == first.facts for agent in others)

@@ -153,15 +153,12 @@ class Spreading(SubjectStory):
     def ending(self, sim: GossipRun) -> StoryStop | None:
         """Return the last stop, once the update can get no further."""
         if counters.DELETIONS.value(sim):
-            return StoryStop(
-                f"An agent deleted an update while update {self.subject.version.name} was spreading.", is_ending=True
-            )
+            return StoryStop(f"An agent deleted an update while update {self.name} was spreading.", is_ending=True)
         if self.rival:
             return self._rivalry(sim)
         if can_spread(sim, self.subject):
             return None
-        others = reach.running_ids(sim) - self.subject.receipts.keys()
-        if not others:
+        if not (others := reach.running_ids(sim) - self.subject.receipts.keys()):
             return self._completion(sim, reach.running_ids(sim))
         return self._confinement(sim, others) if self._has_plateau(sim) else None
 
@@ -216,9 +213,8 @@ class Spreading(SubjectStory):
         lost = f"{quote(*texts) if len(texts) == 1 else 'other texts'} on {who(sim, self.overwritten)}"
         brief = f"{own} overwrote a concurrent one on {who(sim, self.overwritten)}."
         text = f"{own} reached {wording.everyone(sim)}, and overwrote {lost}. {precedence.BRIEF_ORIGIN_RULE}"
-        return StoryStop(
-            fitting_text(text, f"{brief} {precedence.BRIEF_ORIGIN_RULE}"), brief, tone="warn", is_ending=True
-        )
+        text = fitting_text(text, f"{brief} {precedence.BRIEF_ORIGIN_RULE}")
+        return StoryStop(text, brief, tone="warn", is_ending=True)
 
     def _confinement(self, sim: GossipRun, others: set[int]) -> StoryStop:
         version, receipts = self.subject.version, self.subject.receipts

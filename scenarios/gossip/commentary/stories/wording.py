@@ -13,11 +13,6 @@ from scenarios.gossip.queries.run import GossipRun
 _EXCHANGES = {"push": "sends its updates to", "pull": "requests updates from", "push-pull": "exchanges updates with"}
 
 
-def is_mesh(sim: GossipRun) -> bool:
-    """Return whether every agent is a neighbour of every other."""
-    return bool(sim.params.topology == "mesh")
-
-
 def exchange_rule(sim: GossipRun) -> str:
     """Return the sentence that says how often, and with whom, an agent gossips."""
     params = sim.current_params
@@ -36,7 +31,7 @@ def _period(sim: GossipRun) -> str:
 
 
 def _peers(sim: GossipRun) -> str:
-    peer = "random peer" if is_mesh(sim) else "random neighbour"
+    peer = "random peer" if sim.params.topology == "mesh" else "random neighbour"
     return f"one {peer}" if sim.params.fanout == 1 else plural(sim.params.fanout, peer)
 
 

@@ -117,7 +117,7 @@ class CatchUp(MiningStory):
         lag = f"{who} is {plural(self.target.height - self.tip.height, 'block')} behind"
         if (branches := branches_to(sim, self.target, self.tip)) and branches[1].blocks:
             lag = f"{who} lacks {branches[0].length}, and has {branches[1].length} of a losing fork"
-        rule = f"{lag}. It lost no state, and is at #{self.tip.height}. It fetches the blocks that its peers announce."
+        rule = f"{lag}. It kept its chain up to #{self.tip.height}, and fetches the blocks that its peers announce."
         if self.change.has_restarted(sim, self.agent):
             rule = f"{lag}. It kept its chain up to #{self.tip.height} on disk, and asks a peer for the newer blocks."
         return StoryStop(fitting_text(f"{cause}. {rule}", rule), fitting_brief(f"{cause}. {lag}.", f"{lag}."))
@@ -162,9 +162,7 @@ class HashPower(MiningStory):
         if not sim.lifecycle.is_up(self.miner):
             return StoryStop(f"{name} is not running, so its new hash power has no effect yet.", is_ending=True)
         has = f"{name} has {100 * self.share:.3g}% of the hash power"
-        return StoryStop(
-            f"{has}, which is its chance of finding each block.", f"{has}: its chance at each block.", change
-        )
+        return StoryStop(f"{has}, which is its chance of finding each block.", f"{has}.", change)
 
     @stage("Count the next blocks", f"The miners did not find {COUNTED_BLOCKS} blocks")
     def counts(self, sim: PowRun) -> StoryStop | None:

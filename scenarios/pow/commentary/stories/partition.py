@@ -178,9 +178,8 @@ class Heal(_TwoSides):
             return change.previous
         before = sides_without(sim, change.reconnects)
         story = cls(sim, before, change.previous) if len(before) == 2 else None
-        return (
-            story if story and story.at_heal and not any(change.reconnects(one, one) for one in change.agents) else None
-        )
+        has_resumed = any(change.reconnects(one, one) for one in change.agents)
+        return story if story and story.at_heal and not has_resumed else None
 
     def open(self, sim: PowRun) -> StoryStop:
         assert self.at_heal

@@ -53,9 +53,8 @@ class SlowNetwork(MiningStory):
             link = sim.network.link_settings(source, target)
             if change.effect is Effect.LOSS:
                 return (link.loss or 0) >= NOTABLE_LOSS
-            return bool(
-                link.latency and median_low(quantiles(link.latency)) > NOTABLE_DELAY * sim.params.latency * SECOND
-            )
+            delay = median_low(quantiles(link.latency)) if link.latency else 0
+            return bool(delay > NOTABLE_DELAY * sim.params.latency * SECOND)
 
         agent = next(iter(change.agents), running[0])
         links = [(agent, peer) for peer in running if peer != agent]
@@ -129,10 +128,8 @@ class Agreement(MiningStory):
         branches = f"{count} branches" if count > 1 else "one branch"
         switch = f"Each miner switches as soon as it receives a branch with {rule.winning}."
         brief = f"The miners follow {branches}; {rule.words.most} wins."
-        return StoryStop(
-            fitting_text(f"{cause}, and the miners follow {branches}. {switch}", f"{cause}. {brief}"),
-            fitting_brief(f"{cause}. {brief}", brief),
-        )
+        text = fitting_text(f"{cause}, and the miners follow {branches}. {switch}", f"{cause}. {brief}")
+        return StoryStop(text, fitting_brief(f"{cause}. {brief}", brief))
 
     def restate(self, sim: PowRun) -> StoryStop | None:
         return self.open(sim) if self.stops == 1 else None
@@ -145,10 +142,8 @@ class Agreement(MiningStory):
         text = f"{name_running(sim)} have the same tip, {format_span(sim.now - self.start)} after the repair."
         brief = "The miners agree on one chain"
         if blocks := [block for block in cluster.found_blocks(sim) if self.since and block.time >= self.since]:
-            stale, mined = (
-                sum([not chain.holds(block.id, block.height) for block in blocks]),
-                plural(len(blocks), "block"),
-            )
+            stale = sum([not chain.holds(block.id, block.height) for block in blocks])
+            mined = plural(len(blocks), "block")
             text += f" The chain left out {stale} of the {mined} mined since the fault."
             brief += f", which left out {stale} of {mined}"
         return violation_stop(sim) or StoryStop(text, f"{brief}.", tone="good")

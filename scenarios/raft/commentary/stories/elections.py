@@ -79,8 +79,8 @@ class Election(RaftStory):
     def follow(self, sim: RaftRun) -> None:
         terms = {elected.data.term for elected in self.notes(notes.Elected)}
         commits = [note for note in self.take_leader_commits(sim) if note.data.term in terms]
-        self.first_commit = self.first_commit or next(iter(commits), None)
-        if not (self.first_commit and self.first(Answered, lambda note: note.time >= self.first_commit.time)):
+        self.first_commit = commit = self.first_commit or next(iter(commits), None)
+        if commit is None or all(note.time < commit.time for note in self.notes(Answered)):
             self.paused_since = pause_start(sim, measure_work(sim))
 
     def _read_timers(self, sim: RaftRun) -> None:
@@ -151,12 +151,8 @@ class Election(RaftStory):
             rivalry = f"{sim.names[elected.agent]} became a candidate too. "
         self.server, self.term = elected.agent, won.term
         brief = f"{sim.names[elected.agent]} wins term {won.term:,} with {won.votes:,} of {plural(won.voters, 'vote')}"
-        return StoryStop(
-            f"{rivalry}{brief}. A server votes once per term, and "
-            f"only for a candidate whose log is {LOG_AT_LEAST} its own.",
-            f"{brief}, a {QUORUM}.",
-            elected,
-        )
+        rule = f"A server votes once per term, and only for a candidate whose log is {LOG_AT_LEAST} its own."
+        return StoryStop(f"{rivalry}{brief}. {rule}", f"{brief}, a {QUORUM}.", elected)
 
     @stage("Wait for a commit", "The new leader committed nothing")
     def commit(self, sim: RaftRun) -> StoryStop | None:

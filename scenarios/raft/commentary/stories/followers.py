@@ -176,9 +176,7 @@ class Rejoin(RaftStory):
         copied = f"copies {plural(self.missing, 'missed entry') if self.missing else 'the entries'}"
         if installed := self.first(notes.Installed, lambda note: note.agent == self.server):
             brief = f"{self.name} installs a snapshot up to entry {installed.data.index:,}"
-            return StoryStop(
-                f"{brief}, because the leader has compacted the entries that it lacks.", f"{brief}.", installed
-            )
+            return StoryStop(f"{brief}, because the leader has compacted what it lacks.", f"{brief}.", installed)
         if deleted := self.first(notes.Overwrites, lambda note: note.agent == self.server):
             self.mark_entry(deleted.data.first, f"replaced on {self.name}")
             conflicts = plural(deleted.data.count, "conflicting entry")

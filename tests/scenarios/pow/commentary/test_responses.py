@@ -63,7 +63,7 @@ def test_the_expected_time_between_blocks_agrees_with_a_long_run():
 
 
 @pytest.mark.parametrize(
-    ("fault", "repair", "kept"), [("crash", "restart", "on disk"), ("freeze", "thaw", "lost no state")]
+    ("fault", "repair", "kept"), [("crash", "restart", "on disk"), ("freeze", "thaw", "peers announce")]
 )
 def test_a_miner_that_returns_catches_up(fault, repair, kept):
     driver = start_demo("pow", 1, f"at 20s {fault} miner-3; at 100s {repair} miner-3", mining="sampled")
