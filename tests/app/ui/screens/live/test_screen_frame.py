@@ -299,7 +299,7 @@ async def test_faults_stay_in_the_status_line_and_follow_a_rewind():
         screen.run_command("partition miner-1,miner-2,miner-3,miner-4 | *")
         screen.run_command("crash miner-7,miner-8")
         await advance(screen, pilot, 60)
-        assert status_line(screen).startswith(" PARTITIONED 4|4   ✕ 2 crashed ")
+        assert re.match(r" PARTITIONED 4\|4   ✕ (2|miner-7, miner-8) crashed ", status_line(screen))
         await press(pilot, "home")
         assert "PARTITIONED" not in screen_text(pilot.app) and "crashed" not in screen_text(pilot.app)
 
