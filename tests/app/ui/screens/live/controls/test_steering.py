@@ -72,6 +72,13 @@ async def test_the_keys_retrace_the_stops_of_several_faults_on_one_branch(name):
         assert commands(screen) == given and len(given) > 1 and len(screen.driver.history.tree.branches) == 1
 
 
+async def test_a_comparison_has_no_stops():
+    async with open_demo("pbft", 1) as (screen, pilot):
+        await crash_primary(screen, pilot, 2)
+        await press(pilot, "d")
+        assert pilot.app.screen is not screen and not pilot.app.screen.suggestions.go_to_stop(-1)
+
+
 async def test_a_story_is_played_again_with_a_wait_at_each_stop_even_before_its_repair():
     clock = Clock()
     async with open_demo("pbft", 1, clock=clock) as (screen, pilot):
