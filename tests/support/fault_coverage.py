@@ -11,7 +11,8 @@ from typing import NamedTuple
 from app.ui.guides.repairs import repair_since
 from engine.base.duration import SECOND, format_duration
 from engine.base.errors import CommandError
-from engine.declarations.stories import MAX_STOPS, screen_time
+from engine.declarations.responses import MAX_STOPS
+from engine.declarations.stories import screen_time
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.stories.log import ToldStop
 from engine.views.framing import Framer

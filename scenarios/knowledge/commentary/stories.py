@@ -187,4 +187,4 @@ class Recovery(Story):
         )
 
 
-STORIES = Stories((Absence, Recovery), dict.fromkeys((Effect.LOSS, Effect.DELAY), lambda sim, change: NEXT_ROUND))
+STORIES = Stories((Absence, Recovery), rules=dict.fromkeys((Effect.LOSS, Effect.DELAY), lambda sim, change: NEXT_ROUND))

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from engine.base.duration import SECOND
-from engine.declarations.stories import MAX_STOPS
+from engine.declarations.responses import MAX_STOPS
 from engine.views.framing import Framer
 from scenarios.common.silence import can_exchange
 from scenarios.raft.commentary.stories.elections import Disruption, Election, LeaderCutOff, LeaderStops

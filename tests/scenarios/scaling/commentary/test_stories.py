@@ -6,7 +6,7 @@ from math import ceil
 import pytest
 
 from engine.base.duration import SECOND, format_span
-from engine.declarations.stories import MAX_STOPS
+from engine.declarations.responses import MAX_STOPS
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
