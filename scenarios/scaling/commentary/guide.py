@@ -23,7 +23,7 @@ MAX_AWAITED_SPIKES = 12
 MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
 BURST_FACTOR = 12
 BURST_S = 3
-BURST_STORY_S = 19  # without a periodic spike, in which the pool grows and works off the burst
+BURST_STORY_S = {1: 21, SPARE_WORKERS: 19}  # in which a pool with so many spare workers works off the burst
 
 GUIDE = Guide(
     summary=(
@@ -129,15 +129,15 @@ def _is_calm(sim: ScalingRun) -> bool:
 
 def _suits_burst(sim: ScalingRun) -> bool:
     """Return whether spare workers absorb the usual load, and a burst would be over before the next periodic spike."""
-    return _is_settled(sim, SPARE_WORKERS, BURST_STORY_S) and not _is_settled(sim, 0, BURST_STORY_S)
+    spare = next((spare for spare in range(SPARE_WORKERS + 1) if _is_settled(sim, spare, 0)), 0)
+    return spare > 0 and _is_settled(sim, spare, BURST_STORY_S[spare])
 
 
 def _is_settled(sim: ScalingRun, spare_workers: int, seconds: float) -> bool:
     """Return whether the queue is empty, the pool has shrunk since the last spike, and none is due in `seconds`."""
     params = sim.current_params
-    formula = cluster.coordinator(sim).sizer.formula
+    formula, desired = cluster.coordinator(sim).sizer.formula, cluster.desired_size(sim)
     needed = max(params.min_workers, formula.estimate_size(params.arrival_rate / params.service_rate))
-    desired = cluster.desired_size(sim)
     has_shrunk = params.policy == "fixed" or len(cluster.ready_workers(sim)) == desired <= needed + spare_workers
     if not has_shrunk or cluster.records_in_state(sim, "draining") or cluster.count_queued(sim):
         return False

@@ -351,7 +351,7 @@ def test_a_contractor_that_refuses_because_of_an_open_bid_says_so() -> None:
     sim = play(16, "at 8s loss 25%", seed=33, **DEMO)
     contractor = sim.agent(sim.ids["c-01"])
     assert sim.scenario.agent_row(sim, contractor).state == "bidding" and "t-11" in contractor.open_bids
-    part = task_timeline(sim, current_round(sim).record.task.id)
+    part = Auction.stage(sim, current_round(sim).record.task.id).parts[0]
     assert next(line.note for line in part.lines if line.name == "c-01") == "refused, had another bid"
 
 
