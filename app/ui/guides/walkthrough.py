@@ -295,6 +295,8 @@ class Walkthrough:
             position = history.position
             yield skip.find_moment
             self._mark_arrival(skip)
+            for side in self._runs.histories:
+                side.take_checkpoint()  # so that a return to this stop replays little
             if not to_end:
                 break
         self._set_remark(self._describe_skip(start))
