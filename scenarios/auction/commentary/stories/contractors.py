@@ -129,7 +129,7 @@ class LostTask(TaskStory):
         backlog = subject.manager(sim).contract_net.count("waiting")
         if backlog >= MIN_BACKLOG:
             queue = f"But {backlog} tasks wait for a contractor."
-            return StoryStop(f"{text} {sentences.ONE_HOLDER} {queue}", f"{done}. {queue}", delivered, "warn")
+            return StoryStop(f"{text} {cost} {queue}", f"{done}. {queue}", delivered, "warn")
         brief = f"{done}, started {delay} late. It never had two holders."
         return StoryStop(f"{text} {sentences.ONE_HOLDER} {cost}", brief, delivered, "good")
 
