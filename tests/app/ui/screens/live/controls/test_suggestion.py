@@ -37,6 +37,7 @@ def suggest(monkeypatch):
     def set_faults(*faults):
         monkeypatch.setattr(find("gossip"), "guide", Guide(faults=faults), raising=False)
         monkeypatch.delattr(find("gossip"), "commentary")
+        set_stories(monkeypatch, find("gossip"), None)
 
     return set_faults
 
