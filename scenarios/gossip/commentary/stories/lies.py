@@ -152,7 +152,7 @@ def _violation(sim: GossipRun, misled: set[int], state: str, invariant: str) -> 
     honest = _honest(sim)
     harm = f"{len(misled & honest)} of {plural(len(honest), 'honest agent')} {state}."
     text = f"{harm} The attack has violated {invariant}: gossip does not tolerate a Byzantine agent."
-    return StoryStop(text, harm, tone="bad")
+    return StoryStop(text, harm, tone="bad", invariant=invariant)
 
 
 def _attackers(sim: GossipRun, change: FaultOrRepair, mode: str) -> list[int]:
