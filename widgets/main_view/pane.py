@@ -138,10 +138,6 @@ class MainViewBody(CachedDrawing, can_focus=True):
             if not self.selected:
                 self.redraw_changed()
 
-    def clear_selection(self) -> None:
-        """Clear the selection without posting a message."""
-        self.select("")
-
     def select(self, key: str) -> None:
         """Select the item with this key without posting a message."""
         self._set_viewport(self._viewport._replace(selected=key))
@@ -177,8 +173,7 @@ class MainViewBody(CachedDrawing, can_focus=True):
 
     def action_deselect(self) -> None:
         """Clear the selection and scroll to the newest column."""
-        self._set_viewport(self._viewport._replace(back=0))
-        self._select("")
+        self._go_to(self._viewport._replace(back=0, selected=""))
 
     def on_click(self, event: events.Click) -> None:
         """Select the clicked item."""
@@ -211,9 +206,6 @@ class MainViewBody(CachedDrawing, can_focus=True):
         if viewport := step(self._primary, shown, *args):
             self._go_to(viewport)
         return viewport is not None
-
-    def _select(self, key: str) -> None:
-        self._go_to(self._viewport._replace(selected=key))
 
     def _go_to(self, viewport: Viewport) -> None:
         """Show `viewport`, and post a message if it has another selection."""
@@ -292,18 +284,9 @@ class MainViewPane(Pane):
         """The key of the selected item, or ""."""
         return self.body.selected
 
-    @property
-    def viewport(self) -> Viewport:
-        """The scroll position, the zoom level and the selection. Setting it posts no message."""
-        return self.body.viewport
-
-    @viewport.setter
-    def viewport(self, viewport: Viewport) -> None:
-        self.body.viewport = viewport
-
     def clear_selection(self) -> None:
         """Clear the selection without posting a message."""
-        self.body.clear_selection()
+        self.body.select("")
 
     def select(self, key: str) -> None:
         """Select the item with this key without posting a message."""

@@ -54,7 +54,7 @@ def describe_screen(screen: LiveScreen, *, with_moment: bool, with_copy: bool) -
 
 def _describe_moment(screen: LiveScreen) -> ScreenMoment:
     panes = screen.panes
-    viewports = [view.viewport for view in panes.main_views]
+    viewports = [view.body.viewport for view in panes.main_views]
     pending = panes.messages.selected_pending
     return ScreenMoment(
         headline=screen.renderer.headline,
@@ -102,7 +102,8 @@ def apply_moment(screen: LiveScreen, moment: ScreenMoment) -> None:
     screen.playback.fixed_headline = moment.headline
     for pane, place in zip(panes.main_views, moment.main_views, strict=True):
         pane.select(place.selected)
-        pane.viewport = pane.viewport._replace(back=place.back, top=place.top, zoom=place.zoom, unfolded=place.unfolded)
+        body = pane.body
+        body.viewport = body.viewport._replace(back=place.back, top=place.top, zoom=place.zoom, unfolded=place.unfolded)
     if moment.message_event:
         panes.messages.select_event(moment.message_event)
     if moment.pending_number is not None:

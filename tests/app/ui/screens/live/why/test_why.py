@@ -206,7 +206,11 @@ async def test_w_traces_the_item_selected_in_the_main_view(scenario: str, second
         await press(pilot, "1")
         main_view = screen.query_one(MainViewBody)
         if key:  # select an item that a note refers to
-            main_view._select(next(item.key for item in main_view._items if item.key.startswith(key)))
+            main_view._go_to(
+                main_view.viewport._replace(
+                    selected=next(item.key for item in main_view._items if item.key.startswith(key))
+                )
+            )
         else:
             await press(pilot, "left")
         await press(pilot, "w", "w")
@@ -336,7 +340,7 @@ async def test_each_kind_of_item_in_the_main_view_has_a_cause(scenario: str) -> 
         moving = [item.key for item in main_view._items if item.key.startswith("message ")][-1:]  # if there is one
         unexplained = []
         for key in (*kinds.values(), *moving):
-            main_view._select(key)
+            main_view._go_to(main_view.viewport._replace(selected=key))
             await settle(pilot)
             await press(pilot, "w")
             if not screen.run.framer.causes and pilot.app.screen is screen:
