@@ -15,7 +15,6 @@ from typing import Annotated, ClassVar
 from msgspec import Meta, Struct, field, msgpack
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.protocols.authentication import AUTHENTICATOR, Authenticated
 from engine.protocols.ledger import MAX_ADDRESS_LENGTH, Amount, Ledger, Transfer, encode
 from engine.protocols.wellformed import Digest, Number
@@ -28,7 +27,6 @@ Accounts = tuple[tuple[Annotated[str, Meta(max_length=MAX_ADDRESS_LENGTH)], Amou
 REQUEST_NAME = "request {timestamp} of {client}"
 
 
-@called(item="{.timestamp}")
 class Request(Authenticated):
     """A client's request for a transfer.
 
@@ -52,6 +50,7 @@ class Request(Authenticated):
         rule="If this is the client's last executed request, resend the reply. Queue a newer one and start the "
         "view-change timer. The primary assigns it a sequence number; a backup relays a request from the "
         "client to the primary.",
+        subject="{timestamp}",
     )
 
     def content(self) -> bytes:

@@ -17,7 +17,6 @@ from engine.base.plural import plural
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field, Formatter, MessageDisplay
 from engine.declarations.labels import label_of
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message, Wrapped
 from engine.runtime.context import Context
 from engine.simulation import Simulation
@@ -46,7 +45,6 @@ class Record(Wrapped, frozen=True):
     )
 
 
-@called("catch-up request", short="catch-up")
 class Fetch(Message):
     """A request for the records from `position` on."""
 
@@ -57,10 +55,10 @@ class Fetch(Message):
         Field("fromOffset", "the first record that the sender lacks, as epoch:offset", "position"),
         short_label="Fetch",
         rule="Send the records of the topic from this offset on, if there are any.",
+        name=("catch-up request", "catch-up"),
     )
 
 
-@called("missed records", short="records")
 class Backlog(Message):
     """The reply to a `Fetch`: all records from `position` on."""
 
@@ -78,6 +76,7 @@ class Backlog(Message):
         Field("fromOffset", "the place of the first one, as epoch:offset", "position"),
         short_label="Missed",
         rule="Apply the new records in order, as if each had been published.",
+        name=("missed records", "records"),
     )
 
 

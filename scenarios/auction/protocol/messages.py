@@ -13,7 +13,6 @@ from msgspec import Meta
 
 from engine.base.duration import SECOND
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.wellformed import Number
 from scenarios.auction.protocol.params import Name, Rule, Task
@@ -57,7 +56,6 @@ EXTENSION = Field("leaseExtension", "added to the lease on a slow network", "ext
 TRADE_ROUND = Field("round", "counts the requests for quotes on this task", summary=False)
 
 
-@called("call for proposals", short="call", item="for {.task.id}")
 class Call(Message):
     """A task announcement (call for proposals). `price` is the opening price of an English auction."""
 
@@ -84,6 +82,8 @@ class Call(Message):
         about=RECORD_NAME,
         rule="Refuse if the contractor lacks the skill, has no free slot, or cannot meet the opening price. "
         "Otherwise send a binding bid. Reject a stale term, and report a task that is already done.",
+        name=("call for proposals", "call"),
+        detail="",
     )
 
     @property
@@ -99,7 +99,6 @@ class ToContractor(Message):
     term: Number
 
 
-@called("next price", short="price", item="for {.task}")
 class Price(ToContractor):
     """The next price of an English auction."""
 
@@ -117,10 +116,11 @@ class Price(ToContractor):
         about=TASK_NAME,
         rule="Bid at this price if it is within the contractor's limit. Otherwise drop out, and name the limit "
         "as an exit bid.",
+        name=("next price", "price"),
+        detail="",
     )
 
 
-@called("award", item="of {.task}")
 class Award(ToContractor):
     """The award of a task at `price`, under a lease. `sent` is the time of the winning bid."""
 
@@ -141,10 +141,11 @@ class Award(ToContractor):
         about=TASK_NAME,
         rule="Start the task and report progress, if the bid is still valid and a slot is free. Otherwise report "
         "a failure. A purchase completes at once.",
+        name="award",
+        subject="of {task}",
     )
 
 
-@called("bid rejection", short="rejection", item="for {.task}")
 class Rejection(ToContractor):
     """The rejection of a bid."""
 
@@ -157,10 +158,10 @@ class Rejection(ToContractor):
         short_label="reject",
         about=TASK_NAME,
         rule="Close the bid, which frees the slot that it reserved.",
+        name=("bid rejection", "rejection"),
     )
 
 
-@called("lease renewal", short="renewal", item="for {.task}")
 class Renewed(ToContractor):
     """A lease renewal, counted from `sent`."""
 
@@ -176,10 +177,10 @@ class Renewed(ToContractor):
         short_label="renewed",
         about=TASK_NAME,
         rule="Extend the lease on the task, counting from when the renewal was requested.",
+        name=("lease renewal", "renewal"),
     )
 
 
-@called("cancellation", item="of {.task}")
 class Cancel(ToContractor):
     """The revocation of an award."""
 
@@ -192,10 +193,11 @@ class Cancel(ToContractor):
         short_label="cancel",
         about=TASK_NAME,
         rule="Abandon the task and free its slot, unless the term is stale.",
+        name="cancellation",
+        subject="of {task}",
     )
 
 
-@called("payment", item="for {.task}")
 class Payment(ToContractor):
     """The payment for a result. `due` is false if the result arrived too late to be paid."""
 
@@ -220,6 +222,7 @@ class Payment(ToContractor):
         TERM,
         about=TASK_NAME,
         rule="Stop resending the result, and book the payment once.",
+        detail="",
     )
 
 
@@ -229,7 +232,6 @@ class ToManager(Message):
     round: Number
 
 
-@called("bid", item="for {.task}")
 class Bid(ToManager):
     """A sealed bid, or in an English auction the acceptance of this step's price."""
 
@@ -250,10 +252,11 @@ class Bid(ToManager):
         about=TASK_NAME,
         rule="Record the contractor's first reply in this round, and close the bidding when all have replied. "
         "Reject a late bid.",
+        name="bid",
+        detail="",
     )
 
 
-@called("refusal", item="of {.task}")
 class Refusal(ToManager):
     """A refusal to bid. `never` means that a later round is pointless, and `busy` that it has no free slot.
 
@@ -279,10 +282,11 @@ class Refusal(ToManager):
         ROUND,
         about=TASK_NAME,
         rule="Record the contractor's first reply in this round, and close the bidding when all have replied.",
+        name="refusal",
+        subject="of {task}",
     )
 
 
-@called("result", item="of {.task}")
 class Result(ToManager):
     """A final report: the task is done or, if `why` is set, has failed."""
 
@@ -303,10 +307,11 @@ class Result(ToManager):
         about=TASK_NAME,
         rule="If the winner has done the task, mark it done, and pay once the standby has the record or is gone. "
         "On a failure, lower the trust in the winner and announce the task again.",
+        name="result",
+        subject="of {task}",
     )
 
 
-@called("progress report", short="report", item="on {.task}")
 class Progress(ToManager):
     """An interim report, which requests a lease renewal. The first one accepts the award."""
 
@@ -323,6 +328,8 @@ class Progress(ToManager):
         short_label="report",
         about=TASK_NAME,
         rule="Renew the winner's lease. Cancel the award if the sender is not the winner, or if the work is overdue.",
+        name=("progress report", "report"),
+        subject="on {task}",
     )
 
 
@@ -340,7 +347,6 @@ LEADERSHIP_TERM = Field("term", "numbers the periods of leadership")
 LEADERSHIP_MARKET = Field("market", "the market whose managers are concerned, counted from 0")
 
 
-@called("heartbeat", detail="in term {.term}")
 class Heartbeat(InTerm):
     """The leader's request to renew its leadership lease."""
 
@@ -358,10 +364,11 @@ class Heartbeat(InTerm):
         short_label="heartbeat",
         rule="Acknowledge it and follow this term, unless a higher term has been promised. That restarts the "
         "election timeout. A probe is only acknowledged.",
+        name="heartbeat",
+        detail="in term {term}",
     )
 
 
-@called("heartbeat ack", detail="in term {.term}")
 class HeartbeatAck(InTerm):
     """A voter's renewal of the leadership lease. `stale` requests a full copy of the records."""
 
@@ -381,10 +388,11 @@ class HeartbeatAck(InTerm):
         short_label="hb-ack",
         rule="Renew the leadership lease, counting from when the heartbeat was sent. Send all records to a "
         "standby that needs them. After the ack of a probe, only resume the heartbeats.",
+        name="heartbeat ack",
+        detail="in term {term}",
     )
 
 
-@called("vote request", detail="for term {.term}")
 class Claim(InTerm):
     """A candidate's request for a vote in a new term."""
 
@@ -400,10 +408,11 @@ class Claim(InTerm):
         short_label="req-vote",
         rule="Vote for the sender if the term is higher than any promised, and no heartbeat has arrived for a "
         "full lease. A sender that has left four votes in a row unused must wait for three leases.",
+        name="vote request",
+        detail="for term {term}",
     )
 
 
-@called("vote", detail="for term {.term}")
 class Grant(InTerm):
     """A vote, and a promise to reject earlier terms. `extension` also covers the leases of those terms."""
 
@@ -419,10 +428,11 @@ class Grant(InTerm):
         short_label="vote",
         rule="Become the leader, unless a heartbeat has arrived or this manager has voted since its request, or "
         "a lease has passed.",
+        name="vote",
+        detail="for term {term}",
     )
 
 
-@called("stale-term notice", short="stale term", detail="")
 class Later(InTerm):
     """A notice to a deposed manager that a higher term exists."""
 
@@ -432,6 +442,8 @@ class Later(InTerm):
         LEADERSHIP_MARKET,
         rule="If the term is higher than its own, the leader becomes the standby. Without a partner, it adopts "
         "the term.",
+        name=("stale-term notice", "stale term"),
+        detail="",
     )
 
 
@@ -450,7 +462,6 @@ class Entry(Message):
         return f"{self.task.id} {self.state}"
 
 
-@called("copy of records", short="copy", detail="")
 class Update(InTerm):
     """Records for the other manager; all of them if `full`. It is resent until `Copied` arrives."""
 
@@ -469,10 +480,11 @@ class Update(InTerm):
         MARKET,
         rule="If the term is current, acknowledge the update. The standby copies the records; the leader adopts "
         "tasks that it did not know.",
+        name=("copy of records", "copy"),
+        detail="",
     )
 
 
-@called("copy ack", detail="")
 class Copied(Message):
     """The confirmation that update `number` is stored durably."""
 
@@ -487,10 +499,11 @@ class Copied(Message):
         MARKET,
         short_label="repl-ack",
         rule="Stop resending these records, and pay for the completed tasks among them.",
+        name="copy ack",
+        detail="",
     )
 
 
-@called("takeover notice", short="takeover", detail="for term {.term}")
 class Takeover(InTerm):
     """A new leader's request for a contractor's tasks. It is resent until `Holding` arrives."""
 
@@ -500,10 +513,11 @@ class Takeover(InTerm):
         LEADERSHIP_MARKET,
         rule="Unless the term is stale, report to the sender from now on, and send it the running, unpaid and "
         "paid tasks.",
+        name=("takeover notice", "takeover"),
+        detail="for term {term}",
     )
 
 
-@called("task status", detail="")
 class Holding(InTerm):
     """A contractor's running (`works`), unpaid (`did`) and `paid` tasks, each as task, round and price."""
 
@@ -525,13 +539,14 @@ class Holding(InTerm):
         MARKET,
         rule="Adopt the running tasks under a new lease, pay for the finished ones, and close those with a valid "
         "proof of payment.",
+        name="task status",
+        detail="",
     )
 
 
 # --- trade between neighbours ---------------------------------------------------------------------
 
 
-@called("request for quotes", short="request", item="on {.task.id}")
 class Offer(Message):
     """A request for a quote on a task that costs the sender `cost`."""
 
@@ -548,10 +563,11 @@ class Offer(Message):
         short_label="ask-quote",
         about=RECORD_NAME,
         rule="Reply with the own cost. Decline if the skill is missing, the queue is full or the deadline has passed.",
+        name=("request for quotes", "request"),
+        subject="on {task.id}",
     )
 
 
-@called("quote", item="for {.task}")
 class Quote(Message):
     """The sender's cost for an offered task; None if it lacks the skill or capacity."""
 
@@ -569,10 +585,10 @@ class Quote(Message):
         about=TASK_NAME,
         rule="When all neighbours have replied, transfer the task to the cheapest if that lowers the cost. "
         "Otherwise keep it.",
+        detail="",
     )
 
 
-@called("handover", item="of {.task.id}")
 class Transfer(Message):
     """A proposal to hand over a task at `price`. It is resent until `Taken` arrives."""
 
@@ -591,10 +607,11 @@ class Transfer(Message):
         about=RECORD_NAME,
         rule="Accept the task if there is room for it, notify its owner and ask the neighbours for quotes. Reply "
         "either way.",
+        name="handover",
+        subject="of {task.id}",
     )
 
 
-@called("handover reply", short="reply", item="for {.task}")
 class Taken(Message):
     """The acceptance or refusal of a transfer."""
 
@@ -610,10 +627,11 @@ class Taken(Message):
         short_label="xfer-reply",
         about=TASK_NAME,
         rule="Release the task if the transfer was accepted. Otherwise take it back.",
+        name=("handover reply", "reply"),
+        detail="",
     )
 
 
-@called("holder notice", item="for {.task}")
 class Holds(Message):
     """A notice to a task's owner that the sender now holds the task."""
 
@@ -626,10 +644,10 @@ class Holds(Message):
         TRADE_ROUND,
         about=TASK_NAME,
         rule="Record the sender as the holder of the task, unless a later holder is known.",
+        name="holder notice",
     )
 
 
-@called("outcome", item="of {.task.id}")
 class Delivery(Message):
     """A notice to a task's owner of how the task ended."""
 
@@ -645,10 +663,11 @@ class Delivery(Message):
         short_label="outcome",
         about=RECORD_NAME,
         rule="Record the first outcome of the task, and acknowledge it, with the payment if the task is done.",
+        name="outcome",
+        subject="of {task.id}",
     )
 
 
-@called("outcome ack", item="for {.task}")
 class Receipt(Message):
     """The owner's acknowledgement of a delivery, with the payment if the task is done."""
 
@@ -661,6 +680,8 @@ class Receipt(Message):
         Field("payment", "the amount that the owner pays", "amount"),
         about=TASK_NAME,
         rule="Stop resending the outcome, and book the payment.",
+        name="outcome ack",
+        detail="",
     )
 
 

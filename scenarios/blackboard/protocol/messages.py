@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from scenarios.blackboard.protocol.entries import Entry, Proposal, hypothesis_name
@@ -21,7 +20,6 @@ BOARD_TOPIC = "board"
 POSITION = Field("boardVersion", "the state of the board that the sender has seen, as problem:changes", "position")
 
 
-@called("new problem")
 class Problem(Message):
     number: int
     clues: tuple[Entry, ...] = ()
@@ -40,10 +38,10 @@ class Problem(Message):
         ),
         rule="A source replaces its copy of the board, and sends the controller a new offer. The controller "
         "starts a control cycle.",
+        name="new problem",
     )
 
 
-@called("board change", short="change")
 class Change(Message):
     """An atomic change. The first of `retracted` was named by `author`, and the others rested on it."""
 
@@ -59,10 +57,10 @@ class Change(Message):
         short_label="Change",
         rule="A source updates its copy of the board, and sends the controller a new offer. The controller "
         "counts a strike for noise or a refuted deduction, and starts the next control cycle.",
+        name=("board change", "change"),
     )
 
 
-@called("closing notice", short="closed")
 class Outcome(Message):
     """The end of work on a problem. A later change reopens it."""
 
@@ -75,6 +73,7 @@ class Outcome(Message):
         Field("unsolved", "why there is no solution", "obstacle", optional=True),
         short_label="Closed",
         rule="Stop working on the problem, until a later change reopens it.",
+        name=("closing notice", "closed"),
     )
 
 
@@ -84,7 +83,6 @@ BoardRecord = Problem | Change | Outcome
 # Control. Each `position` is the state of the board that the sender has seen.
 
 
-@called("bid")
 class Offer(Message):
     """A source's rating of what it could contribute; 0 if it has nothing."""
 
@@ -97,10 +95,10 @@ class Offer(Message):
         POSITION,
         rule="Put the rating on the agenda if it is for the latest state of the board. When all sources have bid "
         "or the window closes, activate the one with the highest rating.",
+        name="bid",
     )
 
 
-@called("activation")
 class Activation(Message):
     task: Task
 
@@ -110,10 +108,10 @@ class Activation(Message):
         Field("deadline", "when the controller stops waiting", "task.deadline", "time"),
         rule="Unless it is already working, the source computes a contribution from its copy of the board, and "
         "sends it to the board.",
+        name="activation",
     )
 
 
-@called("contribution")
 class Contribution(Message):
     position: Position
     proposal: Proposal
@@ -126,10 +124,10 @@ class Contribution(Message):
         short_label="Contribute",
         rule="Apply and publish the change only if the source has seen the latest state of the board and the "
         "problem is open. A retraction also removes all entries that rest on it.",
+        name="contribution",
     )
 
 
-@called("idle notice", short="idle")
 class Idle(Message):
     """The controller's report that no trusted source has an offer."""
 
@@ -142,4 +140,5 @@ class Idle(Message):
         POSITION,
         rule="If the report is for the latest state, close the problem if it is solved. Give up on it only if "
         "all sources have replied.",
+        name=("idle notice", "idle"),
     )

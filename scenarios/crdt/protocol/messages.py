@@ -5,7 +5,6 @@ from __future__ import annotations
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from scenarios.crdt.protocol.clocks import Clock
@@ -14,7 +13,6 @@ from scenarios.crdt.protocol.datatypes.base import Operation, Payload
 CLOCK = Field("clock", "the sender's vector clock: the updates that it has from each replica", format="agent: _")
 
 
-@called("full state")
 class State(Message):
     """The sender's whole state."""
 
@@ -27,10 +25,10 @@ class State(Message):
         CLOCK,
         rule="If the clock counts updates that this replica lacks, merge the state and the clock. Reply with the "
         "own clock.",
+        name="full state",
     )
 
 
-@called("delta")
 class Delta(Message):
     """The join of the sender's deltas that the receiver has not acknowledged."""
 
@@ -43,6 +41,7 @@ class Delta(Message):
         CLOCK,
         rule="If the clock counts updates that this replica lacks, merge the delta, and buffer its new part for "
         "the neighbours. Reply with the own clock.",
+        name="delta",
     )
 
 
@@ -57,7 +56,6 @@ class StampedOperation(Struct, frozen=True, array_like=True):
         return f"{formatter.agent(self.origin)}: {formatter.text(self.operation)}"
 
 
-@called("operations")
 class Operations(Message):
     """A new operation, or those that the receiver has not acknowledged."""
 
@@ -70,10 +68,10 @@ class Operations(Message):
         CLOCK,
         rule="Skip the operations that are already applied. Apply each other one once all its causal "
         "predecessors are applied, and hold it back until then. Reply with the own clock.",
+        name="operations",
     )
 
 
-@called("ack")
 class Ack(Message):
     clock: Clock
 
@@ -81,4 +79,5 @@ class Ack(Message):
         "Ack",
         CLOCK,
         rule="Record the clock, so that anti-entropy sends this neighbour only what it lacks.",
+        name="ack",
     )

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import ClassVar, Literal
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 
 Order = Literal["attack", "retreat"]
@@ -45,7 +44,6 @@ class OrderMessage(Message):
         return self.order
 
 
-@called("order to attack", short="attack")
 class Attack(OrderMessage):
     order = "attack"
 
@@ -55,10 +53,10 @@ class Attack(OrderMessage):
         CAMPAIGN,
         SIGNATURES,
         rule=RULE,
+        name=("order to attack", "attack"),
     )
 
 
-@called("order to retreat", short="retreat")
 class Retreat(OrderMessage):
     order = "retreat"
 
@@ -68,6 +66,7 @@ class Retreat(OrderMessage):
         CAMPAIGN,
         SIGNATURES,
         rule=RULE,
+        name=("order to retreat", "retreat"),
     )
 
 

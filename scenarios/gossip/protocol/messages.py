@@ -8,7 +8,6 @@ from msgspec import Meta
 
 from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.wellformed import Number
 from scenarios.gossip.protocol import precedence, stopping
@@ -69,11 +68,6 @@ MEMBER = Field(
 CARRIED_UPDATES = "update {entries.key} v{entries.version}"
 
 
-def _only_update(message: Push | Answer) -> str:
-    """Name the update in `message`, unless it has none or several."""
-    return f"with {message.entries[0].key} v{message.entries[0].version}" if len(message.entries) == 1 else ""
-
-
 def _count_updates(message: Push | Answer) -> str:
     return f"with {plural(len(message.entries), 'update')}" if message.entries else "without updates"
 
@@ -82,7 +76,6 @@ def _count_known(message: Feedback) -> str:
     return f"({len(message.new):,} new, {len(message.known):,} known)"
 
 
-@called("push", item=_only_update, is_resent=False, detail=_count_updates)
 class Push(Message):
     """The sender's database (anti-entropy) or hot rumours (rumour mongering). `asks` requests an answer (push-pull)."""
 
@@ -98,10 +91,12 @@ class Push(Message):
         about=CARRIED_UPDATES,
         rule="Keep each update that is newer than the stored version. For push-pull, reply with the updates that "
         "the sender may lack. In rumour mongering with feedback, report which rumours were already known.",
+        name="push",
+        subject="with {entries.key} v{entries.version}",
+        detail=_count_updates,
     )
 
 
-@called("pull", detail="")
 class Pull(Message):
     """A request for the updates that are newer than `known`."""
 
@@ -119,10 +114,11 @@ class Pull(Message):
         MEMBER,
         rule="Reply with the updates that are newer than the sender's (anti-entropy), or with the hot rumours if "
         "there are any.",
+        name="pull",
+        detail="",
     )
 
 
-@called("reply", item=_only_update, is_resent=False, detail=_count_updates)
 class Answer(Message):
     """The reply to a pull or push-pull: updates that the requester may lack."""
 
@@ -136,10 +132,12 @@ class Answer(Message):
         about=CARRIED_UPDATES,
         rule="Keep each update that is newer than the stored version, and raise the sender's reputation. In "
         "rumour mongering with feedback, report which rumours were already known.",
+        name="reply",
+        subject="with {entries.key} v{entries.version}",
+        detail=_count_updates,
     )
 
 
-@called("reply of version 2", short="reply v2", detail=_count_updates)
 class AnswerV2(Answer):
     """An answer of version 2. It also carries the advertisement of its sender; version 1 ignores that field."""
 
@@ -150,10 +148,11 @@ class AnswerV2(Answer):
         *Answer.display.fields,
         Field("senderInfo", "the sender's own member record", "sender_advert", summary=False),
         rule="Handle it as a PullReply. An agent of version 2 also stores the sender's member record.",
+        name=("reply of version 2", "reply v2"),
+        detail=_count_updates,
     )
 
 
-@called("checksum", detail="")
 class Checksum(Message):
     """The start of an anti-entropy exchange in version 2: a hash of the sender's database. Version 1 cannot read it."""
 
@@ -166,10 +165,11 @@ class Checksum(Message):
         MEMBER,
         rule="If the own database has the same hash, reply with no updates. Otherwise reply ChecksumMismatch "
         "(§1.3). Version 1 ignores this message.",
+        name="checksum",
+        detail="",
     )
 
 
-@called("checksum mismatch", short="mismatch")
 class Mismatch(Message):
     """The reply to a checksum that differs from the receiver's. The agents then compare their databases."""
 
@@ -180,10 +180,10 @@ class Mismatch(Message):
         MEMBER,
         short_label="Mismatch",
         rule="Start a full push, pull or push-pull exchange with the sender.",
+        name=("checksum mismatch", "mismatch"),
     )
 
 
-@called("feedback", detail=_count_known)
 class Feedback(Message):
     """The receiver's report of which rumours were new to it and which it already had."""
 
@@ -196,10 +196,11 @@ class Feedback(Message):
         Field("alreadyKnown", "the rumours that it already had", "known", optional=True),
         short_label="Feedback",
         rule=stopping.FEEDBACK_RULE,
+        name="feedback",
+        detail=_count_known,
     )
 
 
-@called("join request", short="join", detail="")
 class Hello(Message):
     """An announcement that the sender has joined or restarted."""
 
@@ -210,10 +211,11 @@ class Hello(Message):
         Field("newMember", "the agent that has joined or restarted", "advert"),
         rule="Add the agent to the partial view, stop distrusting it if it has restarted, and reply with the own "
         "member record.",
+        name=("join request", "join"),
+        detail="",
     )
 
 
-@called("join reply", detail="")
 class Welcome(Message):
     """The reply to a hello."""
 
@@ -223,10 +225,11 @@ class Welcome(Message):
         "JoinReply",
         Field("senderInfo", "the sender's member record", "advert"),
         rule="Add the sender to the partial view, and stop sending it Join messages.",
+        name="join reply",
+        detail="",
     )
 
 
-@called("warning", detail="")
 class Warn(Message):
     """A first-hand report that a peer does not reply."""
 
@@ -236,4 +239,6 @@ class Warn(Message):
         "Warning",
         Field("peer", "the peer that did not reply to the sender", format="agent"),
         rule="Avoid the peer if another agent has also warned about it recently. Do not forward the warning.",
+        name="warning",
+        detail="",
     )

@@ -6,7 +6,6 @@ A member's `epoch` grows whenever it restarts or changes its lead. Messages from
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.common.tasks import Task
 
@@ -24,7 +23,6 @@ RESULTS = Field(
 )
 
 
-@called("assignment")
 class Order(Message):
     """All tasks that a member is now responsible for. It replaces the orders with lower serial numbers."""
 
@@ -40,10 +38,10 @@ class Order(Message):
         short_label="Assign",
         rule="If it is from the current lead and newer than the last one, drop the tasks that are not listed. "
         "Run the others, or divide them among the own team.",
+        name="assignment",
     )
 
 
-@called("result")
 class Result(Message):
     """The combined results of a member's subtree, sent once its order is complete."""
 
@@ -55,10 +53,10 @@ class Result(Message):
         short_label="Results",
         rule="Accept the first result of each task. Once all own tasks have one, send the combined results to "
         "the lead; the root completes the job.",
+        name="result",
     )
 
 
-@called("progress report", short="report")
 class Progress(Message):
     """A member's periodic report. It is also its heartbeat, its request to join a team, and the retry of a result."""
 
@@ -80,10 +78,10 @@ class Progress(Message):
         short_label="Progress",
         rule="Reply with a heartbeat, and add an unknown member to the team. Collect the results, resend a lost "
         "assignment, and move tasks from a busy member to idle ones.",
+        name=("progress report", "report"),
     )
 
 
-@called("heartbeat")
 class Heartbeat(Message):
     """A lead's answer to a report or a probe."""
 
@@ -92,17 +90,18 @@ class Heartbeat(Message):
         short_label="Heartbeat",
         rule="From the current lead, reset the count of missed heartbeats. From a lead earlier in the line of "
         "succession, leave the current team and return to that lead.",
+        name="heartbeat",
     )
 
 
-@called("probe")
 class Probe(Message):
     """A member's question whether a lead that it prefers is back."""
 
-    display = MessageDisplay("ProbeLead", rule="Reply with a heartbeat, so that the sender returns to this lead.")
+    display = MessageDisplay(
+        "ProbeLead", rule="Reply with a heartbeat, so that the sender returns to this lead.", name="probe"
+    )
 
 
-@called("resignation")
 class Resign(Message):
     """A member's notice that it returns to a lead that it prefers."""
 
@@ -112,4 +111,5 @@ class Resign(Message):
         "LeaveTeam",
         EPOCH,
         rule="Give the member no new tasks. It keeps its current ones until the heartbeat timeout removes it.",
+        name="resignation",
     )

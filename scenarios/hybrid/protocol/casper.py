@@ -13,7 +13,6 @@ from typing import NamedTuple
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.protocols.authentication import AUTHENTICATOR
 from engine.protocols.wellformed import Digest, Number
 from scenarios.hybrid.protocol.statements import Statement
@@ -41,7 +40,6 @@ class CheckpointLink(NamedTuple):
         return f"epoch {self.source_epoch} → {self.epoch}"
 
 
-@called("vote")
 class Vote(Statement):
     """A validator's vote for the link from a justified `source` to the `target` checkpoint of `epoch` (table 1)."""
 
@@ -60,6 +58,7 @@ class Vote(Statement):
         rule="Count the vote if its signer has a deposit, and check it against the two slashing conditions. A "
         "link from a justified source with 2/3 of the stake justifies its target, and finalizes the source "
         "if the target is its direct child (§2).",
+        name="vote",
     )
 
     @property

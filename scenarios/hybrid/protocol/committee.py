@@ -10,7 +10,6 @@ from typing import Any, ClassVar
 from msgspec import Struct
 
 from engine.declarations.display import AgentDisplay, Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.protocols.authentication import AUTHENTICATOR
 from engine.protocols.embedding import GuestTimer, Hosted, copy_durable_state, hosting
 from engine.protocols.ledger import Ledger, Transfer
@@ -31,7 +30,6 @@ from scenarios.pow.protocol.wallet import Wallet
 PAYMENT_CLIENT, STOP_CLIENT = range(2)
 
 
-@called("signed log entry", short="log entry")
 class Entry(Statement):
     """A member's signed statement that PBFT ordered `batch` at position `seq` of the committee's log."""
 
@@ -48,6 +46,7 @@ class Entry(Statement):
         short_label="LogEntry",
         rule="Store the entry if its signature is valid. Apply the next batch of the log once members with a "
         "third of the seats have signed it.",
+        name=("signed log entry", "log entry"),
     )
 
 

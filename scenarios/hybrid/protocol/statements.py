@@ -9,7 +9,6 @@ from __future__ import annotations
 from typing import ClassVar, TypeVar
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.authentication import Authenticated
 from engine.protocols.wellformed import Number
@@ -26,7 +25,6 @@ class Statement(Authenticated):
     written_by: ClassVar[str] = "signer"
 
 
-@called("sync request", short="sync")
 class GetStatements(Message):
     """A request for all statements from `epoch` on, unless the receiver's checksum for them matches."""
 
@@ -45,6 +43,7 @@ class GetStatements(Message):
         short_label="Sync",
         rule="If the own checksum for these epochs differs, send all signed votes or log entries of them "
         "(anti-entropy).",
+        name=("sync request", "sync"),
     )
 
 

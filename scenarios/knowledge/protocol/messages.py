@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.knowledge.protocol.facts import Statement
 
 
-@called("digest")
 class Digest(Message):
     """The highest version that the sender has from each source. The receiver answers with what is newer."""
 
@@ -21,10 +19,10 @@ class Digest(Message):
         Field("isReply", "it answers a digest, and gets no digest back", "is_reply", optional=True),
         rule="Send the statements that are newer than these versions. If the sender has newer ones and this is "
         "not a reply, send the own digest back.",
+        name="digest",
     )
 
 
-@called("missing changes", short="changes")
 class Deltas(Message):
     """The statements that a digest lacks, in the order of their versions."""
 
@@ -34,4 +32,5 @@ class Deltas(Message):
         "Deltas",
         Field("statements", "the asserted and retracted facts that the receiver lacks"),
         rule="Store the new statements, resolve contradictions by trust, and update the inferred facts.",
+        name=("missing changes", "changes"),
     )

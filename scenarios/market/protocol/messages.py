@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Literal
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 
@@ -65,7 +64,6 @@ class Order(Request, frozen=True):
     )
 
 
-@called("bid")
 class Bid(Order):
     """An order to buy at `price` or less."""
 
@@ -73,10 +71,10 @@ class Bid(Order):
         "Bid",
         *Order.display.fields,
         rule=ORDER_RULE,
+        name="bid",
     )
 
 
-@called("ask")
 class Ask(Order):
     """An order to sell at `price` or more."""
 
@@ -84,10 +82,10 @@ class Ask(Order):
         "Ask",
         *Order.display.fields,
         rule=ORDER_RULE,
+        name="ask",
     )
 
 
-@called("cancellation")
 class Cancel(Request):
     """A request to remove the trader's order."""
 
@@ -98,13 +96,13 @@ class Cancel(Request):
         SEQUENCE,
         NEEDS_ACK,
         rule="Remove the trader's order on this side, unless the period is closed or a later request has arrived.",
+        name="cancellation",
     )
 
 
 # From the market maker to the traders
 
 
-@called("order ack")
 class Ack(Message):
     side: Side
     sequence: int
@@ -114,10 +112,10 @@ class Ack(Message):
         Field("side", "the side of the acknowledged request"),
         SEQUENCE,
         rule="Stop resending the requests on this side up to this sequence number.",
+        name="order ack",
     )
 
 
-@called("opening notice", short="open")
 class Open(Message):
     period: int
 
@@ -125,10 +123,10 @@ class Open(Message):
         "MarketOpen",
         PERIOD,
         rule="Reset the account, and start placing orders.",
+        name=("opening notice", "open"),
     )
 
 
-@called("trade")
 class Trade(Message):
     number: int
     buyer: AgentId
@@ -148,10 +146,10 @@ class Trade(Message):
             "restingSide", "the side that was in the book first; none in a call auction", "resting_side", summary=False
         ),
         rule="The buyer and the seller book the trade. Each ZIP trader adjusts its price towards this one.",
+        name="trade",
     )
 
 
-@called("closing notice", short="close")
 class Close(Message):
     period: int
 
@@ -160,10 +158,10 @@ class Close(Message):
         PERIOD,
         short_label="Close",
         rule="Stop placing and resending orders.",
+        name=("closing notice", "close"),
     )
 
 
-@called("best quote")
 class Quote(Message):
     """A new order at the best price of its side, which has not traded."""
 
@@ -175,13 +173,13 @@ class Quote(Message):
         Field("side", "bid (buy) or ask (sell)"),
         Field("price", "the best price on that side, which has not traded"),
         rule="A ZIP trader that has not traded yet may adjust its price to compete. Other traders ignore it.",
+        name="best quote",
     )
 
 
 # Between the aggregator and the solvers
 
 
-@called("question")
 class Question(Message):
     number: int
     solvers: int  # how many are asked
@@ -198,10 +196,10 @@ class Question(Message):
             summary=False,
         ),
         rule="Think, and form a first answer independently of the other solvers.",
+        name="question",
     )
 
 
-@called("opinion")
 class Opinion(Message):
     """A solver's answer at the start of an exchange round, for the other solvers."""
 
@@ -216,10 +214,10 @@ class Opinion(Message):
         Field("answer", "the sender's current answer"),
         rule="Record the answer. Once all solvers are heard or the round times out, adopt the majority; in a "
         "tie, keep the own answer.",
+        name="opinion",
     )
 
 
-@called("final answer")
 class Answer(Message):
     """A solver's final answer, for the aggregator."""
 
@@ -232,10 +230,10 @@ class Answer(Message):
         Field("answer", "the solver's answer after the last round"),
         rule="Record the answer. Once all solvers have answered or the deadline passes, publish the majority as "
         "the verdict.",
+        name="final answer",
     )
 
 
-@called("verdict")
 class Verdict(Message):
     question: int
     answer: bool
@@ -245,4 +243,5 @@ class Verdict(Message):
         QUESTION,
         Field("answer", "the majority of the final answers"),
         rule="Stop working on the question.",
+        name="verdict",
     )

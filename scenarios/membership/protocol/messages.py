@@ -7,7 +7,6 @@ from typing import Literal
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from engine.runtime.events import NOBODY
@@ -95,7 +94,6 @@ class Ack(Packet):
     )
 
 
-@called("indirect ping")
 class PingReq(Packet):
     sequence: int
     target: AgentId
@@ -108,10 +106,10 @@ class PingReq(Packet):
         CHECKSUM,
         rule="Apply the updates, ping the target on behalf of the sender, and relay its ack (§3.1). With "
         "Lifeguard, send a nack if the ack is late.",
+        name="indirect ping",
     )
 
 
-@called("no-answer report", short="no answer")
 class Nack(Packet):
     """A helper's report that it received a ping-req, but has no ack from the target yet."""
 
@@ -124,6 +122,7 @@ class Nack(Packet):
         CHECKSUM,
         rule="Apply the updates, and count the nack. It shows that this member can reach its helper, so a failed "
         "probe does not count against its local health.",
+        name=("no-answer report", "no answer"),
     )
 
 
@@ -158,7 +157,6 @@ class Reconnect(Packet):
     )
 
 
-@called("state exchange", short="exchange")
 class Sync(Message):
     """All differences between the sender's view and the initial member list."""
 
@@ -171,6 +169,7 @@ class Sync(Message):
         Field("wantsReply", "the receiver should send its own list back", "wants_reply"),
         rule="Merge the records into the member list, and reply with the own records if asked. Verify a death "
         "that may come from the other side of a partition before believing it.",
+        name=("state exchange", "exchange"),
     )
 
 
@@ -192,7 +191,6 @@ class Lookup(Message):
     )
 
 
-@called("lookup reply")
 class Instances(Message):
     """The answer to a lookup: members that advertise the service and are healthy in the sender's view."""
 
@@ -205,6 +203,7 @@ class Instances(Message):
         ASKED_AT,
         short_label="instances",
         rule="Send later requests to these instances, unless the answer has expired or a newer one is known.",
+        name="lookup reply",
     )
 
 

@@ -10,7 +10,6 @@ from msgspec import msgpack
 from msgspec.structs import asdict
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 
 MAX_TEXT_CHARS = 1000
@@ -85,7 +84,6 @@ class AppMessage(Message):
         return format_id(self.id, formatter)
 
 
-@called("message")
 class Letter(AppMessage):
     """A one-way message: a direct message, a publication, or a task sent to a queue."""
 
@@ -95,10 +93,10 @@ class Letter(AppMessage):
         rule="Drop it if it has expired, or if the broker's queue is full. Otherwise send an ack, unless "
         "delivery is at most once. The final receiver processes it, and skips a duplicate unless delivery "
         "is at least once. A broker or pipeline stage forwards it once.",
+        name="message",
     )
 
 
-@called("undeliverable message", short="returned")
 class Returned(AppMessage):
     """An undeliverable part of an order, returned to the order's sender."""
 
@@ -107,10 +105,10 @@ class Returned(AppMessage):
         *AppMessage.display.fields,
         short_label="Returned",
         rule="Send an ack, and move the whole order to the dead letters, once.",
+        name=("undeliverable message", "returned"),
     )
 
 
-@called("request")
 class Question(AppMessage):
     """A request. The `Answer` serves as its ack."""
 
@@ -119,10 +117,10 @@ class Question(AppMessage):
         *AppMessage.display.fields,
         rule="Send a response unless the request has expired. For a duplicate, repeat the stored response, "
         "unless delivery is at least once.",
+        name="request",
     )
 
 
-@called("response")
 class Answer(Message):
     """The response to a `Question`."""
 
@@ -134,10 +132,10 @@ class Answer(Message):
         ID,
         Field("body", "the answer", "text"),
         rule="Stop retrying the request, and cache the answer if the cache is on.",
+        name="response",
     )
 
 
-@called("task")
 class Task(AppMessage):
     """A message from a queue to a worker. `Done` serves as its ack."""
 
@@ -146,10 +144,10 @@ class Task(AppMessage):
         *AppMessage.display.fields,
         rule="Run the task after those that are already waiting. Unless delivery is at least once, skip a "
         "duplicate, and report it again if it is done.",
+        name="task",
     )
 
 
-@called("ack")
 class Receipt(Message):
     """The ack of a message."""
 
@@ -159,10 +157,10 @@ class Receipt(Message):
         "Ack",
         ID,
         rule="Stop retransmitting the message with this id.",
+        name="ack",
     )
 
 
-@called("ack of version 2", short="ack v2")
 class ReceiptV2(Receipt):
     """An ack of version 2. It repeats `earlier` acks in case they were lost; version 1 ignores that field."""
 
@@ -173,10 +171,10 @@ class ReceiptV2(Receipt):
         ID,
         Field("alsoAcks", "the previous acks again, in case they were lost", "earlier", format_ids, optional=True),
         rule="Stop retransmitting the message with this id. Version 2 also does so for the repeated acks.",
+        name=("ack of version 2", "ack v2"),
     )
 
 
-@called("task done")
 class Done(Message):
     """A worker's report that it has finished a task."""
 
@@ -187,10 +185,10 @@ class Done(Message):
         ID,
         rule="If the task is still assigned, remove it, cancel its visibility timeout, and dispatch the next "
         "queued tasks.",
+        name="task done",
     )
 
 
-@called("poll")
 class Poll(Message):
     """A broker's question whether a worker is idle, with the tasks that it has assigned to that worker."""
 
@@ -202,10 +200,10 @@ class Poll(Message):
         short_label="Poll",
         rule="With exactly-once delivery, report again any of these tasks that is done. Otherwise, reply if no task "
         "is running.",
+        name="poll",
     )
 
 
-@called("worker idle", short="idle")
 class Idle(Message):
     """An idle worker's reply to a `Poll`. It repeats the ids, so that it does not apply to later assignments."""
 
@@ -217,10 +215,10 @@ class Idle(Message):
         short_label="Idle",
         rule="Free the prefetch slots of these tasks, and dispatch the next queued tasks. These tasks are requeued "
         "only at their visibility timeout.",
+        name=("worker idle", "idle"),
     )
 
 
-@called("batch")
 class Bundle(Message):
     """A batch of messages in one transmission."""
 
@@ -230,10 +228,10 @@ class Bundle(Message):
         "Batch",
         Field("messages", "the ids of the messages in this transmission", "letters"),
         rule="Handle each message as if it had arrived alone.",
+        name="batch",
     )
 
 
-@called("frame")
 class Frame(Bundle):
     """A transmission of version 2: one or more messages with their CRC-32. Version 1 cannot read it."""
 
@@ -245,6 +243,7 @@ class Frame(Bundle):
         Field("crc32", "the checksum of the messages", "checksum", lambda value, _: f"{value:08x}"),
         rule="If the checksum matches, handle each message as if it had arrived alone. Otherwise send no ack, so "
         "that the sender retries. Version 1 cannot read a frame.",
+        name="frame",
     )
 
 
@@ -253,7 +252,6 @@ def checksum_of(letters: tuple[AppMessage, ...]) -> int:
     return crc32(msgpack.encode(letters))
 
 
-@called("connection request", short="connect")
 class Connect(Message):
     """A connection request, or its confirmation."""
 
@@ -261,10 +259,10 @@ class Connect(Message):
         "Connect",
         rule="Confirm a connection request. On the confirmation, add the connection to the pool and send the "
         "waiting batch.",
+        name=("connection request", "connect"),
     )
 
 
-@called("service query", short="query")
 class WhoKnows(Message):
     """A service discovery query for agents that can answer requests about `topic`."""
 
@@ -275,10 +273,10 @@ class WhoKnows(Message):
         Field("topic", "the topic for which the sender needs a responder"),
         short_label="Discover",
         rule="Reply if this endpoint serves the topic.",
+        name=("service query", "query"),
     )
 
 
-@called("service offer", short="offer")
 class IKnow(Message):
     """A positive reply to `WhoKnows`."""
 
@@ -289,10 +287,10 @@ class IKnow(Message):
         Field("topic", "a topic that the sender serves"),
         short_label="Available",
         rule="If requests are waiting for this topic, remember the sender as its responder, and send them to it.",
+        name=("service offer", "offer"),
     )
 
 
-@called("subscription")
 class Subscriptions(Message):
     """All of the sender's topics and patterns, such as `news/*`. The version with the highest `number` applies."""
 
@@ -304,4 +302,5 @@ class Subscriptions(Message):
         Field("topics", "all topics and patterns to which the sender subscribes"),
         Field("subscriptionVersion", "increases with each change of the subscriptions", "number"),
         rule="Replace the sender's subscriptions, unless a later version is stored.",
+        name="subscription",
     )

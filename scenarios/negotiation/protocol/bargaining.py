@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.common.timers import unknown_timer
 from scenarios.negotiation.protocol import notes
@@ -42,7 +41,6 @@ DEAL = Field("negotiationId", "numbers the negotiations", "deal")
 ROUND = Field("round", "counts the alternating offers in this deal")
 
 
-@called("offer")
 class Offer(Message):
     """Offers the receiver `share`. An offer after round 1 also rejects the receiver's own last offer."""
 
@@ -57,10 +55,10 @@ class Offer(Message):
         DEAL,
         rule="Accept if the share is at least what the receiver could secure by waiting one round. Otherwise "
         "make a counter-offer.",
+        name="offer",
     )
 
 
-@called("agreement")
 class Agree(Message):
     """Accepts the offer of this deal and round."""
 
@@ -72,6 +70,7 @@ class Agree(Message):
         ROUND,
         DEAL,
         rule="If it answers the open offer, conclude the deal on its terms.",
+        name="agreement",
     )
 
 

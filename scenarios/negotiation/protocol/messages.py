@@ -8,7 +8,6 @@ counts its lease from then.
 from __future__ import annotations
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.negotiation.protocol.amounts import Amounts, format_amounts
 
@@ -29,7 +28,6 @@ SERIAL = Field("request", "numbers the process's requests", "serial", summary=Fa
 VERSION = Field("grantVersion", "numbers the owner's grants and offers; the highest applies", "version")
 
 
-@called("request")
 class Acquire(Message):
     """Requests `amounts` in addition to what the process holds. Repeating it renews the lease."""
 
@@ -51,10 +49,10 @@ class Acquire(Message):
         rule="Renew the lease. Deny a new request that can never be met or finds the queue full. Otherwise queue "
         "it, and let the policy grant it, counter-offer or make it wait. For a repeated request, repeat "
         "the answer.",
+        name="request",
     )
 
 
-@called("renewal request", short="renew")
 class Renew(Message):
     """Renews the lease. `version` tells the owner which terms the process has seen."""
 
@@ -69,10 +67,10 @@ class Renew(Message):
         STAMP,
         rule="Extend the lease and confirm it, or resend a grant or offer that the process has missed. If the "
         "lease has ended, reply LeaseExpired.",
+        name=("renewal request", "renew"),
     )
 
 
-@called("release")
 class Release(Message):
     """Ends an attempt, and returns all that it holds."""
 
@@ -82,10 +80,10 @@ class Release(Message):
         "Release",
         ATTEMPT,
         rule="Free everything that this attempt holds, and serve the waiting requests.",
+        name="release",
     )
 
 
-@called("lease renewal", short="renewal")
 class Renewed(Message):
     """Confirms the lease. In reply to a request, it means that the request is waiting."""
 
@@ -98,6 +96,7 @@ class Renewed(Message):
         STAMP,
         short_label="Renewed",
         rule="Extend the lease, counting from when the process sent its request.",
+        name=("lease renewal", "renewal"),
     )
 
 
@@ -120,7 +119,6 @@ class Terms(Message):
     )
 
 
-@called("grant")
 class Grant(Terms):
     """Terms that meet the request in full."""
 
@@ -129,10 +127,10 @@ class Grant(Terms):
         *Terms.display.fields,
         rule="Extend the lease. If the grant is new, hold the resources, and go on to the next request or start "
         "the work.",
+        name="grant",
     )
 
 
-@called("counter-offer")
 class CounterOffer(Terms):
     """Terms that need an answer. The owner reserves the amounts until it has one."""
 
@@ -145,10 +143,10 @@ class CounterOffer(Terms):
         short_label="Counter",
         rule="Accept the offer if it is binding or meets at least min_share of the request. Otherwise decline it "
         "and keep waiting.",
+        name="counter-offer",
     )
 
 
-@called("acceptance")
 class Accept(Message):
     attempt: int
     version: int
@@ -159,10 +157,10 @@ class Accept(Message):
         VERSION,
         short_label="TakeCounter",
         rule="If the counter-offer is still open, settle the request on its terms, and serve the waiting requests.",
+        name="acceptance",
     )
 
 
-@called("refusal")
 class Decline(Message):
     """Turns down a counter-offer. The request keeps its place in the queue."""
 
@@ -175,10 +173,10 @@ class Decline(Message):
         VERSION,
         short_label="Decline",
         rule="Free the amount that was reserved for the offer. The request keeps its place in the queue.",
+        name="refusal",
     )
 
 
-@called("denial")
 class Deny(Message):
     attempt: int
     serial: int
@@ -193,10 +191,10 @@ class Deny(Message):
         SERIAL,
         rule="If the denial is final, continue the job without these resources. Otherwise release everything, "
         "and retry after a backoff.",
+        name="denial",
     )
 
 
-@called("expiry notice", short="expired")
 class Expired(Message):
     """Tells a process that the owner has ended its attempt."""
 
@@ -207,10 +205,10 @@ class Expired(Message):
         ATTEMPT,
         short_label="Expired",
         rule="Abort the attempt: release everything, and retry the job after a backoff.",
+        name=("expiry notice", "expired"),
     )
 
 
-@called("deadlock probe", short="probe")
 class Probe(Message):
     """Follows the wait-for edges from `initiator`, to find out whether it is deadlocked."""
 
@@ -245,4 +243,5 @@ class Probe(Message):
         rule="An owner forwards the probe to a holder that blocks the sender. A waiting process forwards it to "
         "the owner that it waits for, unless the initiator's job is more important. If it returns to the "
         "initiator, that is a deadlock: abort and retry.",
+        name=("deadlock probe", "probe"),
     )

@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from engine.runtime.events import NOBODY
@@ -54,7 +53,6 @@ BALLOT = Field("ballot", "the proposal number, as round:proposer")
 VALUE = Field("value", "the proposed value")
 
 
-@called("forwarded value", short="forward")
 class Ask(Message):
     """A value that a proposer forwards to the leader."""
 
@@ -65,6 +63,7 @@ class Ask(Message):
         VALUE,
         rule="A proposer that leads, or is trying to, proposes the value in the next free slot unless it is "
         "already chosen. Any other proposer drops it, and the sender times out.",
+        name=("forwarded value", "forward"),
     )
 
 
@@ -147,7 +146,6 @@ class Accepted(BallotMessage):
     )
 
 
-@called("Nack (rejection)", short="Nack")
 class Refuse(BallotMessage):
     """A rejection of `ballot`, because the acceptor has promised a higher one."""
 
@@ -160,10 +158,10 @@ class Refuse(BallotMessage):
         SLOT,
         rule="Remember the higher round. If the rejected ballot is the current one, abandon it: retry after a "
         "random backoff or, in Multi-Paxos, forward the waiting values to the new leader.",
+        name=("Nack (rejection)", "Nack"),
     )
 
 
-@called("catch-up request", short="catch-up")
 class Missing(Message):
     """A catch-up request for the values chosen in `slot` and later."""
 
@@ -175,10 +173,10 @@ class Missing(Message):
         short_label="CatchUp",
         rule="Send the known chosen values of up to 32 slots from this one on. If the slot is truncated, reply "
         "where the log starts.",
+        name=("catch-up request", "catch-up"),
     )
 
 
-@called("chosen values", short="chosen")
 class Chosen(Message):
     """A single value in the response to a catch-up request."""
 
@@ -192,10 +190,10 @@ class Chosen(Message):
         Field("value", "the value that is chosen in this slot"),
         Field("hasMore", "this ends a full batch, and more values may follow", "more", optional=True),
         rule="Record the value as chosen. At the end of a full batch, request the next one.",
+        name=("chosen values", "chosen"),
     )
 
 
-@called("truncation notice", short="truncated")
 class Truncated(Message):
     """A notice that all slots before `slot` are chosen, and that the sender has discarded them."""
 
@@ -207,4 +205,5 @@ class Truncated(Message):
         short_label="Truncated",
         rule="An acceptor discards its promises and proposals for the earlier slots. A learner or proposer that "
         "is behind skips to this slot.",
+        name=("truncation notice", "truncated"),
     )

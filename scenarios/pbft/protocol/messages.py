@@ -12,7 +12,6 @@ from typing import Annotated, ClassVar
 from msgspec import Meta, Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.protocols.authentication import AUTHENTICATOR, Authenticated
 from engine.protocols.replicated import REQUEST_NAME, Batch, Result, Snapshot
 from engine.protocols.wellformed import Digest, Number
@@ -31,7 +30,6 @@ BATCH_NAME = "batch {digest:.16}"
 BATCHED_REQUESTS = "request {batch.timestamp} of {batch.client}"
 
 
-@called(item="for seq {.seq}")
 class PrePrepare(Authenticated):
     """The primary assigns the sequence number `seq` to a batch of requests."""
 
@@ -53,13 +51,13 @@ class PrePrepare(Authenticated):
         rule="Accept it if it is from the primary of the current view, seq is between the watermarks, the batch "
         "matches the digest, and no other pre-prepare has this view and seq. Then multicast PREPARE (§4.2). "
         "Buffer one for a future view.",
+        subject="for seq {seq}",
     )
 
     def display_text(self, formatter: Formatter) -> str:
         return f"seq {self.seq:,} in view {self.view}, digest {formatter.text(self.digest)}"
 
 
-@called(item="for seq {.seq}")
 class Prepare(Authenticated):
     """A backup has accepted the pre-prepare with this view, sequence number and digest."""
 
@@ -78,10 +76,10 @@ class Prepare(Authenticated):
         about=BATCH_NAME,
         rule="Log it if it is from a backup, the view is not old and seq is between the watermarks. With the "
         f"pre-prepare and {rules.PREPARE_MESSAGES} matching prepares, the batch is prepared: multicast COMMIT (§4.2).",
+        subject="for seq {seq}",
     )
 
 
-@called(item="for seq {.seq}")
 class Commit(Authenticated):
     """A replica has a prepared certificate: the pre-prepare and 2f matching prepares."""
 
@@ -101,10 +99,10 @@ class Commit(Authenticated):
         rule="Log it if the view is not old and seq is between the watermarks. A prepared batch with "
         f"{rules.COMMIT} matching commits is committed-local: execute it after all lower sequence numbers, and reply "
         "to the clients (§4.2).",
+        subject="for seq {seq}",
     )
 
 
-@called(item="to request {.timestamp}")
 class Reply(Authenticated):
     """The result of a client's request."""
 
@@ -125,10 +123,10 @@ class Reply(Authenticated):
         about=REQUEST_NAME,
         rule=f"Accept the result once {rules.REPLY} different replicas have sent the same one for the pending "
         "request (§4.1).",
+        subject="to request {timestamp}",
     )
 
 
-@called(item="at seq {.seq}")
 class Checkpoint(Authenticated):
     """The digest of a replica's state after it executed `seq`."""
 
@@ -145,6 +143,7 @@ class Checkpoint(Authenticated):
         rule=f"With {rules.CHECKPOINT} matching checkpoints and that state, the checkpoint is stable: discard the log "
         f"up to seq and advance the watermarks (§4.3). With {rules.REPORT} for a state that the replica has not "
         "reached, make it the target of a state transfer.",
+        subject="at seq {seq}",
     )
 
 
@@ -169,7 +168,6 @@ class PrePrepared(Struct, frozen=True):
         return f"seq {self.seq:,} in view {self.view}, digest {formatter.text(self.digest)}"
 
 
-@called(item="to view {.view}")
 class ViewChange(Authenticated):
     """A replica's request to move to `view`, with its last stable checkpoint and the sets C, P and Q.
 
@@ -198,13 +196,13 @@ class ViewChange(Authenticated):
         rule=f"Store it if it is valid and for a future view. Join a view change that {rules.JOIN} replicas have "
         f"started. With {rules.VIEW_CHANGE}, the new primary multicasts NEW-VIEW as soon as they determine its "
         "pre-prepares, and a backup starts its timer (§4.4, §4.5.2).",
+        subject="to view {view}",
     )
 
     def display_text(self, formatter: Formatter) -> str:
         return f"{formatter.agent(self.replica)} for view {self.view}"
 
 
-@called(item="for view {.view}")
 class NewView(Authenticated):
     """The new primary starts `view` with at least 2f+1 view-changes (V) and the pre-prepares derived from them (O).
 
@@ -226,10 +224,10 @@ class NewView(Authenticated):
         AUTHENTICATOR,
         rule=f"Check that it is from the new primary, has {rules.VIEW_CHANGE} valid view-changes, and that they lead "
         "to the same pre-prepares. Then enter the view, and multicast PREPARE for each pre-prepare (§4.4).",
+        subject="for view {view}",
     )
 
 
-@called("status report", short="status", detail="at seq {.executed}")
 class Status(Authenticated):
     """A stalled replica's progress, from which the others work out what to retransmit (Castro & Liskov 2002)."""
 
@@ -251,10 +249,11 @@ class Status(Authenticated):
         AUTHENTICATOR,
         rule="Retransmit what the sender lacks: the VIEW-CHANGE or NEW-VIEW, later checkpoints, executed "
         "batches, and this replica's own votes.",
+        name=("status report", "status"),
+        detail="at seq {executed}",
     )
 
 
-@called("missed batch", detail="for seq {.seq}")
 class Committed(Authenticated):
     """A claim that `batch` committed with the sequence number `seq`. A replica executes it on f+1 matching claims."""
 
@@ -273,10 +272,11 @@ class Committed(Authenticated):
         short_label="COMMITTED",
         about=BATCHED_REQUESTS,
         rule=f"Execute the batch, in sequence order, once {rules.REPORT} replicas have reported the same one.",
+        name="missed batch",
+        detail="for seq {seq}",
     )
 
 
-@called("request for state", short="get state", detail="at seq {.seq}")
 class Fetch(Authenticated):
     """A lagging replica's request for the state at the checkpoint `seq`."""
 
@@ -289,10 +289,11 @@ class Fetch(Authenticated):
         REPLICA,
         AUTHENTICATOR,
         rule="Send the state at that checkpoint, or at the stable checkpoint if that is later.",
+        name=("request for state", "get state"),
+        detail="at seq {seq}",
     )
 
 
-@called("state transfer", short="state", detail="at seq {.snapshot.seq}")
 class State(Authenticated):
     """The state at a checkpoint. The receiver installs it if f+1 replicas have reported the same digest."""
 
@@ -307,4 +308,6 @@ class State(Authenticated):
         AUTHENTICATOR,
         short_label="STATE",
         rule=f"Install the state if it is ahead of this replica and {rules.REPORT} replicas have reported its digest.",
+        name=("state transfer", "state"),
+        detail="at seq {snapshot.seq}",
     )

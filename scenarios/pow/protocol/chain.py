@@ -19,7 +19,6 @@ from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.base.portable_math import exp
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.protocols.ledger import (
     ADDRESS_DIGITS,
     Ledger,
@@ -64,7 +63,6 @@ class Header(Struct, frozen=True, cache_hash=True):
         return f"block {_short_id_of(self)}"
 
 
-@called("block", item=lambda block: _short_id_of(block.header))
 class Block(Struct, frozen=True, cache_hash=True):
     """A header and the contents that its Merkle root commits to."""
 
@@ -102,6 +100,7 @@ class Block(Struct, frozen=True, cache_hash=True):
             f"{params.fork_choice.describe_new_block()} If its parent is unknown, keep it as an orphan and "
             "request headers."
         ),
+        subject=lambda block: _short_id_of(block.header),
     )
 
     @property

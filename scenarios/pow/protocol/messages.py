@@ -9,7 +9,6 @@ from msgspec import Meta
 
 from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.ledger import ID_DIGITS
 from engine.protocols.wellformed import Digest
@@ -46,7 +45,6 @@ def _count_items(word: str, message: Inv | GetData) -> str:
     return items and f"{word} {items}"
 
 
-@called("announcement", item=partial(_only_item, "of"), detail=partial(_count_items, "of"))
 class Inv(Message):
     """An announcement of blocks and transactions that the sender has."""
 
@@ -61,10 +59,12 @@ class Inv(Message):
         rule=lambda params: (
             f"Request the unknown blocks and transactions with getdata. {params.fork_choice.describe_known_block()}"
         ),
+        name="announcement",
+        subject=partial(_only_item, "of"),
+        detail=partial(_count_items, "of"),
     )
 
 
-@called("request", item=partial(_only_item, "for"), detail=partial(_count_items, "for"))
 class GetData(Message):
     """A request for blocks and transactions."""
 
@@ -78,10 +78,12 @@ class GetData(Message):
         about=PAYMENT_NAMES,
         rule="Send each requested block, and each requested transaction that is in the mempool. Reply notfound "
         "for unknown or withheld blocks.",
+        name="request",
+        subject=partial(_only_item, "for"),
+        detail=partial(_count_items, "for"),
     )
 
 
-@called("not-found reply", short="not found", detail=lambda message: f"for {plural(len(message.blocks), 'block')}")
 class NotFound(Message):
     """A reply that lists requested blocks that the sender does not have."""
 
@@ -91,10 +93,11 @@ class NotFound(Message):
         "notfound",
         BLOCKS,
         rule="Request these blocks from another peer.",
+        name=("not-found reply", "not found"),
+        detail=lambda message: f"for {plural(len(message.blocks), 'block')}",
     )
 
 
-@called("request for headers", short="get headers", detail="")
 class GetHeaders(Message):
     """A request for the headers after the first `locator` block that is on the receiver's active chain."""
 
@@ -105,10 +108,11 @@ class GetHeaders(Message):
         Field("locator", "hashes along the sender's chain, newest first", format=_format_block_ids),
         rule="Find the first locator block that is on the active chain, and reply with up to 200 headers that "
         "follow it.",
+        name=("request for headers", "get headers"),
+        detail="",
     )
 
 
-@called("block headers", short="headers", detail=lambda message: f"of {plural(len(message.headers), 'block')}")
 class Headers(Message):
     """A reply with consecutive headers, oldest first."""
 
@@ -121,10 +125,11 @@ class Headers(Message):
             "Check the proof of work of each header in order. Request more if the reply was full, "
             f"and download the blocks of {params.fork_choice.describe_download()}."
         ),
+        name=("block headers", "headers"),
+        detail=lambda message: f"of {plural(len(message.headers), 'block')}",
     )
 
 
-@called("purchase order", short="order", detail="paid by {.payment:.4}")
 class Order(Message):
     """An order that tells a merchant which transaction pays for it."""
 
@@ -136,4 +141,6 @@ class Order(Message):
         short_label="order",
         about="payment {payment:.8}",
         rule="Watch for the payment, and ship the goods once it has the required number of confirmations.",
+        name=("purchase order", "order"),
+        detail="paid by {payment:.4}",
     )

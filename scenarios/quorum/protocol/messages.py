@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Literal
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.quorum.protocol.versions import Versions
 
@@ -30,7 +29,6 @@ ENTRIES = Field(
 )
 
 
-@called("get", item="of {.key}")
 class Read(Message):
     """Asks a node for its versions of a key."""
 
@@ -43,10 +41,11 @@ class Read(Message):
         REQUEST,
         rule="Reply with all stored versions of the key, including those that are kept as hints for other nodes "
         "(§4.5).",
+        name="get",
+        subject="of {key}",
     )
 
 
-@called("get reply", short="reply")
 class ReadReply(Message):
     """Answers a `Read`. A node that does not have the key replies with no versions."""
 
@@ -59,10 +58,10 @@ class ReadReply(Message):
         REQUEST,
         rule="Count the reply. With R replies, reconcile the versions: a get repairs stale replicas and returns, "
         "and a put or delete continues with the write (§4.5).",
+        name=("get reply", "reply"),
     )
 
 
-@called("put", item="of {.key}")
 class Write(Message):
     """Asks a node to store a new version. `hint` is the replica that it stands in for, if any (§4.6)."""
 
@@ -85,10 +84,11 @@ class Write(Message):
         REQUEST,
         rule="Store the version, drop those that its vector clock supersedes, and acknowledge. With a hint, keep "
         "it apart for that replica instead (§4.4, §4.6).",
+        name="put",
+        subject="of {key}",
     )
 
 
-@called("read repair", short="repair")
 class ReadRepair(Message):
     """Gives a replica the versions that its `ReadReply` lacked (§5)."""
 
@@ -102,10 +102,10 @@ class ReadRepair(Message):
         VERSIONS,
         REQUEST,
         rule="Reconcile these versions with the stored ones, and acknowledge (§5).",
+        name=("read repair", "repair"),
     )
 
 
-@called("put ack", short="ack")
 class WriteAck(Message):
     """Confirms that a `Write` or `ReadRepair` is stored."""
 
@@ -116,13 +116,13 @@ class WriteAck(Message):
         REQUEST,
         rule="Count the ack. A write completes with W acks, and a get once the replicas that it repairs have "
         "acknowledged (§4.5).",
+        name=("put ack", "ack"),
     )
 
 
 # Hinted handoff (§4.6)
 
 
-@called("hinted handoff", short="handoff")
 class Handoff(Message):
     """Delivers the versions that the sender has kept for the receiver."""
 
@@ -133,10 +133,10 @@ class Handoff(Message):
         ENTRIES,
         short_label="Handoff",
         rule="Reconcile these versions with the stored ones, and acknowledge them (§4.6).",
+        name=("hinted handoff", "handoff"),
     )
 
 
-@called("handoff ack")
 class HandoffAck(Message):
     """Confirms that the entries of a `Handoff` are stored."""
 
@@ -146,13 +146,13 @@ class HandoffAck(Message):
         "HandoffAck",
         ENTRIES,
         rule="Delete the hints for these keys, unless they have changed since the handoff (§4.6).",
+        name="handoff ack",
     )
 
 
 # Anti-entropy (§4.7)
 
 
-@called("Merkle root")
 class SyncRoot(Message):
     """Starts a comparison with the Merkle root of the keys that both nodes replicate."""
 
@@ -162,10 +162,10 @@ class SyncRoot(Message):
         "MerkleRoot",
         Field("hash", "the root of the Merkle tree over the keys that both nodes replicate", "root"),
         rule="If the own root differs, reply with the hashes of its 8 branches (§4.7).",
+        name="Merkle root",
     )
 
 
-@called("Merkle branches", short="branches")
 class SyncBranches(Message):
     """Answers a root that differs with the hashes of its branches."""
 
@@ -176,10 +176,10 @@ class SyncBranches(Message):
         Field("hashes", "one hash for each eighth of the ring", count=True),
         short_label="Branches",
         rule="Send the own keys in the branches whose hashes differ (§4.7).",
+        name=("Merkle branches", "branches"),
     )
 
 
-@called("differing keys", short="keys")
 class SyncKeys(Message):
     """Carries the sender's keys in the branches that differ."""
 
@@ -192,10 +192,10 @@ class SyncKeys(Message):
         Field("branches", "the branches of the Merkle tree that differ"),
         rule="Reconcile these versions with the stored ones, and reply with the keys that the sender lacks or "
         "has in other versions (§4.7).",
+        name=("differing keys", "keys"),
     )
 
 
-@called("reply with keys", short="reply")
 class SyncReply(Message):
     """Carries the versions that `SyncKeys` lacked."""
 
@@ -206,4 +206,5 @@ class SyncReply(Message):
         ENTRIES,
         short_label="SyncReply",
         rule="Reconcile these versions with the stored ones (§4.7).",
+        name=("reply with keys", "reply"),
     )

@@ -9,7 +9,6 @@ from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
 from engine.declarations.item_roles import CreatesItem, ImpliesNote
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId, Note
 from engine.protocols.store import Command, Outcome
@@ -22,7 +21,6 @@ CAS_SHARE = 0.25  # of all writes
 OWN_REQUEST = "request {serial} of {who}"
 
 
-@called("request", item="{.command.serial}")
 class Ask(Message, ImpliesNote):
     """A client request."""
 
@@ -37,6 +35,8 @@ class Ask(Message, ImpliesNote):
         about="request {command.serial} of {command.client}",
         rule="The leader appends the command to its log and replies once it is applied; it may serve a read "
         "without the log (ReadIndex or lease). Any other server replies with the leader that it knows (§8).",
+        name="request",
+        subject="{command.serial}",
     )
 
     def implied_note(self, cause: Any, receiver: int) -> Note | None:
@@ -54,7 +54,6 @@ class Response(Message, ImpliesNote):
         return Responds(receiver, self.serial)
 
 
-@called("answer", item="to request {.serial}")
 class Answer(Response):
     """The outcome of the command."""
 
@@ -73,10 +72,11 @@ class Answer(Response):
         short_label="Reply",
         rule="Complete the pending command if the number matches, and remember the sender as the leader. Ignore "
         "a duplicate.",
+        name="answer",
+        subject="to request {serial}",
     )
 
 
-@called("redirect", item="of request {.serial}")
 class Redirect(Response):
     """A rejection of the command, with the current leader if the server knows it."""
 
@@ -87,6 +87,8 @@ class Redirect(Response):
         Field("leaderHint", "the leader, if the server knows it", "leader", "agent"),
         Field("sequenceNum", "the number of the client's command", "serial"),
         rule="Resend the pending command to the suggested leader. If there is none, wait for the request timeout.",
+        name="redirect",
+        subject="of request {serial}",
     )
 
 

@@ -9,7 +9,6 @@ from msgspec import Struct, field
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.declarations.item_roles import ImpliesNote
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import Note
 from engine.protocols.log import Entry
@@ -29,7 +28,6 @@ def commands_in(entries: Iterable[Entry]) -> tuple[Command, ...]:
     return tuple([entry.what for entry in entries if isinstance(entry.what, Command)])
 
 
-@called(item="for term {.term}")
 class RequestVote(Message):
     """A candidate's request for a vote."""
 
@@ -59,10 +57,10 @@ class RequestVote(Message):
         f"candidate's log is {LOG_AT_LEAST} the receiver's (§5.2, §5.4.1). A pre-vote changes no "
         "state. A server with an active leader refuses pre-votes and non-members, and with CheckQuorum or "
         "lease reads, any candidate.",
+        subject="for term {term}",
     )
 
 
-@called("vote reply", short="vote", item=lambda vote: f"{'granted' if vote.granted else 'refused'} in term {vote.term}")
 class Vote(Message):
     """The response to RequestVote."""
 
@@ -79,6 +77,8 @@ class Vote(Message):
         rule=f"Count the vote if it is for the current election. With votes from a {QUORUM}, become leader, or "
         "start the real election after a pre-vote. Become a follower if the reply has a higher term, or if "
         f"a {QUORUM} is out of reach.",
+        name=("vote reply", "vote"),
+        subject=lambda vote: f"{'granted' if vote.granted else 'refused'} in term {vote.term}",
     )
 
 
@@ -89,7 +89,6 @@ def _entries_text(message: AppendEntries) -> str:
     return f"with entry {first}" if first == last else f"with entries {first} to {last}"
 
 
-@called(item=_entries_text)
 class AppendEntries(Message):
     """The leader's request to store `entries` after `prev_index`."""
 
@@ -114,6 +113,7 @@ class AppendEntries(Message):
         "has no entry at prevLogIndex with the term prevLogTerm. Delete a conflicting entry and all that "
         "follow it, and append the new entries. If leaderCommit > commitIndex, set commitIndex to "
         "min(leaderCommit, index of the last new entry) (Figure 2).",
+        subject=_entries_text,
     )
 
     @property
@@ -122,11 +122,6 @@ class AppendEntries(Message):
         return commands_in(self.entries)
 
 
-@called(
-    "AppendEntries reply",
-    short="reply",
-    item=lambda reply: f"(stored up to {reply.index})" if reply.success else "(rejected)",
-)
 class Appended(Message, ImpliesNote):
     """The response to AppendEntries or InstallSnapshot.
 
@@ -155,6 +150,8 @@ class Appended(Message, ImpliesNote):
         rule="Step down if term > currentTerm. On success, advance matchIndex and nextIndex, and commit "
         f"{COUNTED_ENTRY} once a {QUORUM} has it. On failure, lower nextIndex to the last possible "
         "match and retry (§5.3).",
+        name=("AppendEntries reply", "reply"),
+        subject=lambda reply: f"(stored up to {reply.index})" if reply.success else "(rejected)",
     )
 
     def implied_note(self, cause: Any, receiver: int) -> Note | None:
@@ -167,7 +164,6 @@ class Appended(Message, ImpliesNote):
         return notes.NotStored(cause.commands, why)
 
 
-@called("heartbeat")
 class Heartbeat(AppendEntries):
     """An AppendEntries request without entries."""
 
@@ -177,10 +173,10 @@ class Heartbeat(AppendEntries):
         rule="Handle it as AppendEntries without entries: reply false if term < currentTerm, and otherwise "
         "restart the election timeout. If the log matches at prevLogIndex, advance commitIndex towards "
         "leaderCommit and reply true.",
+        name="heartbeat",
     )
 
 
-@called("heartbeat reply", short="reply")
 class Heard(Appended):
     """The response to a heartbeat."""
 
@@ -191,6 +187,7 @@ class Heard(Appended):
         rule="Step down if term > currentTerm. Otherwise record that the follower responded, which reads and "
         "CheckQuorum depend on. On success, advance matchIndex. On failure, lower nextIndex and send the "
         "missing entries.",
+        name=("heartbeat reply", "reply"),
     )
 
 
@@ -243,7 +240,6 @@ class TimeoutNow(Message):
     )
 
 
-@called("join request", short="join")
 class AddServer(Message):
     """A new server's request to join the cluster (thesis §4.1)."""
 
@@ -256,10 +252,10 @@ class AddServer(Message):
         rule="The leader adds the server as a learner, and gives it a vote once it has caught up. Any other "
         "server forwards the request to the leader. A server that was removed is told so instead (thesis "
         "§4.1).",
+        name=("join request", "join"),
     )
 
 
-@called("removal notice", short="removed")
 class Removed(Message):
     """A notice that the receiver is not a member as of the committed entry with `commit_term` and `commit_index`."""
 
@@ -273,4 +269,5 @@ class Removed(Message):
         Field("commitTerm", "the term of that entry", "commit_term"),
         short_label="Removed",
         rule="Unless the log has a later entry, become a follower, and stop starting elections and asking to join.",
+        name=("removal notice", "removed"),
     )

@@ -10,7 +10,6 @@ from msgspec import Meta
 from engine.base.plural import plural
 from engine.declarations.agent import Agent, handler_of
 from engine.declarations.display import AgentDisplay, Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.wellformed import Number, is_well_formed
 from engine.protocols.workload import LONGEST
@@ -34,7 +33,6 @@ KIND = Field("taskType", "workers that specialize in this type are preferred", "
 SESSION = Field("registrationNumber", "counts the worker's registrations", "session")
 
 
-@called("new task", short="task", item="{.task}")
 class Submit(Message):
     """A new task. It was due at time `arrived`, and had `waited` at the client before this attempt."""
 
@@ -62,10 +60,11 @@ class Submit(Message):
         about=TASK_NAME,
         rule="Queue the task once, however often it is submitted, unless load shedding drops it. Acknowledge it "
         "within 50 ms; in a closed loop, report at once if it has already ended.",
+        name=("new task", "task"),
+        subject="{task}",
     )
 
 
-@called("task ack", short="ack", detail=lambda message: f"for {plural(len(message.tasks), 'task')}")
 class Accepted(Message):
     """The ack of submitted tasks."""
 
@@ -76,10 +75,11 @@ class Accepted(Message):
         Field("tasks", "the numbers of the tasks that have arrived"),
         about="task {tasks}",
         rule="Stop resending these tasks. A closed loop keeps resending a task until it has ended.",
+        name=("task ack", "ack"),
+        detail=lambda message: f"for {plural(len(message.tasks), 'task')}",
     )
 
 
-@called("outcome", item="of task {.task}")
 class Ended(Message):
     """The notice that a task was finished. A closed-loop user also gets it if the task was shed or dead-lettered."""
 
@@ -91,10 +91,11 @@ class Ended(Message):
         about=TASK_NAME,
         rule="In a closed loop, stop resending the task. Its user thinks for a while, and then submits the next one. "
         "A client with a timeout accepts the result unless it has given up.",
+        name="outcome",
+        subject="of task {task}",
     )
 
 
-@called("assigned task", short="task", item="{.task}")
 class Assign(Message):
     """The assignment of a task. `turn` is its sequence number at this worker, or 0 if it is resent."""
 
@@ -114,10 +115,11 @@ class Assign(Message):
         about=TASK_NAME,
         rule="A worker queues the task in the order of assignment, and a team lead queues it for its team. Both "
         "resend the result of a finished task, and ignore other duplicates.",
+        name=("assigned task", "task"),
+        subject="{task}",
     )
 
 
-@called("result", item="of task {.task}")
 class Result(Message):
     """A task's result, with its waiting and running time at the worker. A lead also names the worker."""
 
@@ -140,10 +142,11 @@ class Result(Message):
         about=TASK_NAME,
         rule="Accept the first result of the task, and count a later one as a duplicate. Terminate a draining "
         "worker that has no tasks left.",
+        name="result",
+        subject="of task {task}",
     )
 
 
-@called("failure report", short="failure", item="for task {.task}")
 class Refused(Message):
     """A lead's report that its team has run out of retries for a task."""
 
@@ -155,10 +158,11 @@ class Refused(Message):
         about=TASK_NAME,
         rule="Take the task back from the team. Retry it after a backoff, or move it to the dead letters if it "
         "has no retries left.",
+        name=("failure report", "failure"),
+        detail="",
     )
 
 
-@called("registration", detail="")
 class Hello(Message):
     """A worker's registration. `session` increases with each one, and `afresh` means that it has lost its tasks."""
 
@@ -180,10 +184,11 @@ class Hello(Message):
         short_label="Register",
         rule="Add the worker to the pool with a new lease, and reclaim its tasks if it has restarted. Tell it to "
         "terminate if the pool is full or it was already told to.",
+        name="registration",
+        detail="",
     )
 
 
-@called("not-registered reply", short="unknown", detail="")
 class Unknown(Message):
     """The reply to a heartbeat from an unregistered worker. It repeats the heartbeat's `session`."""
 
@@ -194,10 +199,11 @@ class Unknown(Message):
         Field("registrationNumber", "the registration that the heartbeat named", "session"),
         short_label="Unknown",
         rule="Register again, unless the worker has done so since it sent the heartbeat.",
+        name=("not-registered reply", "unknown"),
+        detail="",
     )
 
 
-@called("heartbeat", detail=lambda message: f"at {message.busy / 1000:.0%} utilization")
 class Heartbeat(Message):
     """A heartbeat with the utilization since the last one, in thousandths.
 
@@ -232,10 +238,11 @@ class Heartbeat(Message):
         rule="Renew the sender's lease, and record its utilization for the autoscaler. Reply NotRegistered to an "
         "unknown worker. Resend overdue tasks that a worker does not list, and reclaim old ones that a lead does not "
         "list.",
+        name="heartbeat",
+        detail=lambda message: f"at {message.busy / 1000:.0%} utilization",
     )
 
 
-@called("order to terminate", short="terminate", detail="")
 class Retire(Message):
     """An order to leave the pool. It applies only up to this session."""
 
@@ -245,15 +252,18 @@ class Retire(Message):
         "Terminate",
         Field("registrationNumber", "the order applies up to this registration", "session"),
         rule="Confirm and leave the pool, unless the worker has registered again since.",
+        name=("order to terminate", "terminate"),
+        detail="",
     )
 
 
-@called("termination notice", short="terminated")
 class Gone(Message):
     """A worker's confirmation that it has left."""
 
     display = MessageDisplay(
-        "Terminated", rule="Remove the worker from the pool, and reclaim any tasks that it still had."
+        "Terminated",
+        rule="Remove the worker from the pool, and reclaim any tasks that it still had.",
+        name=("termination notice", "terminated"),
     )
 
 

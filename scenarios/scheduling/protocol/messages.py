@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.common.tasks import Task
 
@@ -14,7 +13,6 @@ SERIAL = Field("assignment", "numbers the scheduler's instructions to this worke
 EPOCH = Field("epoch", "the number of the worker's restarts", summary=False)
 
 
-@called("assignment")
 class Assign(Message):
     """The order to run `task` instead of the current one. The worker obeys the highest `serial` of its `epoch`."""
 
@@ -36,10 +34,10 @@ class Assign(Message):
         EPOCH,
         rule="If the instruction is newer than the last one, stop the current task, and run this one once its "
         "inputs have arrived.",
+        name="assignment",
     )
 
 
-@called("cancellation")
 class Cancel(Message):
     """The order to abandon the current task. It is numbered like an `Assign`."""
 
@@ -51,10 +49,10 @@ class Cancel(Message):
         SERIAL,
         EPOCH,
         rule="If the instruction is newer than the last one, abandon the current task.",
+        name="cancellation",
     )
 
 
-@called("result")
 class Result(Message):
     """The notice that a task is finished."""
 
@@ -64,10 +62,10 @@ class Result(Message):
         "TaskDone",
         Field("task", "the id of the finished task"),
         rule="Accept the first result of the task, release the tasks that depend on it, and dispatch the next ones.",
+        name="result",
     )
 
 
-@called("heartbeat")
 class Heartbeat(Message):
     """A worker's state. The scheduler repairs lost assignments with `serial`, and lost results with `finished`."""
 
@@ -88,4 +86,5 @@ class Heartbeat(Message):
         EPOCH,
         rule="Mark the worker as alive, and accept a result that was lost. Resend a lost assignment. Take back "
         "the tasks of a worker that has restarted, or that is so slow that another would finish sooner.",
+        name="heartbeat",
     )

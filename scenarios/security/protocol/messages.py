@@ -9,7 +9,6 @@ from msgspec import Struct
 
 from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from scenarios.security.protocol.crypto.macaroons import Macaroon
@@ -154,7 +153,6 @@ class Packet(Message):
     )
 
 
-@called("handshake")
 class Handshake(Packet):
     """A message of Noise XX, which has three, or the responder's confirmation as the fourth."""
 
@@ -173,10 +171,10 @@ class Handshake(Packet):
         short_label="Handshake",
         rule="The broker forwards it. The receiver continues the handshake, checks the peer's certificate if "
         "signatures are on, and sends the next message. It logs a failure as a denial.",
+        name="handshake",
     )
 
 
-@called("request")
 class Call(Packet):
     """A request: a task or a share."""
 
@@ -186,10 +184,10 @@ class Call(Packet):
         rule="The broker forwards it. The receiver decrypts it and checks its signature, as far as those are on, "
         "and logs a failure without responding. A worker then checks expiry, replay and permission, and "
         "executes the task; a party stores the share.",
+        name="request",
     )
 
 
-@called("response")
 class Response(Packet):
     """The result of a call."""
 
@@ -198,13 +196,13 @@ class Response(Packet):
         *Packet.display.fields,
         rule="The broker forwards it. The receiver decrypts it and checks its signature, as far as those are on. "
         "If its nonce is that of the pending request, the request is complete.",
+        name="response",
     )
 
 
 # The authority and the auditor talk to the other agents directly.
 
 
-@called("revocation list", short="revocations")
 class RevocationList(Message):
     """The lowest valid serial number of each agent that has had a certificate revoked."""
 
@@ -218,6 +216,7 @@ class RevocationList(Message):
         short_label="Revocations",
         rule="If the authority has signed the list, reject the revoked certificates from now on. An older list "
         "undoes no revocation.",
+        name=("revocation list", "revocations"),
     )
 
 
@@ -231,7 +230,6 @@ class TreeHead(Struct, frozen=True):
         return f"{plural(self.size, 'entry')}, root {formatter.text(self.root)}"
 
 
-@called("audit request", short="audit")
 class AuditRequest(Message):
     size: int  # of the last tree head that the auditor has seen
 
@@ -241,10 +239,10 @@ class AuditRequest(Message):
         short_label="GetHead",
         rule="Reply with a signed tree head of the audit log, a consistency proof from that size, and the new "
         "entries with their inclusion proofs.",
+        name=("audit request", "audit"),
     )
 
 
-@called("signed tree head", short="tree head")
 class AuditReply(Message):
     """A signed tree head, its consistency proof from `old_size`, and each newer entry with its inclusion proof."""
 
@@ -279,4 +277,5 @@ class AuditReply(Message):
         short_label="TreeHead",
         rule="Verify the signature, the consistency proof and each inclusion proof. Raise an alarm if the log "
         "has changed or withholds entries, and store the new tree head (RFC 6962).",
+        name=("signed tree head", "tree head"),
     )

@@ -6,7 +6,6 @@ from msgspec import Struct
 
 from engine.base.plural import plural
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.streams.protocol.records import Batch, Position, Record
 
@@ -51,7 +50,6 @@ LAST_SEEK = Field("lastSeek", "the number of the last seek that the member has a
 SCHEMA = Field("schema", "the Avro schema, as JSON", summary=False)
 
 
-@called("metadata")
 class Metadata(Message):
     """The state of all partitions, and the epoch of each live broker. Version 0 means that none has arrived yet."""
 
@@ -71,10 +69,10 @@ class Metadata(Message):
         Field("partitions", "the leader and the in-sync replicas of each partition", count=True),
         rule="Adopt it if it is newer. A broker then leads or follows each partition as it says. A client "
         "resends its batches and fetches to the new leaders.",
+        name="metadata",
     )
 
 
-@called("metadata request", short="get metadata")
 class MetadataRequest(Message):
     """A client asks a broker for metadata that is newer than `version`, or a broker probes the controller."""
 
@@ -86,10 +84,10 @@ class MetadataRequest(Message):
         short_label="MetadataReq",
         rule="A broker replies with the metadata if it is newer than the client's. The controller always replies, "
         "but does not renew the sender's session.",
+        name=("metadata request", "get metadata"),
     )
 
 
-@called("broker heartbeat", short="heartbeat")
 class BrokerHeartbeat(Message):
     """A broker tells the controller that it is alive, and which version of the metadata it has."""
 
@@ -103,6 +101,7 @@ class BrokerHeartbeat(Message):
         short_label="BrokerHB",
         rule="Renew the broker's session, and send it newer metadata. Register a higher epoch; if the broker "
         "restarted within its session, fence it first, which takes it out of the ISRs.",
+        name=("broker heartbeat", "heartbeat"),
     )
 
 
@@ -117,7 +116,6 @@ class IsrChange(Struct, frozen=True):
         return f"{self.partition}: {' '.join(map(formatter.agent, self.isr))}"
 
 
-@called("in-sync change")
 class AlterPartition(Message):
     """A leader asks the controller to change in-sync replica sets (KIP-497)."""
 
@@ -129,13 +127,13 @@ class AlterPartition(Message):
         short_label="AlterIsr",
         rule="Apply each proposal that is based on the partition's current state, without the fenced brokers, "
         "and publish the new metadata (KIP-497).",
+        name="in-sync change",
     )
 
 
 # Producing
 
 
-@called("produce request", short="produce")
 class Produce(Message):
     """A batch of records for the leader of `partition`."""
 
@@ -153,10 +151,10 @@ class Produce(Message):
         rule="The partition's leader appends the batch, unless idempotence shows it to be a retry. It responds "
         "at once for acks=1, after the high watermark has passed the batch for acks=all, and never for "
         "acks=0. Another broker ignores it.",
+        name=("produce request", "produce"),
     )
 
 
-@called("produce ack", short="ack")
 class ProduceResponse(Message):
     """The acknowledgement of the batch `sequence`, which ends at `end`."""
 
@@ -171,6 +169,7 @@ class ProduceResponse(Message):
         SEQUENCE,
         short_label="ProduceResp",
         rule="Release the batch, and send the next one for this partition.",
+        name=("produce ack", "ack"),
     )
 
 
@@ -188,7 +187,6 @@ class Cursor(Struct, frozen=True, gc=False):
         return f"{self.partition}@{self.position.offset}"
 
 
-@called("fetch request", short="fetch")
 class Fetch(Message):
     """A follower or consumer asks for records. The leader holds each cursor until it has something to return."""
 
@@ -200,6 +198,7 @@ class Fetch(Message):
         rule="For each partition that this broker leads in the expected epoch, return the records from the "
         "offset, or hold the request until there are some. Consumers read only up to the high watermark. A "
         "follower's offset can advance it.",
+        name=("fetch request", "fetch"),
     )
 
 
@@ -242,7 +241,6 @@ class OutOfRange(Struct, frozen=True):
 FetchResult = Fetched | Diverged | OutOfRange
 
 
-@called("fetched records", short="records")
 class FetchResponse(Message):
     """The results for those cursors of a fetch that the leader can answer."""
 
@@ -259,13 +257,13 @@ class FetchResponse(Message):
         short_label="FetchResp",
         rule="A follower appends the records, or truncates a diverging log, and fetches again. A consumer queues "
         "the records, and the orchestrator reads its results. A response for another offset is ignored.",
+        name=("fetched records", "records"),
     )
 
 
 # The consumer group
 
 
-@called("join request", short="join")
 class JoinGroup(Message):
     """A consumer asks for an assignment, and commits `offsets`. `owned` are the partitions that it keeps meanwhile.
 
@@ -290,10 +288,10 @@ class JoinGroup(Message):
         rule="Add the member, commit its offsets, and start a rebalance. Once all members have joined, assign "
         "the partitions in a new generation. Resend an assignment that the member has missed, or evict the "
         "member after two session timeouts.",
+        name=("join request", "join"),
     )
 
 
-@called("heartbeat")
 class Heartbeat(Message):
     """A member renews its session, and commits `offsets`. `seek_number` is that of the last `Seek` it applied."""
 
@@ -311,10 +309,10 @@ class Heartbeat(Message):
         rule="Renew the member's session, and commit its offsets if the generation is current. Reply "
         "REBALANCE_IN_PROGRESS during a rebalance, and UNKNOWN_MEMBER_ID to a consumer that is not a "
         "member.",
+        name="heartbeat",
     )
 
 
-@called("heartbeat reply", short="reply")
 class HeartbeatResponse(Message):
     """The coordinator confirms the membership `member_epoch`, and has nothing else to tell."""
 
@@ -325,10 +323,10 @@ class HeartbeatResponse(Message):
         MEMBER_EPOCH,
         short_label="HBResp",
         rule="Record that the coordinator has responded, so that the session has not timed out.",
+        name=("heartbeat reply", "reply"),
     )
 
 
-@called("seek")
 class Seek(Message):
     """The coordinator tells a member to continue from `offsets`, which the `seek` command has set."""
 
@@ -343,10 +341,10 @@ class Seek(Message):
         Field("seekNumber", "counts the seeks", "number", summary=False),
         rule="If the seek is new and for this generation, discard the fetched records of these partitions, and "
         "fetch from the new offsets.",
+        name="seek",
     )
 
 
-@called("assignment")
 class Assignment(Message):
     """A member's partitions in `generation`, each with its committed position."""
 
@@ -370,10 +368,10 @@ class Assignment(Message):
         short_label="SyncResp",
         rule="Start fetching the new partitions from their committed offsets. Revoke any partition that is no "
         "longer assigned, and then join again (KIP-429).",
+        name="assignment",
     )
 
 
-@called("rebalance notice", short="rebalance")
 class RebalanceInProgress(Message):
     """The coordinator tells a member of `generation` to join again."""
 
@@ -385,10 +383,10 @@ class RebalanceInProgress(Message):
         short_label="REBALANCE",
         rule="Join the group again. An eager member first finishes its work and revokes all its partitions; a "
         "cooperative member keeps them.",
+        name=("rebalance notice", "rebalance"),
     )
 
 
-@called("unknown-member error", short="unknown")
 class UnknownMember(Message):
     """The coordinator tells a consumer that its membership has ended."""
 
@@ -399,10 +397,10 @@ class UnknownMember(Message):
         MEMBER_EPOCH,
         short_label="UNKNOWN_ID",
         rule="Drop all partitions without committing, and join as a new member.",
+        name=("unknown-member error", "unknown"),
     )
 
 
-@called("leave request", short="leave")
 class LeaveGroup(Message):
     """A consumer ends its membership because it has exceeded the maximum poll interval."""
 
@@ -412,13 +410,13 @@ class LeaveGroup(Message):
         "LeaveGroup",
         MEMBER_EPOCH,
         rule="Remove the member, and start a rebalance among the others.",
+        name=("leave request", "leave"),
     )
 
 
 # The schema registry
 
 
-@called("new schema")
 class RegisterSchema(Message):
     """The orchestrator proposes a schema, as JSON text. `number` counts its proposals."""
 
@@ -432,10 +430,10 @@ class RegisterSchema(Message):
         short_label="Register",
         rule="Register the schema as the next version if it is compatible with the latest one, and reply. A "
         "known schema keeps its version.",
+        name="new schema",
     )
 
 
-@called("schema verdict", short="verdict")
 class SchemaVerdict(Message):
     """The version of the schema in proposal `number`, or None if the registry rejected it."""
 
@@ -453,10 +451,10 @@ class SchemaVerdict(Message):
         Field("requestId", "the number of the proposal", "number"),
         short_label="Registered",
         rule="If the schema was registered, write later commands with it. Stop resending the proposal.",
+        name=("schema verdict", "verdict"),
     )
 
 
-@called("schema request", short="get schema")
 class SchemaRequest(Message):
     """A consumer asks for the schema with this version."""
 
@@ -466,10 +464,10 @@ class SchemaRequest(Message):
         "GetSchema",
         Field("version", "the version with which a record was written, or is to be read"),
         rule="Reply with the schema if this version is registered.",
+        name=("schema request", "get schema"),
     )
 
 
-@called("schema")
 class SchemaResponse(Message):
     """A registered schema, as JSON text."""
 
@@ -482,4 +480,5 @@ class SchemaResponse(Message):
         SCHEMA,
         short_label="SchemaResp",
         rule="Cache the schema, and continue with the record that needed it.",
+        name="schema",
     )

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId
 from scenarios.voting.protocol.choice.profiles import Ranking
@@ -17,7 +16,6 @@ def format_ranking(ranking: Ranking | None, _: Formatter) -> str:
 POLL = Field("poll", "the number of the poll")
 
 
-@called("call for votes", short="call")
 class Proposal(Message):
     poll: int
     rule: str
@@ -30,10 +28,10 @@ class Proposal(Message):
         Field("candidates", "the alternatives to rank"),
         short_label="Call",
         rule="For a new poll, decide after a random delay and send a ballot. For a repeated call, resend the ballot.",
+        name=("call for votes", "call"),
     )
 
 
-@called("ballot")
 class Ballot(Message):
     poll: int
     ranking: Ranking
@@ -46,10 +44,10 @@ class Ballot(Message):
         Field("castBy", "who casts this vote: the voter, or its delegate", "delegate", "agent"),
         rule="Accept each eligible voter's first valid ballot before the deadline, and close the poll once all "
         "have voted. If the poll is closed, reply with the result.",
+        name="ballot",
     )
 
 
-@called("result")
 class Result(Message):
     poll: int
     winner: str  # empty if the poll reached no decision
@@ -59,4 +57,5 @@ class Result(Message):
         POLL,
         Field("winner", "the winning candidate; none if the poll reached no decision"),
         rule="Record that the poll is over, and stop resending the ballot.",
+        name="result",
     )

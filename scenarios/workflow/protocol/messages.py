@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.workflow.protocol.asl.execution import TaskRequest
 from scenarios.workflow.protocol.outcome import Outcome
@@ -26,7 +25,6 @@ CAUSE = Field("cause", "why the task failed", "outcome.cause", when=lambda messa
 OUTPUT = Field("output", "the result of the task", "outcome.result", when=lambda message: not message.outcome.error)
 
 
-@called("activity")
 class Assign(Message):
     """Gives a task to a worker, which sends a heartbeat every `interval` µs.
 
@@ -48,10 +46,10 @@ class Assign(Message):
         short_label="Activity",
         rule="Answer a repeated assignment with the task's result or a heartbeat. Otherwise drop the current "
         "task, call the service and start sending heartbeats.",
+        name="activity",
     )
 
 
-@called("heartbeat")
 class Heartbeat(Message):
     """The worker is still running this task."""
 
@@ -62,10 +60,10 @@ class Heartbeat(Message):
         TOKEN,
         short_label="Heartbeat",
         rule="If the sender holds this task, renew its lease and restart the task's HeartbeatSeconds timer.",
+        name="heartbeat",
     )
 
 
-@called("result")
 class Result(Message):
     """The outcome of a task, from its worker."""
 
@@ -80,10 +78,10 @@ class Result(Message):
         CAUSE,
         rule="End the worker's lease. Record the first result of the task in the history, even from a worker "
         "that was declared dead, and continue the execution.",
+        name="result",
     )
 
 
-@called("cancellation")
 class Revoke(Message):
     """The orchestrator no longer needs this task."""
 
@@ -93,17 +91,16 @@ class Revoke(Message):
         "CancelTask",
         TOKEN,
         rule="Drop the task if it is the current one.",
+        name="cancellation",
     )
 
 
-@called("ping")
 class Ping(Message):
     """Asks a worker that was declared dead whether it is ready."""
 
-    display = MessageDisplay("PingWorker", rule="Answer with WorkerReady if no task is running.")
+    display = MessageDisplay("PingWorker", rule="Answer with WorkerReady if no task is running.", name="ping")
 
 
-@called("ready notice", short="ready")
 class Ready(Message):
     """The worker is idle. If it `has_restarted`, it has lost its task."""
 
@@ -114,10 +111,10 @@ class Ready(Message):
         Field("restarted", "the worker has restarted and lost its task", "has_restarted", optional=True),
         rule="Queue the task of a restarted worker again. Mark a worker without a lease as idle, and hand out "
         "queued tasks.",
+        name=("ready notice", "ready"),
     )
 
 
-@called("service call", short="call")
 class Call(Message):
     """Asks the service for the effect of a task. Calls with the same idempotency `key` have one effect."""
 
@@ -134,10 +131,10 @@ class Call(Message):
         OLDEST,
         rule="Return the stored outcome for this idempotency key or attempt. Otherwise run the task, and store "
         "its outcome.",
+        name=("service call", "call"),
     )
 
 
-@called("response")
 class Response(Message):
     """The outcome of a call."""
 
@@ -152,10 +149,10 @@ class Response(Message):
         CAUSE,
         short_label="InvokeResp",
         rule="If this is the first response for the current task, finish the work and then report the outcome.",
+        name="response",
     )
 
 
-@called("approval request", short="ask approval")
 class RequestVote(Message):
     """Asks a worker to approve a step of an execution."""
 
@@ -168,10 +165,10 @@ class RequestVote(Message):
         Field("execution", "the number of the execution that needs the approval", summary=False),
         short_label="AskApproval",
         rule="Repeat an earlier vote on this task. Otherwise review it, store the vote and send it.",
+        name=("approval request", "ask approval"),
     )
 
 
-@called("approval vote", short="vote")
 class Vote(Message):
     """A worker's answer to RequestVote."""
 
@@ -185,4 +182,5 @@ class Vote(Message):
         short_label="Vote",
         rule="Count each worker's first vote. Approve when a quorum has voted yes, and reject when that has "
         "become impossible.",
+        name=("approval vote", "vote"),
     )

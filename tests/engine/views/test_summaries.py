@@ -7,10 +7,12 @@ import json
 import pytest
 
 from app.entry.commandline.cli import main
+from engine.base.errors import ScenarioError
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field, MessageDisplay, NoteDisplay
 from engine.declarations.envelope import Envelope
 from engine.declarations.labels import is_named
+from engine.declarations.message_words import short_words_of, words_of
 from engine.declarations.messages import Message
 from engine.declarations.notes import Note
 from engine.runtime.events import MESSAGE
@@ -183,3 +185,47 @@ def test_the_effects_of_a_vote_request_are_the_new_term_the_vote_the_timer_and_t
     assert (changes["currentTerm"], changes["votedFor"]) == (("0", "1"), ("none", request.peer))
     assert any(timer.startswith("election timer check: restarted") for timer in effects.timers)
     assert effects.sent == (f"to {request.peer}: RequestVoteReply term=1 voteGranted=yes",)
+
+
+@pytest.mark.parametrize(
+    ("declared", "tasks", "words"),
+    [
+        ({}, (), ("", "number=4", "outcome=commit", "tasks=0")),
+        ({"about": "T{number}"}, (), ("for T4", "outcome=commit", "tasks=0")),
+        ({"about": "T{number}", "detail": ""}, (), ("for T4",)),
+        ({"about": "T{number}", "subject": "to {outcome}"}, (), ("to commit",)),
+        ({"about": "T{number}", "detail": lambda one: f"of {len(one.tasks)} tasks"}, (), ("", "of 0 tasks")),
+        ({"about": "task {tasks}", "detail": ""}, ("t-07",), ("for t-07",)),
+        ({"about": "task {tasks}", "detail": ""}, ("7",), ("for task 7",)),
+        ({"about": "task {tasks}"}, ("7", "8"), ("", "number=4", "outcome=commit", "tasks=2")),
+        ({"about": "T{number} of {who}"}, (), ("", "number=4", "outcome=commit", "tasks=0")),
+        ({"about": "T{missing}"}, (), ("", "number=4", "outcome=commit", "tasks=0")),
+    ],
+)
+def test_the_list_of_messages_gives_the_item_and_then_the_other_fields(declared, tasks, words):
+    class Decision(Message):
+        number: int
+        outcome: str
+        tasks: tuple[str, ...]
+        fields = Field("number", "its id"), Field("outcome", "the decision"), Field("tasks", "its work", count=True)
+        display = MessageDisplay("DECISION", *fields, **declared)
+
+    summary = Summary(Decision(4, "commit", tasks), FORMATTER)
+    assert (summary.item, *summary.details) == words
+
+
+def test_a_plain_name_leaves_the_label_and_is_not_inherited():
+    class Call(Message):
+        display = MessageDisplay("cfp", name=("call for proposals", "call"))
+
+    class Recall(Call):
+        pass
+
+    assert (words_of(Call()), short_words_of(Call())) == ("call for proposals", "call")
+    assert Summary(Call(), FORMATTER).text == "cfp" and words_of(Recall()) == "Recall"
+
+
+@pytest.mark.parametrize("wrong", [{"name": ("one",)}, {"name": None}, {"subject": 4}, {"detail": ("a", "b")}])
+def test_wrong_words_of_a_message_are_refused(wrong):
+    with pytest.raises(ScenarioError, match=f"the display of 'cfp' has {next(iter(wrong))}="):
+        MessageDisplay("cfp", **wrong)

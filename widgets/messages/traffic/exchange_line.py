@@ -58,7 +58,7 @@ def exchange_line(
     fitting = (form for form in forms if cells(form[0] + form[1]) + _width(form[2]) <= room)
     name, item, route = next(fitting, (clip(short, max(1, room - _width(routes[-1]))), "", routes[-1]))
     room -= cells(name + item) + _width(route)
-    fields = "" if exchange.item else _fields(exchange, room - _GAP)
+    fields = _fields(exchange, room - _GAP) if exchange.item in item else ""
     padding = " " * max(1, room - cells(fields) + _GAP)
     ink = label_ink(lane) if view.colours_kinds else "plain"
     line: Line = [(time, "dim"), (name, ink), (item, "plain"), (fields + padding, "dim")]

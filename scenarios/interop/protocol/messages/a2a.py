@@ -7,7 +7,6 @@ from typing import Literal
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.interop.protocol.messages.envelopes import METHOD, RPC_ID, HttpRequest, JsonRpc, StreamEvent
 
@@ -16,7 +15,6 @@ TASK_NOT_FOUND = -32001
 # The agent card
 
 
-@called("request for the card", short="get card")
 class GetCard(HttpRequest):
     path = "/.well-known/agent-card.json"
 
@@ -24,6 +22,7 @@ class GetCard(HttpRequest):
         "GET agent-card.json",
         short_label="GET card",
         rule="Reply with the A2A agent card. The adapter waits until it has listed its ACP agents.",
+        name=("request for the card", "get card"),
     )
 
 
@@ -49,7 +48,6 @@ class AgentSkill(Struct, frozen=True):
         return cls(skill, skill, f"Handles {skill} orders.", tuple(skill.split("-")))
 
 
-@called("agent card")
 class AgentCard(Message, rename="camel"):
     name: str
     description: str
@@ -77,6 +75,7 @@ class AgentCard(Message, rename="camel"):
         Field("defaultInputModes", "the media types that it reads", "default_input_modes", summary=False),
         Field("defaultOutputModes", "the media types that it writes", "default_output_modes", summary=False),
         rule="Add the agent and its skills to the directory, and delegate the waiting tasks.",
+        name="agent card",
     )
 
 
@@ -145,7 +144,6 @@ UPDATE_RULE = (
 )
 
 
-@called("task request", short="request")
 class SendMessage(JsonRpc):
     """Starts a task, and opens the stream of its events."""
 
@@ -162,6 +160,7 @@ class SendMessage(JsonRpc):
         short_label="SendStream",
         rule="Create a task, stream its events and start the work; reject it if the skill is missing. With "
         "deduplication, a known messageId gets its existing task instead.",
+        name=("task request", "request"),
     )
 
 
@@ -169,7 +168,6 @@ class GetTaskParams(Struct, frozen=True):
     id: str
 
 
-@called("task query")
 class GetTask(JsonRpc):
     id: str
     params: GetTaskParams
@@ -181,10 +179,10 @@ class GetTask(JsonRpc):
         RPC_ID,
         METHOD,
         rule="Reply with the task's state and artifacts, or with the error Task not found.",
+        name="task query",
     )
 
 
-@called("task state")
 class TaskResult(JsonRpc):
     """The reply to `GetTask`."""
 
@@ -199,6 +197,7 @@ class TaskResult(JsonRpc):
         RPC_ID,
         short_label="TaskResp",
         rule=UPDATE_RULE,
+        name="task state",
     )
 
 
@@ -209,7 +208,6 @@ class TaskPayload(Struct, frozen=True):
     task: Task
 
 
-@called("new task")
 class TaskEvent(StreamEvent):
     """The first event, with the task as it is now."""
 
@@ -223,6 +221,7 @@ class TaskEvent(StreamEvent):
         Field("artifacts", "the output, if the task had already finished", "result.task.artifacts", optional=True),
         RPC_ID,
         rule=UPDATE_RULE,
+        name="new task",
     )
 
 
@@ -236,7 +235,6 @@ class StatusPayload(Struct, frozen=True, rename="camel"):
     status_update: StatusChange
 
 
-@called("status update", short="status")
 class StatusUpdate(StreamEvent):
     id: str
     result: StatusPayload
@@ -248,6 +246,7 @@ class StatusUpdate(StreamEvent):
         RPC_ID,
         short_label="TaskStatus",
         rule=UPDATE_RULE,
+        name=("status update", "status"),
     )
 
 
@@ -262,7 +261,6 @@ class ArtifactPayload(Struct, frozen=True, rename="camel"):
     artifact_update: ArtifactChange
 
 
-@called("artifact")
 class ArtifactUpdate(StreamEvent):
     id: str
     result: ArtifactPayload
@@ -274,4 +272,5 @@ class ArtifactUpdate(StreamEvent):
         RPC_ID,
         short_label="Artifact",
         rule=UPDATE_RULE,
+        name="artifact",
     )

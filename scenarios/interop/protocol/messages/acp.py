@@ -7,7 +7,6 @@ from typing import Literal
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.interop.protocol.messages.envelopes import TIMESTAMP, HttpRequest
 
@@ -17,11 +16,14 @@ def as_uuid(number: int) -> str:
     return f"00000000-0000-4000-8000-{number:012x}"
 
 
-@called("request for agents", short="list agents")
 class ListAgents(HttpRequest):
     path = "/agents"
 
-    display = MessageDisplay("GET /agents", rule="Reply with the manifests of the ACP agents on this server.")
+    display = MessageDisplay(
+        "GET /agents",
+        rule="Reply with the manifests of the ACP agents on this server.",
+        name=("request for agents", "list agents"),
+    )
 
 
 class AgentManifest(Struct, frozen=True):
@@ -31,7 +33,6 @@ class AgentManifest(Struct, frozen=True):
     output_content_types: tuple[str, ...] = ("text/plain",)
 
 
-@called("agent list")
 class AgentList(Message):
     agents: tuple[AgentManifest, ...]
 
@@ -40,6 +41,7 @@ class AgentList(Message):
         Field("agents", "the names of the server's ACP agents"),
         short_label="AgentsList",
         rule="Offer these agents as the skills of the A2A card, and start the waiting tasks.",
+        name="agent list",
     )
 
 
@@ -60,7 +62,6 @@ AGENT_NAME = Field("agent", "the ACP agent that does the work", "agent_name")
 SESSION_ID = Field("sessionId", "links the run to the adapter's A2A task", "session_id", summary=False)
 
 
-@called("run request")
 class CreateRun(HttpRequest):
     verb = "POST"
     path = "/runs"
@@ -77,10 +78,10 @@ class CreateRun(HttpRequest):
         Field("mode", "sync: the response is the finished run"),
         SESSION_ID,
         rule="Start a new run, even for a repeated request, and respond when it ends.",
+        name="run request",
     )
 
 
-@called("run result")
 class RunResult(Message):
     """The finished run, which is the reply to a synchronous `CreateRun`."""
 
@@ -101,4 +102,5 @@ class RunResult(Message):
         Field("createdAt", "a fixed date, because a simulation has no calendar", "created_at", summary=False),
         short_label="RunResp",
         rule="Complete the session's A2A task with the output as its artifact, unless another run has already done so.",
+        name="run result",
     )

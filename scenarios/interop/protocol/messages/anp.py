@@ -5,17 +5,18 @@ from __future__ import annotations
 from msgspec import Struct, field
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from scenarios.interop.protocol.messages.envelopes import TIMESTAMP, HttpRequest
 
 
-@called("request for the DID", short="get DID")
 class GetDid(HttpRequest):
     path = "/.well-known/did.json"
 
     display = MessageDisplay(
-        "GET did.json", short_label="GET did", rule="Reply with the DID document, which holds the agent's public key."
+        "GET did.json",
+        short_label="GET did",
+        rule="Reply with the DID document, which holds the agent's public key.",
+        name=("request for the DID", "get DID"),
     )
 
 
@@ -26,7 +27,6 @@ class VerificationMethod(Struct, frozen=True, rename="camel"):
     type: str = "Multikey"
 
 
-@called("DID document")
 class DidDocument(Message, rename="camel"):
     id: str
     verification_method: tuple[VerificationMethod, ...]
@@ -50,15 +50,17 @@ class DidDocument(Message, rename="camel"):
         Field("assertionMethod", "the keys with which it signs documents", "assertion_method", summary=False),
         Field("@context", "the JSON-LD vocabularies", "context", summary=False),
         rule="If the agent is still being discovered, keep the document, and request its description.",
+        name="DID document",
     )
 
 
-@called("description request", short="describe")
 class GetDescription(HttpRequest):
     path = "/ad.json"
 
     display = MessageDisplay(
-        "GET ad.json", rule="Reply with the ANP agent description, signed with the key of the DID document."
+        "GET ad.json",
+        rule="Reply with the ANP agent description, signed with the key of the DID document.",
+        name=("description request", "describe"),
     )
 
 
@@ -79,7 +81,6 @@ class Proof(Struct, frozen=True, rename="camel"):
     created: str = TIMESTAMP
 
 
-@called("description")
 class AgentDescription(Message, rename="camel"):
     name: str
     identifier: str  # the agent's DID
@@ -110,4 +111,5 @@ class AgentDescription(Message, rename="camel"):
         short_label="Description",
         rule="Verify the proof with the key in the DID document. If it is valid, add the agent to the directory, "
         "and delegate the waiting tasks.",
+        name="description",
     )

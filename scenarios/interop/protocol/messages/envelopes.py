@@ -7,7 +7,6 @@ from typing import Any, ClassVar
 from msgspec import Struct, json
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.declarations.messages import Message
 from engine.protocols.wire import WireSummary, decode, decode_http_request
 
@@ -33,7 +32,6 @@ class ErrorObject(Struct, frozen=True):
     message: str
 
 
-@called("error")
 class RpcError(JsonRpc):
     id: str
     error: ErrorObject
@@ -46,6 +44,7 @@ class RpcError(JsonRpc):
         short_label="RPC error",
         rule="For an unknown task, the client forgets the task id, so that its next retry sends the order again. "
         "For an unknown session, an agent opens a new MCP session.",
+        name="error",
     )
 
 

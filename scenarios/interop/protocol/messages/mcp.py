@@ -7,7 +7,6 @@ from typing import Literal
 from msgspec import Struct, field
 
 from engine.declarations.display import Field, MessageDisplay
-from engine.declarations.message_words import called
 from engine.protocols.wire.mcp import VERSION_KEY
 from scenarios.interop.protocol.messages.envelopes import METHOD, RPC_ID, JsonRpc
 
@@ -48,7 +47,6 @@ class InitializeParams(Struct, frozen=True, rename="camel"):
     capabilities: Empty = Empty()
 
 
-@called("initialize request", short="initialize")
 class Initialize(JsonRpc):
     id: str
     params: InitializeParams
@@ -61,6 +59,7 @@ class Initialize(JsonRpc):
         RPC_ID,
         METHOD,
         rule="Open a session for the sender, and reply with the server's version and capabilities.",
+        name=("initialize request", "initialize"),
     )
 
 
@@ -70,7 +69,6 @@ class SessionTerms(Struct, frozen=True, rename="camel"):
     capabilities: ServerCapabilities = ServerCapabilities()
 
 
-@called("initialize result", short="init result")
 class InitializeResult(JsonRpc):
     id: str
     result: SessionTerms
@@ -82,10 +80,10 @@ class InitializeResult(JsonRpc):
         RPC_ID,
         short_label="InitResult",
         rule="Unless already connected, send notifications/initialized, and make the waiting tool calls.",
+        name=("initialize result", "init result"),
     )
 
 
-@called("initialized notice", short="initialized")
 class Initialized(JsonRpc):
     method: Literal["notifications/initialized"] = "notifications/initialized"
 
@@ -94,6 +92,7 @@ class Initialized(JsonRpc):
         METHOD,
         short_label="initialized",
         rule="Do nothing. The notification permits requests from the server, and this server sends none.",
+        name=("initialized notice", "initialized"),
     )
 
 
@@ -104,7 +103,6 @@ class DiscoverParams(Struct, frozen=True):
     meta: RequestMeta = field(default=RequestMeta(STATELESS, Empty()), name="_meta")
 
 
-@called("discovery request", short="discover")
 class Discover(JsonRpc):
     id: str
     params: DiscoverParams = DiscoverParams()
@@ -117,6 +115,7 @@ class Discover(JsonRpc):
         METHOD,
         short_label="discover",
         rule="Reply with the supported versions and capabilities. The server stores nothing.",
+        name=("discovery request", "discover"),
     )
 
 
@@ -128,7 +127,6 @@ class ServerFeatures(Struct, frozen=True, rename="camel"):
     ttl_ms: int = 3_600_000
 
 
-@called("discovery result", short="discovered")
 class DiscoverResult(JsonRpc):
     id: str
     result: ServerFeatures = ServerFeatures()
@@ -139,6 +137,7 @@ class DiscoverResult(JsonRpc):
         RPC_ID,
         short_label="Discovered",
         rule="Unless already connected, use this server, and make the waiting tool calls.",
+        name=("discovery result", "discovered"),
     )
 
 
@@ -158,7 +157,6 @@ class CallParams(Struct, frozen=True):
     meta: RequestMeta = field(name="_meta")
 
 
-@called("tool call")
 class CallTool(JsonRpc):
     id: str
     params: CallParams
@@ -179,6 +177,7 @@ class CallTool(JsonRpc):
         METHOD,
         rule="Reply with an error if the call needs a session and has none. Otherwise run the tool and respond. "
         "For a known idempotency key, return the stored output instead.",
+        name="tool call",
     )
 
 
@@ -191,7 +190,6 @@ class ToolOutput(Struct, frozen=True, rename="camel", omit_defaults=True):
     result_type: str | None = None  # since 2026-07-28
 
 
-@called("tool result")
 class ToolResult(JsonRpc):
     id: str
     result: ToolOutput
@@ -205,4 +203,5 @@ class ToolResult(JsonRpc):
         short_label="ToolResult",
         rule="Ignore it if another attempt at this call has returned. Otherwise make the task's next tool call, "
         "or complete the task.",
+        name="tool result",
     )
