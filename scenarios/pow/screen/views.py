@@ -146,13 +146,16 @@ def node_style(sim: PowRun, agent: Agent) -> tuple[Tone, str]:
 # --- main view --------------------------------------------------------------------------------------
 
 
-def main_view(sim: PowRun) -> StageView:
+def main_view(sim: PowRun, selected: str = "") -> StageView:
     """Return the main view. Its chart shows block intervals until there is a stale block or an attacker."""
     suffix = " (sampled mining)" if sim.params.mining == "sampled" else ""
     forked = cluster.block_counts(sim).stale or cluster.attackers(sim)
     chart = stale_or_revenue_chart(sim) if forked else interval_distribution(sim)
-    parts = _with_followed_fork(sim, block_tree(sim)), hash_power(sim), chart
-    return StageView(f"Block tree{suffix}", parts, height=MAIN_VIEW_HEIGHT, warning=_majority_warning(sim))
+    tree = block_tree(sim)
+    parts = _with_followed_fork(sim, tree), hash_power(sim), chart
+    view = StageView(f"Block tree{suffix}", parts, height=MAIN_VIEW_HEIGHT, warning=_majority_warning(sim))
+    block = next((one for one in tree.blocks if one.id == selected), None)  # the tree keeps it in view
+    return view.following(f"block #{block.height}") if block else view
 
 
 def _with_followed_fork(sim: PowRun, chain: Chain) -> Chain:

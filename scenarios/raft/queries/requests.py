@@ -18,11 +18,23 @@ from scenarios.raft.queries.run import RaftRun
 
 def describe_request(sim: RaftRun, key: str) -> Words | None:
     """Say how far a request such as `request 7 of c-1` has come. Return None if `key` names no request of this run."""
+    request = _request_named(sim, key)
+    return Words(key, (_state(sim, *request),)) if request else None
+
+
+def entry_of_request(sim: RaftRun, key: str) -> int:
+    """Return the index of the request `key` in the most up-to-date log that has it, or 0."""
+    request = _request_named(sim, key)
+    logs = sorted(servers(sim), key=lambda server: (-server.commit_index, -server.log.last))
+    return next(filter(None, [_first_index(one, request[0].id, request[1]) for one in logs]), 0) if request else 0
+
+
+def _request_named(sim: RaftRun, key: str) -> tuple[Client, int] | None:
     named = re.fullmatch(r"request (\d+) of (.+)", key)
     client = sim.agents[sim.ids[named[2]]] if named and named[2] in sim.ids else None
     if not (named and isinstance(client, Client) and 0 < int(named[1]) <= requests_given(sim, client)):
         return None
-    return Words(key, (_state(sim, client, int(named[1])),))
+    return client, int(named[1])
 
 
 def _state(sim: RaftRun, client: Client, serial: int) -> tuple[str, Tone]:

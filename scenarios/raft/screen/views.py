@@ -24,7 +24,7 @@ from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.cluster import current_leader, election_timer, servers, vote_counts
 from scenarios.raft.queries.counters import leaders_by_term
-from scenarios.raft.queries.requests import describe_request
+from scenarios.raft.queries.requests import describe_request, entry_of_request
 from scenarios.raft.queries.run import RaftRun
 
 MAX_SHOWN_SERVERS = 24
@@ -85,19 +85,33 @@ def node_style(sim: RaftRun, agent: Agent) -> tuple[Tone, str]:
     return "warn", "?"
 
 
-def main_view(sim: RaftRun) -> StageView:
+def main_view(sim: RaftRun, selected: str = "") -> StageView:
     """Build the main view: the logs, and a sequence diagram of the servers without the clients."""
     log_view = logs_view(sim)
+    followed = _with_selection(sim, log_view, selected)
     lane_notes = {row.id: ("", row.tone, row.leads) for row in log_view.rows}
     diagram = spacetime(sim, list(lane_notes), notes=lane_notes)
     if sim.fault_log.spans.active(FaultKind.LOSS, FaultKind.DUPLICATE):
         diagram = replace(diagram, passages=tuple(_label_repeats(sim, diagram.passages)))
-    return StageView(
+    view = StageView(
         "Log replication: each entry shows its term",
-        (log_view, replace(diagram, agents=len(lane_notes) + log_view.others)),
+        (followed or log_view, replace(diagram, agents=len(lane_notes) + log_view.others)),
         height=_heights(len(log_view.rows)),
         warning=bound_warning(len(byzantine_agents(sim, servers(sim))), "server", 0, "safety"),
     )
+    if not selected.startswith(("entry ", "request ")):
+        return view
+    subject = selected if followed else f"{selected}, which is in none of these logs"
+    return replace(view, title="Logs").following(subject)
+
+
+def _with_selection(sim: RaftRun, logs: Logs, selected: str) -> Logs | None:
+    """Return `logs` with brackets at the `selected` entry or request, or None if no row has it."""
+    word, _, number = selected.partition(" ")
+    index = int(number) if word == "entry" and number.isdecimal() else entry_of_request(sim, selected)
+    holders = [row for row in logs.rows if row.first <= index < row.first + len(row.terms)]
+    label = "committed" if any(index <= row.committed for row in holders) else "not committed"
+    return replace(logs, server=NOBODY, entry=index, label=label, keeps_entry=True) if holders else None
 
 
 def _label_repeats(sim: RaftRun, passages: Iterable[Passage]) -> Iterator[Passage]:

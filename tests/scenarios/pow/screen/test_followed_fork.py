@@ -3,6 +3,7 @@
 import pytest
 
 from engine.base.duration import SECOND
+from engine.views.framing import Framer
 from scenarios.pow.screen.views import main_view
 from tests.support.told_stories import press_through, start_demo
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Viewport
@@ -75,3 +76,12 @@ def test_each_stop_of_a_heal_shows_both_payments_in_their_blocks(seed):
             assert (": REVERTED" in "\n".join(lines)) == (told.number > 1)
             assert ("mined again" in "\n".join(lines)) or told.number < 3
     assert stops == 4
+
+
+def test_the_title_names_a_selected_block():
+    driver = start_demo("pow", 4, "at 30s partition miner-[1-4] | *")
+    driver.go_to_time(90 * SECOND)
+    framer = Framer(driver.sim)
+    block = framer.main_view("").parts[0].blocks[2]
+    assert framer.main_view(block.id).title.endswith(f"following the selected block #{block.height}")
+    assert not framer.main_view("miner-1").follows_selection
