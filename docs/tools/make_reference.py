@@ -97,7 +97,8 @@ def declaration_rows(name: str) -> dict[str, list[Row]]:
     network = specs(NetworkParams)
     labels = scenario.metric_labels
     metrics: list[Row] = [(code(one.name), labels.get(one.name, ""), one.unit, one.help) for one in scenario.metrics]
-    metrics += [(SCREEN_ONLY, labels.get(one.row_name, ""), one.unit, one.help) for one in scenario.live_metrics]
+    in_table = [one for one in scenario.live_metrics if one.in_table]
+    metrics += [(SCREEN_ONLY, labels.get(one.row_name, ""), one.unit, one.help) for one in in_table]
     return {
         "Parameters": [parameter_row(one) for one in specs(scenario.Params) if one not in network],
         "Commands": [(code(one.example), one.help) for one in scenario.commands],

@@ -6,8 +6,9 @@ import math
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
-from engine.declarations.commentary import Commentary, commentary_of
+from engine.declarations.authoring.members import is_built_in
 from engine.declarations.decorators import LiveMetricSpec, MetricSpec, Row
+from engine.declarations.stories import rules_of, stories_of
 
 if TYPE_CHECKING:
     from engine.declarations.scenario import Scenario
@@ -24,21 +25,30 @@ class _DerivedLabels(dict[str, str]):
 
 
 def declared_rows(kind: type) -> dict[str, Row]:
-    """Return the rows of the scenario class `kind` by name. A metric that is overridden without a row keeps its row."""
+    """Return the rows in the table of the class `kind` by name. A metric that is overridden without a row keeps it."""
     lists = [vars(base).get(name) for base in reversed(kind.__mro__) for name in ("metrics", "live_metrics")]
     specs = [spec for one in lists if isinstance(one, tuple) for spec in one]
-    return {spec.row_name: spec.row for spec in specs if isinstance(spec, MetricSpec | LiveMetricSpec) and spec.row}
+    in_table = [
+        one for one in specs if isinstance(one, MetricSpec) or (isinstance(one, LiveMetricSpec) and one.in_table)
+    ]
+    return {spec.row_name: spec.row for spec in in_table if spec.row}
 
 
-def summary_metrics(kind: type[Scenario]) -> list[str]:
-    """Return the names of the metrics that have a place in the summary, in that order.
+def summary_rows(kind: type[Scenario]) -> dict[str, Row]:
+    """Return the `declared_rows` that apply to the summary. Those of a built-in scenario with other rules do not."""
+    dropped = [item for base in _bases_with_other_rules(kind) for item in declared_rows(base).items()]
+    return {name: row for name, row in declared_rows(kind).items() if (name, row) not in dropped}
 
-    The summary belongs to a scenario's commentary, so a subclass that does not repeat that inherits no places from it.
-    """
-    others = [base for base in kind.__mro__ if commentary_of(base) not in (Commentary(), commentary_of(kind))]
-    dropped = [item for base in others for item in declared_rows(base).items()]
-    places = {name: row.summary_place for name, row in declared_rows(kind).items() if (name, row) not in dropped}
-    return sorted([name for name in places if places[name]], key=lambda name: places[name])
+
+def summary_only_metrics(scenario: Scenario) -> list[LiveMetricSpec]:
+    """Return the live metrics that are not in the table, except those of a built-in scenario with other rules."""
+    dropped = [spec for base in _bases_with_other_rules(type(scenario)) for spec in base.live_metrics]
+    return [spec for spec in scenario.live_metrics if not spec.in_table and spec not in dropped]
+
+
+def _bases_with_other_rules(kind: type[Scenario]) -> list[type[Scenario]]:
+    bases = [base for base in kind.__mro__[1:] if stories_of(base) and is_built_in(base.__module__)]
+    return [base for base in bases if base is not rules_of(kind)]
 
 
 def add_row_labels(kind: type[Scenario]) -> None:

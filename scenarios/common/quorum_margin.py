@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.declarations.scoreboard import AgentMargin
+from engine.declarations.work import AgentMargin
 from engine.simulation import Simulation
 from scenarios.common.silence import can_exchange, may_have_closed_links
 

@@ -16,7 +16,6 @@ from engine.declarations.agent import Agent
 from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
-from engine.declarations.scoreboard import ScoreboardSpec
 from scenarios.catalog import introduction_of
 from scenarios.market.checks import theory
 from scenarios.market.checks.faults import MISBEHAVIOURS
@@ -90,7 +89,7 @@ class Market(MarketMetrics, MarketInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try, summary=ScoreboardSpec(omitted=("trades", "decided")))
+    commentary = Commentary(faults=faults_to_try)
 
     # screen/ (the methods at the end choose the views of the mode)
     columns = labels.COLUMNS

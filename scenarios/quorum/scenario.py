@@ -27,7 +27,6 @@ from scenarios.quorum.queries import counters
 from scenarios.quorum.queries.cluster import divergent_keys
 from scenarios.quorum.queries.run import QuorumRun
 from scenarios.quorum.screen import labels, results, views
-from scenarios.quorum.screen.scoreboard import SCOREBOARD
 
 MAX_KEY_LENGTH = 64
 MAX_VALUE_LENGTH = 256
@@ -90,7 +89,7 @@ class QuorumStore(QuorumInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try, summary=SCOREBOARD)
+    commentary = Commentary(faults=faults_to_try)
 
     # screen/
     stage = staticmethod(views.main_view)

@@ -27,7 +27,7 @@ def classes_of(name):
 
 
 def row_names(kind):
-    specs = [*getattr(kind, "metrics", ()), *getattr(kind, "live_metrics", ())]
+    specs = [*getattr(kind, "metrics", ()), *[one for one in getattr(kind, "live_metrics", ()) if one.in_table]]
     return {spec.row_name for spec in specs}
 
 

@@ -50,7 +50,7 @@ class BlackboardMetrics(Scenario):
     entries = counter(
         counters.ENTRIES,
         "entries posted, without the clues; includes those that were retracted",
-        row=Row("entries", place=1),
+        row=Row("entries", place=1, in_summary=False),
     )
     retracted = counter(
         counters.RETRACTED,

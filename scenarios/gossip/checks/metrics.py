@@ -9,6 +9,7 @@ from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import Row, live_metric, metric
 from engine.declarations.recent import Ratio
 from engine.declarations.sampled_metrics import Unsampled
+from engine.declarations.work import AgentMargin
 from scenarios.gossip.checks.observers import GossipObservers
 from scenarios.gossip.protocol.params import GossipParams
 from scenarios.gossip.queries import cluster, counters, propagation
@@ -41,9 +42,9 @@ class GossipMetrics(GossipObservers):
                 [replace(one, recent=_recent_time_to_all) if one.name == "time_to_all" else one for one in self.metrics]
             )
         else:  # the coverage is then a mean over all updates
-            self.live_metrics = ()
+            self.live_metrics = tuple([one for one in self.live_metrics if not one.in_table])
 
-    @metric(is_share=True, row=Row("coverage", place=1))
+    @metric(is_share=True, row=Row("coverage", place=1, in_summary=False))
     def coverage(self, sim: GossipRun) -> float:
         """share of live agents that have an update, averaged over updates; with update_interval, for the latest one"""
         if self.is_endless:
@@ -131,6 +132,16 @@ class GossipMetrics(GossipObservers):
         """cycles (intervals) from the publication of the update in the main view until its last receipt so far"""
         receipts = propagation.receipts(sim)
         return cluster.last_receipt_cycle(sim, receipts) if receipts else None
+
+    @live_metric(in_table=False)
+    def informed_agents(self, sim: GossipRun) -> AgentMargin:
+        """live agents that have the newest version of the followed update"""
+        tracked = propagation.followed(sim)
+        is_superseded = tracked and tracked.is_superseded
+        update = propagation.latest_update(sim) if is_superseded else propagation.followed_update(sim)
+        name = "an update" if update is None else update.key + (f" v{update.version}" if update.version != 1 else "")
+        labels = f"agents with {name}", f"with {name}"
+        return AgentMargin(labels, propagation.count_current(sim), cluster.live_count(sim))
 
     def metric_views(self, sim: GossipRun) -> tuple[MetricView, ...]:
         """Return the rows. If the main view does not follow the latest update, labels name the one they measure."""

@@ -94,7 +94,7 @@ class HierarchyMetrics(Scenario):
         "tasks whose result has reached the root",
         unit="tasks",
         counts_operations=True,
-        row=Row("tasks done", place=1),
+        row=Row("tasks done", place=1, in_summary=False),
     )
 
     jobs_done = counter(counters.JOBS, "jobs whose result the root has combined", unit="jobs", row=Row("jobs done"))

@@ -38,6 +38,8 @@ def measure_work(sim: Simulation) -> Work:
         open_arrivals=queries.open_arrivals,
         forks=forks,
         hash_power=total_hash_power(sim),
+        delay_labels=("time to finality", "to finality", "delay"),
+        chart_label="blocks not final",
     )
 
 

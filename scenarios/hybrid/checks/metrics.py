@@ -1,7 +1,7 @@
 """The metrics of finality, and the observers that measure its delay."""
 
 from engine.base.duration import seconds
-from engine.declarations.decorators import Row, hears, metric
+from engine.declarations.decorators import Row, hears, live_metric, metric
 from engine.declarations.recent import Ratio
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
@@ -38,7 +38,7 @@ class HybridMetrics(PowMetrics):
         """height of the last finalized checkpoint on the canonical chain"""
         return canonical_node(sim).final.height
 
-    @metric(unit="blocks", row=Row("justified", summary_place=1))
+    @metric(unit="blocks", row=Row("justified", summary_place=2))
     def justified_height(self, sim: Simulation) -> int:
         """height of the last justified checkpoint; with a committee, the same as the finalized height"""
         return canonical_node(sim).justified.height
@@ -56,16 +56,21 @@ class HybridMetrics(PowMetrics):
     @metric(
         is_share=True,
         theory="a third or more if finalized checkpoints conflict: Buterin & Griffith, theorem 1",
-        row=Row("slashable", summary_place=3),
+        row=Row("slashable", summary_place=4),
     )
     def slashable(self, sim: Simulation) -> float:
         """share of the stake or seats that signed conflicting statements"""
         return queries.slashable_share(sim)
 
-    @metric(row=Row("conflicts", summary_place=2))
+    @metric(row=Row("conflicts", summary_place=3))
     def conflicting(self, sim: Simulation) -> int:
         """pairs of finalized checkpoints that are on different branches"""
         return len(queries.conflicting_checkpoints(sim))
+
+    @live_metric(unit="blocks", replaces="height", row=Row("height", summary_place=1))
+    def chain_height(self, sim: Simulation) -> int:
+        """height of the canonical chain"""
+        return self.height(sim)
 
     @metric(unit="tx")
     def tx_confirmed(self, sim: Simulation) -> int:

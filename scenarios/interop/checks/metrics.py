@@ -85,7 +85,7 @@ class InteropMetrics(Scenario):
         counters.COMPLETED,
         "tasks whose result the client has received",
         counts_operations=True,
-        row=Row("tasks done", place=1),
+        row=Row("tasks done", place=1, in_summary=False),
     )
     tool_calls = counter(
         counters.TOOL_CALLS,

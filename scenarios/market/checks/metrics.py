@@ -51,7 +51,9 @@ class MarketMetrics(Scenario):
             root_mean_square = sqrt(sum([error * error for error in errors]) / len(errors)) / 2
             counters.PRICE_ERROR.set(sim, root_mean_square / equilibrium.price)
 
-    trades = counter(counters.TRADES, "trades in all periods", counts_operations=True, row=Row("trades"))
+    trades = counter(
+        counters.TRADES, "trades in all periods", counts_operations=True, row=Row("trades", in_summary=False)
+    )
 
     @metric(theory="the competitive equilibrium", row=Row("price", place=1))
     def price(self, sim: MarketRun) -> int | None:
@@ -115,7 +117,12 @@ class MarketMetrics(Scenario):
         """Share of the solvers' answers that are correct after the exchange."""
         return _ratio(sim, counters.CORRECT_FINAL_ANSWERS, counters.FINAL_ANSWERS)
 
-    decided = counter(counters.VERDICTS, "questions that have a verdict", counts_operations=True, row=Row("questions"))
+    decided = counter(
+        counters.VERDICTS,
+        "questions that have a verdict",
+        counts_operations=True,
+        row=Row("questions", in_summary=False),
+    )
 
     def metric_views(self, sim: MarketRun) -> tuple[MetricView, ...]:
         """Leave out the trading metrics in `solvers` mode, where they would push its own out of the pane."""

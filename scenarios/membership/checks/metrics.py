@@ -174,7 +174,10 @@ class MembershipMetrics(Scenario):
         row=Row("refutations", place=9),
     )
     served = counter(
-        counters.SERVED, "requests that got a result", counts_operations=True, row=Row("requests done", place=1)
+        counters.SERVED,
+        "requests that got a result",
+        counts_operations=True,
+        row=Row("requests done", place=1, in_summary=False),
     )
     failed_requests = counter(
         counters.FAILED_REQUESTS, "requests that timed out, or had no healthy instance", row=Row("failed", place=2)

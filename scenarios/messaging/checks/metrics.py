@@ -81,7 +81,7 @@ class MessagingMetrics(Scenario):
         counters.DELIVERED,
         "messages delivered, not counting duplicates",
         unit="messages",
-        row=Row("delivered", place=2),
+        row=Row("delivered", place=2, in_summary=False),
     )
     duplicates = counter(
         counters.DUPLICATES,

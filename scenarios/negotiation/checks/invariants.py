@@ -52,6 +52,7 @@ def measure_work(sim: NegotiationRun) -> Work | None:
         harms,
         delay=counters.WAITING.name,
         open_arrivals=open_arrivals,
+        delay_labels=("wait for a grant", "wait"),
     )
 
 

@@ -189,7 +189,10 @@ class NegotiationMetrics(Scenario):
         return None if rounds is None else int(rounds)
 
     done = counter(
-        counters.FINISHED, "jobs, meals or deals completed", counts_operations=True, row=Row("jobs done", place=7)
+        counters.FINISHED,
+        "jobs, meals or deals completed",
+        counts_operations=True,
+        row=Row("jobs done", place=7, in_summary=False),
     )
     counter_offers = counter(counters.COUNTER_OFFERS, "counter-offers made", row=Row("counteroffers", place=8))
     deferred = counter(

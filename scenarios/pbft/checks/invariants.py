@@ -50,6 +50,7 @@ def measure_work(sim: PbftRun) -> Work:
         delay=counters.LATENCY.name,
         open_arrivals=cluster.open_arrivals,
         oldest_arrival=min([client.sent_at for client in clients], default=0),
+        chart_label="requests waiting",
     )
 
 

@@ -6,10 +6,12 @@ from engine.base.duration import seconds
 from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import Row, counter, hears, live_metric, metric, one_of, percentile
 from engine.declarations.scenario import Scenario
+from engine.declarations.work import AgentMargin
 from engine.runtime.events import SOURCE
 from engine.runtime.trace.trace import Noted
 from engine.views.main_metrics import with_secondary
 from engine.views.parts.replicated import summarize_requests
+from scenarios.common.quorum_margin import quorum_margin
 from scenarios.pbft.protocol import notes, rules
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.messages import Commit, NewView, Prepare, PrePrepare, ViewChange
@@ -132,13 +134,13 @@ class PbftMetrics(Scenario):
         """pre-prepares, prepares and commits per request, excluding retransmissions"""
         return _messages_per_request(sim, client_messages=0)
 
-    @metric(row=Row("view", place=8))
+    @metric(row=Row("view", place=8, summary_place=1))
     def view(self, sim: PbftRun) -> int:
         """the current view; its primary is replica (view mod n)"""
         return cluster.current_view(sim)
 
     view_changes = counter(
-        notes.NewView, "new views that their primary has started", row=Row("view changes", place=2, summary_place=1)
+        notes.NewView, "new views that their primary has started", row=Row("view changes", place=2, summary_place=2)
     )
 
     commit_latency_p50 = percentile(
@@ -174,7 +176,7 @@ class PbftMetrics(Scenario):
         return max([replica.last_stable for replica in cluster.correct_replicas(sim)])
 
     rejected_messages = counter(
-        counters.REJECTED, "messages discarded as forged or invalid", row=Row("rejected", place=5, summary_place=2)
+        counters.REJECTED, "messages discarded as forged or invalid", row=Row("rejected", place=5, summary_place=3)
     )
 
     @metric(theory="18f²+9f+2 for 3f+1 replicas, without batching", cumulative=True, row=Row("all msgs/req"))
@@ -195,11 +197,16 @@ class PbftMetrics(Scenario):
         row=Row("NEW-VIEWs"),
     )
     resent_messages = counter(
-        notes.SendsAgain, "messages retransmitted between replicas", row=Row("peer resends", place=6, summary_place=3)
+        notes.SendsAgain, "messages retransmitted between replicas", row=Row("peer resends", place=6, summary_place=4)
     )
     state_transfers = counter(
         notes.CatchesUp, "checkpoints that a lagging replica fetched and installed", row=Row("state fetches", place=13)
     )
+
+    @live_metric(in_table=False)
+    def usable_replicas(self, sim: PbftRun) -> AgentMargin:
+        """running, correct replicas that can form a quorum"""
+        return quorum_margin(sim, "replicas", range(sim.params.replicas), sim.params.quorum, is_all_to_all=True)
 
     @metric(row=Row("height", place=9))
     def height(self, sim: PbftRun) -> int:

@@ -47,6 +47,8 @@ def measure_work(sim: PowRun) -> Work:
         hash_power=total_hash_power(sim),
         interval=counters.BLOCK_INTERVAL.name,
         open_arrivals=open_deliveries,
+        done_labels=("blocks added to the chain", "blocks added", "blocks"),
+        delay_labels=("propagation time", "propagation", "delay"),
     )
 
 

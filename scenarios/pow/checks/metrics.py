@@ -11,10 +11,11 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND, seconds
 from engine.base.viewdata.formatting import NO_VALUE
 from engine.base.viewdata.panes import MetricView
-from engine.declarations.decorators import Row, counter, hears, metric, percentile
+from engine.declarations.decorators import Row, counter, hears, live_metric, metric, percentile
 from engine.declarations.recent import Ratio
 from engine.declarations.sampled_metrics import Unsampled, measure_sampled
 from engine.declarations.scenario import Scenario
+from engine.declarations.work import AgentMargin
 from engine.protocols.mempool import NO_ROOM, NONCE_USED
 from engine.runtime.trace.trace import Noted
 from engine.views.main_metrics import with_secondary
@@ -26,7 +27,7 @@ from scenarios.pow.protocol.params import PowParams
 from scenarios.pow.queries import cluster, counters
 from scenarios.pow.queries.cluster import miner, miners
 from scenarios.pow.queries.forks import record_end_of_fork
-from scenarios.pow.queries.propagation import open_deliveries
+from scenarios.pow.queries.propagation import follows_best_chain, open_deliveries
 from scenarios.pow.queries.run import PowRun
 
 WINDOW_BLOCKS = 20  # the recent window, in block intervals
@@ -121,7 +122,7 @@ class PowMetrics(Scenario):
         row=Row("blocks mined", place=11),
     )
 
-    @metric(unit="blocks", row=Row("height", place=1))
+    @metric(unit="blocks", row=Row("height", place=1, in_summary=False))
     def height(self, sim: PowRun) -> int:
         """height of the canonical chain"""
         return cluster.canonical_chain(sim).tip.height
@@ -208,6 +209,17 @@ class PowMetrics(Scenario):
         included = chain.miner.tree.ledger.nonce
         waiting = sum([max(0, node.wallet.signed_count - included(node.address)) for node in miners(sim)])
         return waiting + chain.tip.transfers - self.tx_confirmed(sim)
+
+    @live_metric(in_table=False)
+    def current_miners(self, sim: PowRun) -> AgentMargin:
+        """running miners that follow the canonical chain"""
+        count = sum([follows_best_chain(sim, node) for node in cluster.running_miners(sim)])
+        return AgentMargin(("miners up to date", "up to date"), count, len(miners(sim)))
+
+    @live_metric(in_table=False, cumulative=True, row=Row("stale blocks", short_label="stale"))
+    def stale_blocks(self, sim: PowRun) -> int:
+        """mined blocks that are not on the canonical chain"""
+        return cluster.block_counts(sim).stale
 
     @metric(unit="hashes", cumulative=True, row=Row(Unsampled("hashes"), place=18))
     def hashes(self, sim: PowRun) -> int:

@@ -15,10 +15,8 @@ from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import fork_height_of, found_at
+from scenarios.pow.queries.propagation import LATE_AFTER_DELAYS, MAX_USUAL_LAG
 from scenarios.pow.queries.run import PowRun
-
-LATE_AFTER_DELAYS = 12  # message delays; a block needs three for each hop
-MAX_USUAL_LAG = 4  # blocks; a miner that lacks more stands out, however new they are
 
 
 def activities(sim: PowRun) -> dict[int, Activity]:

@@ -85,6 +85,7 @@ def measure_work(sim: QuorumRun) -> Work:
         delay=counters.LATENCY.name,
         interval=counters.SUCCESS_LATENCY.name,
         open_arrivals=open_arrivals,
+        delay_labels=("latency with timeouts", "with timeouts", "latency"),
     )
 
 

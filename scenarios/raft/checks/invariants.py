@@ -43,6 +43,7 @@ def measure_work(sim: RaftRun) -> Work:
         open_arrivals=open_arrivals,
         why_missed=why_missed,
         oldest_arrival=oldest,
+        chart_label="requests waiting",
     )
 
 

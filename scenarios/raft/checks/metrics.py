@@ -8,13 +8,15 @@ from engine.base.duration import seconds
 from engine.declarations.decorators import Row, hears, live_metric, metric, one_of, percentile, sees
 from engine.declarations.latency import percentile_with_open
 from engine.declarations.scenario import Scenario
+from engine.declarations.work import AgentMargin
 from engine.runtime.trace.trace import Noted
+from scenarios.common.quorum_margin import quorum_margin
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Answered, Asked, Client
 from scenarios.raft.protocol.messages import Appended, AppendEntries, InstallSnapshot
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import counters
-from scenarios.raft.queries.cluster import can_commit, current_leader, is_recognized, servers
+from scenarios.raft.queries.cluster import can_commit, current_leader, is_recognized, log_rank, servers, servers_ever
 from scenarios.raft.queries.counters import commits_by_term, leaders_by_term, outage_start
 from scenarios.raft.queries.requests import open_arrivals
 from scenarios.raft.queries.run import RaftRun
@@ -202,6 +204,20 @@ class RaftMetrics(Scenario):
     def snapshots_sent(self, sim: RaftRun) -> int:
         """InstallSnapshot requests sent to followers that needed compacted entries"""
         return counters.SNAPSHOTS.value(sim)
+
+    @live_metric(in_table=False)
+    def usable_servers(self, sim: RaftRun) -> AgentMargin:
+        """voters that can form a quorum, in the configuration of the leader or else of the most up-to-date server"""
+        server = current_leader(sim) or max(servers_ever(sim), key=log_rank)
+        return quorum_margin(sim, "servers", server.members.voters, server.members.quorum_size)
+
+    @live_metric(in_table=False, row=Row("term"))
+    def working_term(self, sim: RaftRun) -> int:
+        """term of a leader that can commit, or else the highest; a server that is cut off may be far ahead"""
+        leader = current_leader(sim)
+        if leader is not None and can_commit(sim, leader):
+            return leader.term
+        return max([server.term for server in servers_ever(sim)])
 
 
 def _election_time(sim: RaftRun, share: float) -> float | None:

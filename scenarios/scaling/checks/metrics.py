@@ -79,7 +79,7 @@ class ScalingMetrics(Scenario):
         """tasks that have arrived"""
         return cluster.clients(sim).arrived
 
-    @metric(unit="tasks", cumulative=True, counts_operations=True, row=Row("tasks done", place=1))
+    @metric(unit="tasks", cumulative=True, counts_operations=True, row=Row("tasks done", place=1, in_summary=False))
     def done(self, sim: ScalingRun) -> int:
         """tasks whose result was accepted"""
         return task_times.count_done(sim)
@@ -94,7 +94,7 @@ class ScalingMetrics(Scenario):
         """tasks rejected because the pool was saturated"""
         return cluster.coordinator(sim).sizing.shed
 
-    @metric(unit="workers", row=Row("workers", place=11))
+    @metric(unit="workers", row=Row("workers", place=11, in_summary=False))
     def workers(self, sim: ScalingRun) -> int:
         """pool size: ready, starting and suspected workers"""
         return cluster.pool_size(sim)
@@ -195,7 +195,7 @@ class ScalingMetrics(Scenario):
         mean = counters.RESPONSE.value(sim) / ended / SECOND if ended else None
         return mean_with_open(sim, mean, ended, cluster.open_arrivals(sim))
 
-    @metric(unit="tasks", row=Row("in system", place=19))
+    @metric(unit="tasks", row=Row("in system", place=19, in_summary=False))
     def in_system(self, sim: ScalingRun) -> int:
         """tasks that have arrived and have not ended"""
         return cluster.count_unfinished(sim)
@@ -312,6 +312,16 @@ class ScalingMetrics(Scenario):
     def completion_rate(self, sim: ScalingRun) -> float:
         """tasks done per second"""
         return counters.DONE_RATE.value(sim)
+
+    @live_metric(in_table=False, row=Row("workers ready", short_label="ready"))
+    def workers_ready(self, sim: ScalingRun) -> int:
+        """workers that can take a task"""
+        return len(cluster.ready_workers(sim))
+
+    @live_metric(in_table=False, row=Row("workers desired", short_label="desired"))
+    def workers_desired(self, sim: ScalingRun) -> int:
+        """the pool size that the autoscaler aims at"""
+        return cluster.desired_size(sim)
 
 
 def _goodput(sim: ScalingRun, rate: float) -> float | None:

@@ -64,7 +64,7 @@ class SchedulingMetrics(Scenario):
         "tasks whose result the scheduler has accepted",
         unit="tasks",
         counts_operations=True,
-        row=Row("done"),
+        row=Row("done", in_summary=False),
     )
 
     @metric(unit="tasks", theory="none for a schedulable set of periodic tasks", cumulative=True, row=Row("missed"))

@@ -4,7 +4,6 @@ import pytest
 
 from engine.base.errors import ScenarioError
 from engine.declarations.counters import Count, Gauge, Rate, SampleSet
-from scenarios.guides import scoreboard_of
 from swarmscope import Agent, Note, Role, Row, Scenario, counter, live_metric, metric, percentile, simulate
 
 
@@ -82,10 +81,6 @@ def test_places_order_the_pane_and_declarations_order_the_json():
 def test_a_row_is_secondary_for_some_parameters():
     assert [row.name for row in pane(WithRows) if row.secondary] == []
     assert [row.name for row in pane(WithRows, params={"loss": 0.1}) if row.secondary] == ["size"]
-
-
-def test_the_summary_has_its_own_order():
-    assert scoreboard_of(WithRows).metrics == ("last", "starts")
 
 
 class Relabelled:

@@ -12,9 +12,9 @@ from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import plural_noun
 from engine.base.viewdata.formatting import NO_VALUE, NOT_READY
-from engine.declarations.work import work_of
+from engine.declarations.metric_labels import summary_only_metrics
+from engine.declarations.work import AgentMargin, work_of
 from scenarios.catalog import CATALOG
-from scenarios.guides import scoreboard_of
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
@@ -33,6 +33,14 @@ LOOKAHEAD = 5 * SECOND  # a message enters the trace only when it arrives or is 
 BEFORE_RUN = -1
 LATENCY = re.compile(r"(>?)([\d,]+(?:\.(\d+))?) (s|ms)")
 UNITS = {"s": SECOND, "ms": SECOND // 1000}
+
+GAUGES = {
+    "auction": ("lowest trust",),
+    "pbft": ("view",),
+    "pow": ("stale blocks",),
+    "raft": ("term",),
+    "scaling": ("workers ready", "workers desired"),
+}
 
 
 def traced_run(name, seed, script, end):
@@ -129,14 +137,15 @@ def check_harms(rows, column, sim, first, last):
 
 def check_present_values(summary, column, sim, present):
     """Compare the margin and the gauges."""
-    declared, rows = scoreboard_of(type(sim.scenario)), summary.rows
-    if not column and (declared.margin or present.margin):
-        margin = next(row for row in rows if row.labels[0].startswith(declared.margin(sim).labels[0]))
+    values, rows = [getattr(sim.scenario, spec.name)(sim) for spec in summary_only_metrics(sim.scenario)], summary.rows
+    declared = [value for value in values if isinstance(value, AgentMargin)]
+    if not column and (declared or present.margin):
+        margin = next(row for row in rows if row.labels[0].startswith(declared[0].labels[0]))
         needed = re.findall(r"need (\d+)", margin.labels[0])
         assert (*map(int, needed), *numbers_in(margin.own)) == present.margin
-    for gauge, value in zip(declared.gauges, present.gauges, strict=False):
-        row = next(row for row in rows if row.labels[0].startswith(gauge.labels[0]))
-        text = cell(row, column or (gauge.is_total and not summary.periods))
+    for label, value in zip(GAUGES.get(sim.scenario.name, ()), present.gauges, strict=False):
+        row = next(row for row in rows if row.labels[0].partition(",")[0] == label)
+        text = cell(row, column or (label == "stale blocks" and not summary.periods))
         assert numbers_in(text) == [value] or (column and text in ("", NOT_READY))
 
 

@@ -2,10 +2,10 @@
 
 from scenarios.auction.protocol import notes
 from scenarios.auction.scenario import Auction
-from scenarios.guides import scoreboard_of
 from swarmscope import Row, counter, simulate
+from tests.support.scoreboard import row_values, summary_of
 
-SUMMARY = ("tasks_reawarded", "revenue_mean", "utilisation")
+SUMMARY = ["lowest trust", "re-awarded", "mean price", "utilization"]
 
 
 def labels(kind):
@@ -13,25 +13,32 @@ def labels(kind):
     return [row.label for row in sim.scenario.metric_views(sim)]
 
 
+def summary_labels(kind):
+    """Return the labels that follow those of the work and its delay."""
+    return list(row_values(summary_of(simulate(kind, until=5))))[3:]
+
+
 def test_every_metric_has_a_label_that_fits():
-    assert Auction.metric_labels.keys() == {spec.name for spec in (*Auction.metrics, *Auction.live_metrics)}
+    in_table = [spec for spec in Auction.live_metrics if spec.in_table]
+    assert Auction.metric_labels.keys() == {spec.name for spec in (*Auction.metrics, *in_table)}
     assert [label for label in Auction.metric_labels.values() if len(label) > 13] == []
 
 
 def test_one_declaration_gives_a_metric_its_label_and_both_places():
     class WithBars(Auction):
-        commentary = Auction.commentary
+        stories = Auction.stories
         bars = counter(notes.Barred, "contractors barred", row=Row("bars set", place=1, summary_place=3))
 
     assert labels(WithBars)[:3] == ["tasks done", "bars set", "past deadline"]
-    assert scoreboard_of(WithBars).metrics == (*SUMMARY, "bars")
+    assert summary_labels(WithBars) == [*SUMMARY, "bars set"]
 
 
-def test_a_subclass_without_the_commentary_inherits_no_place_in_the_summary():
+def test_a_subclass_with_other_rules_inherits_no_place_in_the_summary():
     class Changed(Auction):
         pass
 
-    assert (scoreboard_of(Auction).metrics, scoreboard_of(Changed).metrics) == (SUMMARY, ())
+    assert summary_labels(Auction) == SUMMARY
+    assert summary_labels(Changed)[0] == "past deadline" and "lowest trust" not in summary_labels(Changed)
     assert labels(Changed) == labels(Auction)
 
 

@@ -10,7 +10,6 @@ from scenarios.raft.protocol import messages, notes, rules
 from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.queries import cluster
 from scenarios.raft.scenario import Raft
-from scenarios.raft.screen.scoreboard import SCOREBOARD
 from tests.scenarios.raft.why_rules_support import OWN, S1, S5, about_agent, copies_at_commit, run_of
 from tests.support.moments import After, run_until
 from tests.support.rule_owners import repetitions
@@ -62,7 +61,7 @@ def test_elections_commits_and_the_screen_follow_another_quorum(monkeypatch):
     run = run_of("at 0.2s put c-1 tea 5")
     sim = run_until(run, After(notes.Stands))
     assert cluster.vote_counts(sim, sim.agents[S1]) == (OWN, 0, 4)
-    assert SCOREBOARD.margin(sim).needed == 4
+    assert sim.scenario.usable_servers(sim).needed == 4
     elected = next_note(run, notes.Elected)
     assert OWN + count_senders(run.sim, messages.Vote, S1) == 4
     assert_states(rule_of(run.sim, elected), "needs the votes of {} of the 5 voters", 4)
