@@ -9,10 +9,10 @@ import pytest
 from app.ui.guides.effects import apply_command
 from app.ui.guides.repairs import repair_since
 from engine.base.viewdata.activities import Concern
-from engine.base.viewdata.panes import AgentsView
-from scenarios.activities import has_activities, with_activities
-from scenarios.guides import suggested_faults
-from scenarios.registry import find, names
+from engine.views.rows import shown_row
+from scenarios.common.wordings import Activity
+from scenarios.guides import demo_runs, suggested_faults
+from scenarios.registry import REAL_TIME_SCENARIOS, find, names
 from tests.support.activities import CHECKS, check_activities
 from tests.support.demos import demo, recorded_demo, watch
 
@@ -24,7 +24,12 @@ STEP_S = 0.25  # on the screen
 
 
 def activities_of(sim):
-    return with_activities(sim, AgentsView((), ())).activities
+    rows = [shown_row(sim, agent) for agent in sim.present()]
+    return {row.id: Activity(row.wordings, row.concern) for row in rows if row.wordings}
+
+
+def has_activities(kind):
+    return any(activities_of(sim) for sim in demo_runs(kind, seed=1))
 
 
 def words_at(name, seed, seconds, script):
@@ -55,9 +60,11 @@ def repair_all(sim, events):
         apply_command(type(sim.scenario), [sim], "\n".join(repair.commands))
 
 
+@pytest.mark.integration
 def test_the_featured_scenarios_and_raft_have_activities_but_their_subclasses_do_not():
-    assert {name for name in names() if has_activities(find(name))} == CHECKS.keys()
+    assert {name for name in names() if name not in REAL_TIME_SCENARIOS and has_activities(find(name))} == CHECKS.keys()
     assert not has_activities(type("Changed", (find("pbft"),), {}))
+    assert has_activities(type("Kept", (find("pbft"),), {"stories": find("pbft").stories}))
 
 
 @pytest.mark.integration
@@ -184,7 +191,7 @@ def test_words_stay_still_without_a_fault(name, seed):
     for _ in range(seconds * samples_per_s):
         watch(sim, 1 / samples_per_s)
         for agent, activity in activities_of(sim).items():
-            history.setdefault(agent, []).append(activity.category)
+            history.setdefault(agent, []).append(activity.texts[-1])
     lengths = [[len(list(run)) for _, run in groupby(categories)] for categories in history.values()]
     too_short = [length for of_row in lengths for length in of_row[1:-1] if length < samples_per_s / 2]
     assert len(too_short) <= len(history)  # once in 30 s for each row

@@ -14,10 +14,10 @@ from widgets.agents.status import FAULTS
 def concerns_of(view: AgentsView) -> dict[int, Concern]:
     """Return the concern of each agent that stands out, by id.
 
-    Without activities, the agents on a smaller side of a partition count as cut off.
+    Without wordings, the agents on a smaller side of a partition count as cut off.
     """
-    if view.activities:
-        concerns = {agent: activity.concern for agent, activity in view.activities.items() if activity.concern}
+    if view.shows_wordings:
+        concerns = {row.id: Concern(row.concern) for row in view.rows if row.concern}
     else:
         concerns = dict.fromkeys(_outnumbered(view.sides), Concern.DIFFERS)
     faulty = [row.id for row in view.rows if row.health is not Health.UP and row.health in FAULTS]

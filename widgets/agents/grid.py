@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import ClassVar, NamedTuple
 
+from msgspec.structs import replace
 from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
@@ -68,10 +69,8 @@ class AgentGrid(CachedDrawing, can_focus=True):
         self._view = view
         self._concerns = concerns = concerns_of(view)
         self._rows = view.rows
-        if concerns and (activities := view.activities):
-            self._rows = [
-                with_category(row, activities.get(row.id)) if row.id in concerns else row for row in view.rows
-            ]
+        if concerns and view.shows_wordings:
+            self._rows = [with_category(row) if row.id in concerns else row for row in view.rows]
         if view.rows and not any(row.id == self.selected_id for row in view.rows):
             self.selected_id = next(
                 (row.id for row in view.rows if row.id > (self.selected_id or -1)), view.rows[-1].id
@@ -162,7 +161,8 @@ class AgentGrid(CachedDrawing, can_focus=True):
     def _draw_details(self, row: AgentRow, width: int) -> Line:
         line: Line = [(CURSOR, "chosen!"), (f"{clean(row.name)} ", "chosen!")]
         room = max(0, width - 1 - line_cells(line))
-        line += draw_activity(row, self._view.marks.get(row.id, ""), self._view.activities.get(row.id), room)
+        row = row if self._view.shows_wordings else replace(row, wordings=())
+        line += draw_activity(row, self._view.marks.get(row.id, ""), room)
         return [(text, f"{name}/cursor") for text, name in fit_line(line, width - 1)]
 
     # Keys and mouse

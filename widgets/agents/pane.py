@@ -72,11 +72,10 @@ class AgentsPane(Pane):
 
     def difference_of(self, agent: int) -> str:
         """Return how an agent differs from its peers, such as `in an old view`, or "" if its state says all."""
-        activity = self._view.activities.get(agent)
-        if activity is None or activity.concern is not Concern.DIFFERS:
+        row = next((row for row in self._view.rows if row.id == agent), None)
+        if not (self._view.shows_wordings and row and row.wordings and row.concern == Concern.DIFFERS):
             return ""
-        is_stated = any(row.id == agent and activity.category in (row.state, *row.cells) for row in self._view.rows)
-        return "" if is_stated else activity.category
+        return "" if row.wordings[-1] in (row.state, *row.cells) else row.wordings[-1]
 
     def show(self, view: AgentsView) -> None:
         """Draw this view. The selected agent stays selected."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from engine.base.tone import Health, Tone
-from engine.base.viewdata.activities import CUT_OFF, Activity, Concern
+from engine.base.viewdata.activities import CUT_OFF, Concern
 from engine.base.viewdata.note_glyphs import GLYPHS
 from engine.base.viewdata.panes import AgentRow
 from widgets.kit.glyphs import DIFFERS, HEALTH, HEALTH_TONE
@@ -22,7 +22,12 @@ FAULTS = {
 """The word for each faulty health, the most severe first."""
 MARKS = {GLYPHS["link"][0]: "bad link", GLYPHS["clock"][0]: "skewed"}
 """The word for each glyph in `AgentsView.marks`."""
-ACTIVITY_INKS = {Concern.NONE: "plain", Concern.WAITS: "warn", Concern.DIFFERS: "warn!", Concern.FAULTY: "plain"}
+ACTIVITY_INKS: dict[int, str] = {
+    Concern.NONE: "plain",
+    Concern.WAITS: "warn",
+    Concern.DIFFERS: "warn!",
+    Concern.FAULTY: "plain",
+}
 
 
 def status_forms(row: AgentRow, marks: str = "") -> list[Line]:
@@ -64,28 +69,28 @@ def draw_status(
     return fit_line(first_fitting(forms, width, forms[-1]), width)
 
 
-def draw_activity(row: AgentRow, marks: str, activity: Activity | None, width: int) -> Line:
-    """Return the agent's faults and the longest text of its `activity` that fits with them, in `width` cells.
+def draw_activity(row: AgentRow, marks: str, width: int) -> Line:
+    """Return the agent's faults and the longest of its wordings that fits with them, in `width` cells.
 
     If both do not fit, an agent that differs from its peers keeps the text, and only the glyph of its fault.
     """
-    if activity is None:
+    if not row.wordings:
         return draw_status(row, marks, "", width, is_value_first=False)
-    ink = ACTIVITY_INKS[activity.concern]
+    ink = ACTIVITY_INKS[row.concern]
     if row.health not in FAULTS and not marks:
-        return fit_line([(first_fitting(activity.texts, width, min(activity.texts, key=len)), ink)], width)
+        return fit_line([(first_fitting(row.wordings, width, min(row.wordings, key=len)), ink)], width)
     faults = status_forms(replace(row, state=""), marks)
-    forms = [[*faults[0], (f", {text}", ink)] for text in activity.texts]
-    if activity.concern is Concern.DIFFERS:
+    forms = [[*faults[0], (f", {text}", ink)] for text in row.wordings]
+    if row.concern == Concern.DIFFERS:
         glyph = HEALTH[row.health] if row.health in FAULTS else marks[0]
         _, fault_ink = faults[0][0]
-        forms += [[(f"{glyph} {text}", fault_ink)] for text in activity.texts]
+        forms += [[(f"{glyph} {text}", fault_ink)] for text in row.wordings]
     return fit_line(first_fitting([*forms, *faults], width, faults[-1]), width)
 
 
-def with_category(row: AgentRow, activity: Activity | None) -> AgentRow:
-    """Return `row` as a summary or a legend counts it: by the category of its `activity`."""
-    if activity is None:
+def with_category(row: AgentRow) -> AgentRow:
+    """Return `row` as a summary or a legend counts it: by the last of its wordings."""
+    if not row.wordings:
         return row
-    tone: Tone = "bad" if activity.category == CUT_OFF else "warn" if activity.concern else "plain"
-    return replace(row, state=activity.category, category="", tone=tone)
+    tone: Tone = "bad" if row.wordings[-1] == CUT_OFF else "warn" if row.concern else "plain"
+    return replace(row, state=row.wordings[-1], category="", tone=tone)

@@ -104,7 +104,7 @@ class AgentsTable(LineList):
         height = self.size.height
         self._peak_rows = max(self._peak_rows, self.rows)
         min_height = _NUMBERS_MIN_HEIGHT if self._widths.needs_header else _HEADER_MIN_HEIGHT
-        if self._view.activities:
+        if self._view.shows_wordings:
             is_wanted = height >= _NUMBERS_MIN_HEIGHT and bool(self._fit_columns(has_header=True).others)
         else:
             is_wanted = height >= min_height
@@ -139,8 +139,8 @@ class AgentsTable(LineList):
         self.rows_changed()
 
     def _matches_filter(self, row: AgentRow) -> bool:
-        activity = self._view.activities.get(row.id)
-        texts = row.name, row.role, row.state, row.health.value, *row.cells, *(activity.texts if activity else ())
+        wordings = row.wordings if self._view.shows_wordings else ()
+        texts = row.name, row.role, row.state, row.health.value, *row.cells, *wordings
         return self._filter in " ".join(texts).casefold()
 
     # Folding
@@ -185,7 +185,7 @@ class AgentsTable(LineList):
 
     def _fit_columns(self, *, has_header: bool) -> TableLayout:
         width = self.size.width - 1
-        if self._view.activities:
+        if self._view.shows_wordings:
             return self._widths.fit_with_activities(width, has_header=has_header, is_zoomed=self.is_zoomed)
         return self._widths.fit(width, has_header=has_header)
 
@@ -209,15 +209,15 @@ class AgentsTable(LineList):
 
     def row_key(self, index: int) -> Any:
         row, view = self._shown_rows[index], self._view
-        return row, view.sides.get(row.id), view.marks.get(row.id), view.activities.get(row.id), view.colours_agents
+        return row, view.sides.get(row.id), view.marks.get(row.id), view.shows_wordings, view.colours_agents
 
     def draw_footer(self, y: int, width: int) -> Line:
         """Return the summary of the agents that are not in view."""
         source = (self._update_count, self.top, self.visible_rows, self.cursor, width)
         if source != self._summary[0]:
-            in_view, activities = set(self._indices_in_view()), self._view.activities
+            in_view = set(self._indices_in_view())
             hidden = [
-                with_category(row, activities.get(row.id))
+                with_category(row) if self._view.shows_wordings else row
                 for index, row in enumerate(self._shown_rows)
                 if index not in in_view
             ]
@@ -255,7 +255,7 @@ class AgentsTable(LineList):
             line += [side_badge(self._view.sides.get(row.id, ""), layout.side), (" ", "plain")]
         value, marks = pinned_text(row.cells, layout.pinned), self._view.marks.get(row.id, "")
         if layout.has_activities:
-            line += draw_activity(row, marks, self._view.activities.get(row.id), layout.state - excess)
+            line += draw_activity(row, marks, layout.state - excess)
         else:
             line += draw_status(
                 row,

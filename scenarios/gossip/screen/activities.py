@@ -10,9 +10,9 @@ from typing import NamedTuple, cast
 
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.base.viewdata.activities import BEHIND, WAITING, Activity, cut_off, differs, ordinary, waits
 from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.activities import outnumbered_agents, unreached_agents
+from scenarios.common.wordings import BEHIND, WAITING, Activity, cut_off, differs, ordinary, waits
 from scenarios.gossip.checks.faults import LIE_SEPARATOR
 from scenarios.gossip.protocol import precedence
 from scenarios.gossip.protocol.gossiper import Gossiper

@@ -6,9 +6,10 @@ The phases of a request pass too quickly to read, so a row names one only if a r
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.base.viewdata.activities import BEHIND, CUT_OFF, Activity, cut_off, differs, ordinary, waits
+from engine.base.viewdata.activities import CUT_OFF
 from scenarios.common.activities import has_queued, has_repair_since, is_separated, isolated, unanswered, waits_for
 from scenarios.common.silence import is_silent
+from scenarios.common.wordings import BEHIND, Activity, cut_off, differs, ordinary, waits
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, waiting

@@ -5,12 +5,11 @@ Every new block leaves most miners behind for a moment, so a row mentions a lag 
 
 from __future__ import annotations
 
-from msgspec.structs import replace
-
 from engine.base.duration import SECOND
 from engine.base.plural import plural
-from engine.base.viewdata.activities import BEHIND, Activity, Concern, cut_off, differs, ordinary
+from engine.base.viewdata.activities import Concern
 from scenarios.common.activities import outnumbered_agents, unreached_agents
+from scenarios.common.wordings import BEHIND, Activity, cut_off, differs, ordinary
 from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
@@ -32,7 +31,7 @@ def activities(sim: PowRun) -> dict[int, Activity]:
             if node.id in smaller:  # its side shows the partition, so a narrow row keeps the lag
                 activity = cut_off(activity, *(activity.texts if activity.concern else ()))
             elif is_apart:  # it lacks the best tip, but its side is not the smaller one
-                activity = replace(activity, concern=Concern.WAITS)
+                activity = activity._replace(concern=Concern.WAITS)
             found[node.id] = activity
         elif lag := cluster.blocks_behind(sim, node):
             found[node.id] = ordinary(BEHIND, *_lag_texts(lag))

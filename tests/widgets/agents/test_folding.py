@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import pytest
+from msgspec.structs import replace
 
 from engine.base.tone import Health
-from engine.base.viewdata.activities import Concern, cut_off, differs, ordinary, waits
+from engine.base.viewdata.activities import Concern
 from engine.base.viewdata.panes import AgentRow, AgentsView, Column
+from scenarios.common.wordings import cut_off, differs, ordinary, waits
 from tests.support.widgets import bench, screen
 from widgets.agents.folding import choose_lines, concerns_of
 from widgets.agents.grid import AgentGrid
@@ -23,7 +25,11 @@ def view_of(count, unusual, crashed=()):
     """Return `count` working agents, of which some have the `unusual` activities instead."""
     healths = [Health.CRASHED if index in crashed else Health.UP for index in range(count)]
     rows = [AgentRow(index, f"a-{index}", "", health, "backup", ("22",)) for index, health in enumerate(healths)]
-    return AgentsView(COLUMNS, tuple(rows), activities=dict.fromkeys(range(count), WORKING) | unusual)
+    return AgentsView(COLUMNS, tuple([doing(row, unusual.get(row.id, WORKING)) for row in rows]), shows_wordings=True)
+
+
+def doing(row, activity):
+    return replace(row, wordings=activity.texts, concern=activity.concern)
 
 
 def names_in(table):
@@ -62,7 +68,7 @@ def test_without_activities_the_faulty_agents_and_the_smaller_side_stand_out():
     ],
 )
 def test_a_row_has_the_longest_text_that_fits(health, activity, width, text):
-    line = draw_activity(AgentRow(0, "a-0", "", health, ""), "", activity, width)
+    line = draw_activity(doing(AgentRow(0, "a-0", "", health, ""), activity), "", width)
     assert "".join([part for part, _ in line]) == text.ljust(width)
 
 
