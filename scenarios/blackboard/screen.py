@@ -45,11 +45,11 @@ COLUMNS = (
 )
 
 MESSAGE_KINDS = (
-    MessageKind("change", "■", "good"),
-    MessageKind("offer", "○", "blue"),
+    MessageKind("change", "■", "good", arrow="board > source"),
+    MessageKind("offer", "○", "blue", arrow="controller < source", priority=2),
     MessageKind("activation", "▶", "warn"),
     MessageKind("contribution", "◆"),
-    MessageKind("fetch", "·", "dim", quiet=True),
+    MessageKind("fetch", "·", "dim", quiet=True, arrow=False),
 )
 
 

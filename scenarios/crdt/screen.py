@@ -43,10 +43,10 @@ COLUMNS = (
     Column("lacks", "missing", align="right", width=5, help="updates that have not reached it", is_pinned=True),
 )
 MESSAGE_KINDS = (
-    MessageKind("state", "■", "blue"),
-    MessageKind("delta", "◆", "good"),
-    MessageKind("operations", "●", "violet"),
-    MessageKind("ack", "·", "dim", quiet=True),
+    MessageKind("state", "■", "blue", arrow=lambda params: params.sync == "state"),
+    MessageKind("delta", "◆", "good", arrow=lambda params: params.sync == "delta"),
+    MessageKind("operations", "●", "violet", arrow=lambda params: params.sync == "op"),
+    MessageKind("ack", "·", "dim", quiet=True, priority=1),
 )
 KEY_EVENTS = {"resolved": "conflict resolved"}
 

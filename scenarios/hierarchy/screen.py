@@ -62,11 +62,14 @@ COLUMNS = (
     Column("team", "team", align="right", width=4, help="members that report to it", is_activity=True),
 )
 MESSAGE_KINDS = (
-    MessageKind("order", "▼", "blue"),
-    MessageKind("result", "▲", "good"),
-    MessageKind("progress", "•", "dim", quiet=True),
-    MessageKind("heartbeat", "·", "dim", quiet=True),
-    MessageKind("probe", "?", "dim", quiet=True),
+    MessageKind("order", "▼", "blue", arrow="root > lead"),
+    MessageKind("progress", "•", "dim", quiet=True, arrow="root < lead"),
+    MessageKind("result", "▲", "good", arrow="root < lead", priority=2),
+    MessageKind("order", arrow="lead > worker"),
+    MessageKind("progress", arrow="lead < worker"),
+    MessageKind("result", arrow="lead < worker", priority=1),
+    MessageKind("heartbeat", "·", "dim", quiet=True, arrow=False),
+    MessageKind("probe", "?", "dim", quiet=True, arrow=False),
 )
 
 

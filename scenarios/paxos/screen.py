@@ -58,15 +58,16 @@ KEY_EVENTS = {
     "decided": "value chosen",
 }
 MESSAGE_KINDS = (
-    MessageKind("prepare", "△", "warn"),
+    MessageKind("prepare", "△", "warn", arrow="proposer > acceptor"),
     MessageKind("promise", "▲", "warn"),
     MessageKind("accept", "□"),
     MessageKind("accepted", "■", "good"),
-    MessageKind("refuse", "▽", "rose"),
-    MessageKind("ask", "◇", "dim"),
-    MessageKind("missing", "·", "dim", quiet=True),
-    MessageKind("chosen", "·", "dim", quiet=True),
-    MessageKind("truncated", "·", "dim", quiet=True),
+    MessageKind("refuse", "▽", "rose", recovery=True),
+    MessageKind("accepted", arrow="learner < acceptor", priority=3),
+    MessageKind("ask", "◇", "dim", arrow=False),
+    MessageKind("missing", "·", "dim", quiet=True, arrow=False),
+    MessageKind("chosen", "·", "dim", quiet=True, arrow=False),
+    MessageKind("truncated", "·", "dim", quiet=True, arrow=False),
 )
 LEGEND = (
     MatrixCell("·", "no reply", "dim"),

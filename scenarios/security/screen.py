@@ -55,12 +55,14 @@ SHARE_LEGEND = (
 COLUMNS = (Column("log", "log", align="right", width=4, help="entries in the agent's audit log"),)
 
 MESSAGE_KINDS = (
-    MessageKind("handshake", "◇", "blue"),
-    MessageKind("call", "▶", "accent"),
-    MessageKind("response", "■", "good"),
-    MessageKind("revocation-list", "⊘", "warn", quiet=True),
-    MessageKind("audit-request", "·", "dim", quiet=True),
-    MessageKind("audit-reply", "·", "dim", quiet=True),
+    MessageKind("handshake", "◇", "blue", arrow="client party > broker", priority=3, recovery=True),
+    MessageKind("call", "▶", "accent", arrow="client party > broker"),
+    MessageKind("call", arrow="broker > worker party"),
+    MessageKind("response", "■", "good", arrow="broker < worker party", priority=2),
+    MessageKind("response", arrow="client party < broker", priority=1),
+    MessageKind("revocation-list", "⊘", "warn", quiet=True, arrow=False),
+    MessageKind("audit-request", "·", "dim", quiet=True, arrow=False),
+    MessageKind("audit-reply", "·", "dim", quiet=True, arrow=False),
 )
 
 

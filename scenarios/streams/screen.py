@@ -46,17 +46,18 @@ MOVE_SHOWN_FOR = 3 * SECOND
 TIMELINE_WINDOW = 20 * SECOND
 
 MESSAGE_KINDS = (
-    MessageKind("produce", "■", "accent"),
-    MessageKind("produce-response", "□", "good"),
+    MessageKind("produce", "■", "accent", arrow="orchestrator > broker"),
+    MessageKind("produce-response", "□", "good", priority=4),
+    MessageKind("fetch", "·", "dim", quiet=True, arrow="consumer > broker", priority=1),
     MessageKind("fetch-response", "▸", "blue"),
-    MessageKind("join-group", "△", "warn"),
-    MessageKind("assignment", "▼", "warn"),
-    MessageKind("rebalance-in-progress", "◇", "warn"),
-    MessageKind("metadata", "▣", "violet"),
-    MessageKind("fetch", "·", "dim", quiet=True),
-    MessageKind("heartbeat", "·", "dim", quiet=True),
+    MessageKind("produce", priority=3),
+    MessageKind("heartbeat", "·", "dim", quiet=True, priority=2),
+    MessageKind("join-group", "△", "warn", recovery=True),
+    MessageKind("assignment", "▼", "warn", priority=3, recovery=True),
     MessageKind("broker-heartbeat", "·", "dim", quiet=True),
-    MessageKind("metadata-request", "·", "dim", quiet=True),
+    MessageKind("rebalance-in-progress", "◇", "warn", arrow=False),
+    MessageKind("metadata", "▣", "violet", arrow=False),
+    MessageKind("metadata-request", "·", "dim", quiet=True, arrow=False),
 )
 CONSUMER_STATES = (
     LifeState("▅", "busy", "accent"),

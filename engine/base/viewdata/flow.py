@@ -12,10 +12,10 @@ from engine.base.tone import Tone
 class Priority(IntEnum):
     """How much an arrow needs a row. A low pane drops the arrows from the last priority on."""
 
-    MAIN = 0
-    STEP = 1
-    SIDE = 2
-    RARE = 3
+    MAIN = 1
+    STEP = 2
+    SIDE = 3
+    RARE = 4
 
 
 class FlowEnd(Struct, frozen=True):
@@ -49,7 +49,6 @@ class FlowArrow(Struct, frozen=True):
         priority: How much it needs a row.
         tone: The colour of the type in the main view.
         is_recovery: Whether it is sent only when something has gone wrong, so that its silence is normal.
-        shares_row: Whether it takes turns with the previous arrow if it gets no row of its own.
         has_one_sender: Whether only some agents of its role send it. The label names a single one.
         is_awaited: Whether the others notice a stopped agent by missing this message.
     """
@@ -63,7 +62,6 @@ class FlowArrow(Struct, frozen=True):
     priority: Priority = Priority.MAIN
     tone: Tone = "accent"
     is_recovery: bool = False
-    shares_row: bool = False
     has_one_sender: bool = False
     is_awaited: bool = False
 

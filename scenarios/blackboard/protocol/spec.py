@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.blackboard.protocol import messages as m
-from scenarios.blackboard.protocol.params import BlackboardParams
 from scenarios.common.topics import Backlog, Fetch, Record
 
 PROTOCOL = ProtocolSpec(
@@ -20,11 +16,3 @@ PROTOCOL = ProtocolSpec(
     Sends("controller", "board", m.Idle),
     Reply(Backlog, to=Fetch),
 )
-
-
-@diagram_for(BlackboardParams)
-def _arrows(_: BlackboardParams) -> Iterator[PlacedArrow]:
-    board, controller, sources = Party("board"), Party("controller"), Party("source")
-    yield from between(board, sources, m.Change)
-    yield from between(controller, sources, MessageArrow(m.Offer, Priority.STEP), m.Activation)
-    yield from between(board, sources, m.Contribution)

@@ -2,6 +2,7 @@
 
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.panes import Column
+from scenarios.gossip.protocol.stopping import stop_rule
 
 COLUMNS = (
     Column("facts", "updates", align="right", width=7, help="number of updates stored, one per key"),
@@ -28,12 +29,17 @@ COLUMNS = (
     Column("version", "update", width=6, help="its version of the update that the views follow", is_pinned=True),
 )
 MESSAGE_KINDS = (
-    MessageKind("push", "▸"),
-    MessageKind("pull", "◇", "good"),
-    MessageKind("answer", "◂", "violet"),
-    MessageKind("feedback", "·", "dim"),
-    MessageKind("hello", "△", "blue"),
-    MessageKind("welcome", "▽", "blue"),
+    MessageKind("push", "▸", arrow=lambda params: params.mode != "pull" and "an agent > a peer"),
+    MessageKind("pull", "◇", "good", arrow=lambda params: params.mode == "pull" and "an agent > a peer"),
+    MessageKind("answer", "◂", "violet", arrow=lambda params: params.mode != "push"),
+    MessageKind(
+        "feedback",
+        "·",
+        "dim",
+        arrow=lambda params: params.protocol == "rumour" and stop_rule(params).has_feedback and "an agent < a peer",
+    ),
+    MessageKind("hello", "△", "blue", arrow=False),
+    MessageKind("welcome", "▽", "blue", arrow=False),
 )
 KEY_EVENTS = {
     "rumour": "published",

@@ -18,7 +18,23 @@ MAIN_VIEW_HEIGHT = at_least(15)  # the block tree and four rounds of signatures
 SHOWN_ROUNDS = 16  # epochs or batches
 LEGEND = (MatrixCell("·", "unsigned", "dim"), MatrixCell("●", "signed", "good"), MatrixCell("≠", "slashable", "bad"))
 UNSIGNED, SIGNED, SLASHABLE = range(len(LEGEND))
-MESSAGE_KINDS = (MessageKind("vote", "●", "good"), MessageKind("entry", "●", "good"), *pow_views.MESSAGE_KINDS)
+_PBFT_PHASES = ("pre-prepare", "prepare", "commit")
+MESSAGE_KINDS = (
+    MessageKind(
+        "inv",
+        "·",
+        "dim",
+        quiet=True,
+        arrow=lambda params: params.relay == "inventory" and "a node > its peers",
+        priority=1,
+    ),
+    MessageKind("get-data", "▸", "dim", arrow=lambda params: params.relay == "inventory" and "a node < its peers"),
+    MessageKind("block", "■", arrow="a node > its peers"),
+    MessageKind("vote", "●", "good", arrow=lambda params: params.mode == "gadget"),
+    *[MessageKind(kind, arrow=lambda params: params.mode != "gadget", priority=2) for kind in _PBFT_PHASES],
+    MessageKind("entry", "●", "good", arrow=lambda params: params.mode != "gadget", priority=1),
+    MessageKind("transfer", "◇", "violet", priority=3),
+)
 KEY_EVENTS = {**pow_views.KEY_EVENTS, "finalised": "finalized", "spurned": "branch ignored", "caught": "slashable"}
 
 

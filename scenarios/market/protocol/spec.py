@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.common.topics import Backlog, Fetch, Record
 from scenarios.market.protocol import messages as m
-from scenarios.market.protocol.params import MarketParams
 
 PROTOCOL = ProtocolSpec(
     "Market",
@@ -20,12 +16,3 @@ PROTOCOL = ProtocolSpec(
     Sends("solver", "aggregator", m.Answer, Fetch),
     Reply(Backlog, to=Fetch),
 )
-
-
-@diagram_for(MarketParams)
-def _arrows(_: MarketParams) -> Iterator[PlacedArrow]:
-    maker, solvers = Party("maker"), Party("solver")
-    yield from between(Party("buyer seller", "traders"), maker, m.Bid, m.Ask, m.Trade)
-    yield from between(Party("aggregator"), solvers, m.Question)
-    yield from between(solvers, solvers, MessageArrow(m.Opinion, Priority.STEP))
-    yield from between(Party("aggregator"), solvers, m.Answer, MessageArrow(m.Verdict, Priority.STEP))

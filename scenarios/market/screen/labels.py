@@ -9,13 +9,14 @@ COLUMNS = (
 )
 
 MESSAGE_KINDS = (
-    MessageKind("bid", "▲", "blue"),
+    MessageKind("bid", "▲", "blue", arrow="traders > maker"),
     MessageKind("ask", "▼", "rose"),
     MessageKind("trade", "◆", "good"),
-    MessageKind("cancel", "✕", "warn"),
-    MessageKind("quote", "·", "dim", quiet=True),
-    MessageKind("fetch", "·", "dim", quiet=True),
+    MessageKind("cancel", "✕", "warn", arrow=False),
+    MessageKind("quote", "·", "dim", quiet=True, arrow=False),
+    MessageKind("fetch", "·", "dim", quiet=True, arrow=False),
     MessageKind("question", "◇"),
-    MessageKind("opinion", "○", "violet"),
+    MessageKind("opinion", "○", "violet", priority=2),
     MessageKind("answer", "■", "good"),
+    MessageKind("verdict", priority=2),
 )

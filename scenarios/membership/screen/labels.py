@@ -2,6 +2,7 @@
 
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.panes import Column
+from scenarios.membership.protocol.params import MembershipParams
 
 COLUMNS = (
     Column("service", "service", width=8, help="the services that a member advertises, or that a client uses"),
@@ -16,14 +17,20 @@ COLUMNS = (
         is_activity=True,
     ),
 )
+
+
+def _has_probes(params: MembershipParams) -> bool:
+    return params.detector in ("swim", "lifeguard")
+
+
 MESSAGE_KINDS = (
-    MessageKind("ping", "○", "blue"),
-    MessageKind("ack", "●", "good"),
-    MessageKind("ping-req", "◆", "warn"),
-    MessageKind("nack", "✕", "bad"),
-    MessageKind("heartbeat", "●", "good"),
-    MessageKind("lookup", "·", "dim", quiet=True),
-    MessageKind("instances", "·", "dim", quiet=True),
-    MessageKind("call", "·", "dim", quiet=True),
-    MessageKind("result", "·", "dim", quiet=True),
+    MessageKind("ping", "○", "blue", arrow=_has_probes),
+    MessageKind("ack", "●", "good", arrow=_has_probes),
+    MessageKind("ping-req", "◆", "warn", arrow=_has_probes, recovery=True),
+    MessageKind("nack", "✕", "bad", arrow=False),
+    MessageKind("heartbeat", "●", "good", arrow=lambda params: not _has_probes(params)),
+    MessageKind("lookup", "·", "dim", quiet=True, priority=4),
+    MessageKind("instances", "·", "dim", quiet=True, priority=4),
+    MessageKind("call", "·", "dim", quiet=True, priority=2),
+    MessageKind("result", "·", "dim", quiet=True, priority=2),
 )

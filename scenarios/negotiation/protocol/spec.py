@@ -11,13 +11,9 @@ any other. A process that was denied counts in `fairness` with what it has, even
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.negotiation.protocol import messages as m
 from scenarios.negotiation.protocol.bargaining import Agree, Offer
-from scenarios.negotiation.protocol.params import NegotiationParams
 
 PROCESSES = "process philosopher"
 
@@ -31,20 +27,3 @@ PROTOCOL = ProtocolSpec(
     Sends("bargainer", "bargainer", Offer),
     Reply(Agree, to=Offer, key="deal"),
 )
-
-
-@diagram_for(NegotiationParams)
-def _arrows(_: NegotiationParams) -> Iterator[PlacedArrow]:
-    bargainer = Party("bargainer")
-    yield from between(bargainer, Party("bargainer", "the other"), Offer, Agree)
-    yield from between(
-        Party(PROCESSES),
-        Party("owner"),
-        m.Acquire,
-        m.Grant,
-        MessageArrow(m.CounterOffer, Priority.SIDE, is_recovery=True),
-        MessageArrow(m.Deny, is_recovery=True),
-        MessageArrow(m.Renew, Priority.SIDE, is_awaited=True),
-        m.Release,
-        MessageArrow(m.Probe, Priority.RARE, is_recovery=True),
-    )

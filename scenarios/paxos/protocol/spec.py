@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from engine.declarations.profile_spec import ProfileSpec
 from scenarios.paxos.protocol import messages as m
 from scenarios.paxos.protocol.notes import Done
-from scenarios.paxos.protocol.params import PaxosParams
 
 LEARNERS = "proposer learner"
 
@@ -36,18 +32,3 @@ PROFILE = ProfileSpec(
     has_leader_among_clients=True,
     is_pipelined=True,
 )
-
-
-@diagram_for(PaxosParams)
-def _arrows(_: PaxosParams) -> Iterator[PlacedArrow]:
-    proposers, acceptors = Party("proposer"), Party("acceptor")
-    yield from between(
-        proposers,
-        acceptors,
-        m.Prepare,
-        m.Promise,
-        m.Accept,
-        m.Accepted,
-        MessageArrow(m.Refuse, Priority.STEP, is_recovery=True),
-    )
-    yield from between(Party("learner"), acceptors, MessageArrow(m.Accepted, Priority.SIDE))

@@ -43,15 +43,16 @@ COLUMNS = (
     Column("answer", "result", width=7, help="result of the client's last request", is_secondary=True),
     Column("completed", "completed", align="right", width=4, help="the client's completed requests", is_secondary=True),
 )
+_BACKGROUND_KINDS = ("checkpoint", "status", "committed", "fetch", "state")
 MESSAGE_KINDS = (
-    MessageKind("request", "◇", "plain"),
-    MessageKind("pre-prepare", "▲", "violet"),
+    MessageKind("request", "◇", "plain", arrow="client > replicas", priority=2),
+    MessageKind("pre-prepare", "▲", "violet", arrow="a replica > its peers", one_sender=True),
     MessageKind("prepare", "○", "blue"),
     MessageKind("commit", "●", "good"),
+    MessageKind("view-change", "△", "warn", priority=1, recovery=True, one_sender=True),
+    MessageKind("new-view", "■", "accent", priority=4, recovery=True, one_sender=True),
     MessageKind("reply", "◆", "plain"),
-    MessageKind("view-change", "△", "warn"),
-    MessageKind("new-view", "■", "accent"),
-    *[MessageKind(kind, "·", "dim", quiet=True) for kind in ("checkpoint", "status", "committed", "fetch", "state")],
+    *[MessageKind(kind, "·", "dim", quiet=True, arrow=False) for kind in _BACKGROUND_KINDS],
 )
 KEY_EVENTS = {
     "catches-up": "state transfer",

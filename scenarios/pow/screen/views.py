@@ -70,10 +70,17 @@ COLUMNS = (
     ),
 )
 MESSAGE_KINDS = (
-    MessageKind("inv", "·", "dim", quiet=True),
-    MessageKind("get-data", "▸", "dim"),
-    MessageKind("block", "■"),
-    MessageKind("transfer", "◇", "violet"),
+    MessageKind(
+        "inv",
+        "·",
+        "dim",
+        quiet=True,
+        arrow=lambda params: params.relay == "inventory" and "a miner > its peers",
+        priority=1,
+    ),
+    MessageKind("get-data", "▸", "dim", arrow=lambda params: params.relay == "inventory" and "a miner < its peers"),
+    MessageKind("block", "■", arrow="a miner > its peers"),
+    MessageKind("transfer", "◇", "violet", priority=2),
 )
 KEY_EVENTS = {
     "defrauded": "payment reverted",

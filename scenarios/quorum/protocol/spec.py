@@ -19,12 +19,8 @@ Metrics and invariants use vector clocks and true time.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.quorum.protocol import messages as m
-from scenarios.quorum.protocol.params import QuorumParams
 
 PROTOCOL = ProtocolSpec(
     "Quorum replication",
@@ -40,16 +36,3 @@ PROTOCOL = ProtocolSpec(
     Reply(m.SyncKeys, to=m.SyncBranches),
     Reply(m.SyncReply, to=m.SyncKeys),
 )
-
-
-@diagram_for(QuorumParams)
-def _arrows(params: QuorumParams) -> Iterator[PlacedArrow]:
-    clients, nodes = Party("client"), Party("node")
-    yield from between(clients, nodes, m.Write, m.WriteAck, m.Read, m.ReadReply)
-    if params.read_repair:
-        yield from between(clients, nodes, MessageArrow(m.ReadRepair, Priority.STEP, is_recovery=True))
-    if params.sloppy:
-        yield from between(nodes, nodes, MessageArrow(m.Handoff, Priority.SIDE, is_recovery=True))
-    yield from between(
-        nodes, nodes, MessageArrow(m.SyncRoot, Priority.SIDE), MessageArrow(m.SyncKeys, Priority.RARE, is_recovery=True)
-    )

@@ -14,16 +14,16 @@ COLUMNS = (
     ),
 )
 MESSAGE_KINDS = (
-    MessageKind("read", "▸", "plain"),
-    MessageKind("read-reply", "◂", "blue"),
     MessageKind("write", "■", "accent"),
     MessageKind("write-ack", "✓", "good"),
-    MessageKind("read-repair", "◆", "warn"),
-    MessageKind("handoff", "▲", "violet"),
-    MessageKind("handoff-ack", "△", "violet"),
-    MessageKind("sync-keys", "●", "rose"),
-    MessageKind("sync-reply", "○", "rose"),
+    MessageKind("read", "▸", "plain"),
+    MessageKind("read-reply", "◂", "blue"),
+    MessageKind("read-repair", "◆", "warn", arrow=lambda params: params.read_repair, recovery=True),
+    MessageKind("handoff", "▲", "violet", arrow=lambda params: params.sloppy, priority=3, recovery=True),
+    MessageKind("handoff-ack", "△", "violet", arrow=False),
     MessageKind("sync-root", "·", "dim", quiet=True),
-    MessageKind("sync-branches", "·", "dim", quiet=True),
+    MessageKind("sync-branches", "·", "dim", quiet=True, arrow=False),
+    MessageKind("sync-keys", "●", "rose", priority=4, recovery=True),
+    MessageKind("sync-reply", "○", "rose", arrow=False),
 )
 KEY_EVENTS = {"timed-out": "no quorum", "conflict": "siblings"}

@@ -46,17 +46,30 @@ KEY_EVENTS = {
     "changes": "membership change",
 }
 MESSAGE_KINDS = (
-    MessageKind("ask", "▸", "plain"),
-    MessageKind("request-vote", "△", "warn"),
-    MessageKind("vote", "▼", "warn"),
-    MessageKind("append-entries", "■", "accent"),
+    MessageKind(
+        "request-vote",
+        "△",
+        "warn",
+        arrow="candidate > other servers",
+        recovery=True,
+        one_sender=lambda server: server.raft_state in ("pre-candidate", "candidate"),
+    ),
+    MessageKind("vote", "▼", "warn", priority=2, recovery=True),
+    MessageKind("ask", "▸", "plain", priority=3),
+    MessageKind(
+        "append-entries",
+        "■",
+        "accent",
+        arrow="leader > followers",
+        one_sender=lambda server: server.raft_state == "leader",
+    ),
     MessageKind("appended", "□", "good"),
-    MessageKind("answer", "◂", "plain"),
-    MessageKind("install-snapshot", "▣", "violet"),
-    MessageKind("timeout-now", "♛", "violet"),
-    MessageKind("removed", "▽", "rose"),
-    MessageKind("heartbeat", "·", "dim", quiet=True),
-    MessageKind("heard", "·", "dim", quiet=True),
+    MessageKind("heartbeat", "·", "dim", quiet=True, priority=1),
+    MessageKind("heard", "·", "dim", quiet=True, priority=4),
+    MessageKind("answer", "◂", "plain", priority=3),
+    MessageKind("install-snapshot", "▣", "violet", arrow=False),
+    MessageKind("timeout-now", "♛", "violet", arrow=False),
+    MessageKind("removed", "▽", "rose", arrow=False),
 )
 
 

@@ -27,11 +27,18 @@ COLUMNS = (
     Column("detector", "detector", width=9, help="whether its manager has noticed that it stopped", is_pinned=True),
 )
 MESSAGE_KINDS = (
-    MessageKind("submit", "▸"),
-    MessageKind("assign", "◇", "blue"),
-    MessageKind("result", "✓", "good"),
-    MessageKind("accepted", "·", "dim", quiet=True),
-    MessageKind("heartbeat", "·", "dim", quiet=True),
+    MessageKind("submit", "▸", priority=2),
+    MessageKind("assign", "◇", "blue", arrow="coordinator > lead"),
+    MessageKind("result", "✓", "good", arrow="coordinator < lead"),
+    MessageKind("heartbeat", "·", "dim", quiet=True, arrow="coordinator < lead", priority=2),
+    MessageKind(
+        "assign", arrow=lambda params: "lead > worker" if params.teams > 1 else "coordinator > worker", priority=1
+    ),
+    MessageKind("result", priority=1),
+    MessageKind("heartbeat", priority=2),
+    MessageKind("hello", tone="blue", priority=4, recovery=True),
+    MessageKind("retire", tone="plain", priority=4, recovery=True),
+    MessageKind("accepted", "·", "dim", quiet=True, arrow=False),
 )
 KEY_EVENTS = {
     "degraded": "load shedding",

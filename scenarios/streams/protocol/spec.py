@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
-from engine.declarations.diagram import MessageArrow, Party, PlacedArrow, Priority, between, diagram_for
 from scenarios.streams.protocol import messages as m
-from scenarios.streams.protocol.params import StreamsParams
 
 CLIENTS = "orchestrator consumer"
 
@@ -30,18 +26,3 @@ PROTOCOL = ProtocolSpec(
     Reply(m.SchemaVerdict, to=m.RegisterSchema, key="number"),
     Reply(m.SchemaResponse, to=m.SchemaRequest, key="version"),
 )
-
-
-@diagram_for(StreamsParams)
-def _arrows(_: StreamsParams) -> Iterator[PlacedArrow]:
-    brokers, consumers = Party("broker"), Party("consumer")
-    yield from between(Party("orchestrator"), brokers, m.Produce, MessageArrow(m.ProduceResponse, Priority.RARE))
-    yield from between(consumers, brokers, m.Fetch, m.FetchResponse, MessageArrow(m.Produce, Priority.SIDE))
-    yield from between(
-        consumers,
-        Party("coordinator"),
-        MessageArrow(m.Heartbeat, Priority.STEP, is_awaited=True),
-        MessageArrow(m.JoinGroup, Priority.STEP, is_recovery=True),
-        MessageArrow(m.Assignment, Priority.SIDE, is_recovery=True, shares_row=True),
-    )
-    yield from between(brokers, Party("controller"), MessageArrow(m.BrokerHeartbeat, Priority.SIDE, is_awaited=True))

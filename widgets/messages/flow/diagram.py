@@ -22,7 +22,7 @@ from widgets.messages.flow.cause_lines import cause_lines
 from widgets.messages.flow.dots import Dot, dots_of, sweeping_dot
 from widgets.messages.flow.headings import heading_line, latest_senders
 from widgets.messages.flow.marks import IDLE, ArrowMark, marks_of
-from widgets.messages.flow.rows import Section, choose_sections, height_of
+from widgets.messages.flow.rows import Section, choose_sections, height_of, lend_rows
 from widgets.messages.flow.total import total_captions
 from widgets.messages.traffic.lanes import key_ink
 from widgets.messages.traffic.message_list import NO_MESSAGES, MessageList, stepped_message, trace_lines
@@ -67,15 +67,16 @@ class FlowDiagram:
         """Return the headings, the arrows and the cause."""
         sections = self._sections_for(view.arrows, height)
         by_arrow = {id(one.arrow): one for one in traffic_of(view.arrows, lanes)}
-        shown = [[_turn_of([by_arrow[id(one)] for one in row], window) for row in section] for section in sections]
-        rows = [row for section in shown for row in section]
+        rows = [by_arrow.pop(id(arrow)) for section in sections for arrow in section]
         marks = marks_of(rows, view, window)
+        if (shown := lend_rows(rows, marks, list(by_arrow.values()), window)) != rows:
+            rows, marks = shown, marks_of(shown, view, window)
         lines: list[Line] = []
         self._drawn = {}
-        for section in shown:
-            lines.append(heading_line(view, section[0].arrow, self._width))
-            for row in section:
-                lines.append(self._arrow_line(view, row, marks[len(self._drawn)], window, playback, len(lines)))
+        for section in sections:
+            lines.append(heading_line(view, section[0], self._width))
+            for at in range(len(self._drawn), len(self._drawn) + len(section)):
+                lines.append(self._arrow_line(view, rows[at], marks[at], window, playback, len(lines)))
         drawn_lanes = {id(lane) for row in rows for lane in row.lanes}
         hidden = [lane for lane in lanes if id(lane) not in drawn_lanes]
         return lines + cause_lines(view, marks, hidden, window, self._width, height - height_of(sections))
@@ -126,8 +127,3 @@ class FlowDiagram:
             return None
         row, messages = self._drawn[y]
         return messages.get(x) or min(row.moving, key=lambda one: one.due, default=row.last)
-
-
-def _turn_of(sharing: Sequence[ArrowTraffic], window: RateWindow) -> ArrowTraffic:
-    """Return the last of the arrows `sharing` a row that is in use, or else the first."""
-    return next((one for one in reversed(sharing[1:]) if one.is_in_use(window)), sharing[0])

@@ -121,9 +121,13 @@ def check_moment(moment, size):
     assert rows and len(lines) <= size[1] and max(map(cells, lines)) <= size[0]
     places = [place for section in choose_sections(view.arrows, size[1]) for place in section]
     drawn = []
-    for row, place in zip(rows, places, strict=True):
+    are_leftward = [line.startswith("│◀") for line in lines if line.startswith(("├ ", "│◀"))]
+    for row, place, is_leftward in zip(rows, places, are_leftward, strict=True):
         label = row.label.partition(" from ")[0].removesuffix("…")
-        arrow = next(one for one in place if label == one.short_words[: len(label)] or label == one.words)
+        alike = [place, *[one for one in view.arrows if (one.left, one.right) == (place.left, place.right)]]
+        alike = [one for one in alike if one is place or one not in places]  # a hidden arrow can borrow the row
+        alike = [one for one in alike if one.is_leftward == is_leftward]
+        arrow = next(one for one in alike if label == one.short_words[: len(label)] or label == one.words)
         drawn.append(arrow)
         try:
             seen[check_mark(moment, arrow, row)] += 1
