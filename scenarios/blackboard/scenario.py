@@ -10,7 +10,6 @@ from msgspec.structs import replace
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
 from engine.declarations.agent import Agent
-from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command
 from engine.declarations.partitions import ProposedPartition
 from scenarios.blackboard import screen
@@ -19,7 +18,7 @@ from scenarios.blackboard.checks.faults import MISBEHAVIOURS
 from scenarios.blackboard.checks.invariants import BlackboardInvariants
 from scenarios.blackboard.checks.metrics import BlackboardMetrics
 from scenarios.blackboard.commentary import headlines, stories
-from scenarios.blackboard.commentary.guide import GUIDE, faults_to_try
+from scenarios.blackboard.commentary.guide import GUIDE
 from scenarios.blackboard.commentary.tutorials import EXPERIMENTS
 from scenarios.blackboard.protocol.board import MAX_CHANGES, PAUSE_S, Board
 from scenarios.blackboard.protocol.controller import Controller
@@ -77,7 +76,6 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try)
 
     # screen.py
     stage = staticmethod(screen.main_view)

@@ -10,7 +10,6 @@ from engine.base.errors import CommandError, abbreviate
 from engine.base.numbers import read_integer
 from engine.base.plural import plural
 from engine.declarations.agent import Agent
-from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command
 from engine.runtime.events import IN_FLIGHT, KIND, SOURCE, TIME
 from scenarios.catalog import introduction_of
@@ -19,7 +18,7 @@ from scenarios.crdt.checks.faults import MISBEHAVIOURS
 from scenarios.crdt.checks.invariants import CrdtInvariants
 from scenarios.crdt.checks.metrics import CrdtMetrics
 from scenarios.crdt.commentary import stories
-from scenarios.crdt.commentary.guide import GUIDE, faults_to_try
+from scenarios.crdt.commentary.guide import GUIDE
 from scenarios.crdt.commentary.tutorials import EXPERIMENTS
 from scenarios.crdt.protocol.datatypes.base import Request, Verb
 from scenarios.crdt.protocol.params import PAYLOADS, CrdtParams
@@ -66,7 +65,6 @@ class Crdt(CrdtMetrics, CrdtInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try)
 
     # screen.py
     stage = staticmethod(screen.main_view)

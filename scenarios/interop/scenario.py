@@ -6,7 +6,6 @@ from collections.abc import Mapping
 from typing import Any, ClassVar
 
 from engine.base.errors import CommandError
-from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, hears
 from engine.declarations.partitions import ProposedPartition
 from engine.runtime.trace.trace import Noted
@@ -16,7 +15,7 @@ from scenarios.interop.checks.faults import MISBEHAVIOURS
 from scenarios.interop.checks.invariants import InteropInvariants
 from scenarios.interop.checks.metrics import InteropMetrics
 from scenarios.interop.commentary import headlines, stories
-from scenarios.interop.commentary.guide import GUIDE, faults_to_try
+from scenarios.interop.commentary.guide import GUIDE
 from scenarios.interop.commentary.tutorials import EXPERIMENTS
 from scenarios.interop.protocol.a2a_server import A2aServer
 from scenarios.interop.protocol.adapter import Adapter
@@ -77,7 +76,6 @@ class Interop(InteropMetrics, InteropInvariants):
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try)
 
     # screen/
     stage = staticmethod(views.main_view)

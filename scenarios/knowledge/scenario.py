@@ -11,7 +11,6 @@ from engine.base.commands.selection import suggest
 from engine.base.duration import seconds
 from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import abbreviate_list
-from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, split_by_role
 from engine.runtime.events import TIME
@@ -22,7 +21,7 @@ from scenarios.knowledge.checks.faults import MISBEHAVIOURS
 from scenarios.knowledge.checks.invariants import KnowledgeInvariants
 from scenarios.knowledge.checks.metrics import KnowledgeMetrics
 from scenarios.knowledge.commentary import headlines, stories
-from scenarios.knowledge.commentary.guide import GUIDE, faults_to_try
+from scenarios.knowledge.commentary.guide import GUIDE
 from scenarios.knowledge.commentary.tutorials import EXPERIMENTS
 from scenarios.knowledge.protocol import notes, questions
 from scenarios.knowledge.protocol.datasets import initial_facts
@@ -76,7 +75,6 @@ class Knowledge(KnowledgeMetrics, KnowledgeInvariants):
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try)
 
     # screen.py
     stage = staticmethod(screen.main_view)

@@ -13,7 +13,6 @@ from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
-from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
 from scenarios.catalog import introduction_of
@@ -22,7 +21,7 @@ from scenarios.market.checks.faults import MISBEHAVIOURS
 from scenarios.market.checks.invariants import MarketInvariants
 from scenarios.market.checks.metrics import MarketMetrics
 from scenarios.market.commentary import stories
-from scenarios.market.commentary.guide import GUIDE, faults_to_try
+from scenarios.market.commentary.guide import GUIDE
 from scenarios.market.commentary.tutorials import EXPERIMENTS
 from scenarios.market.protocol import maker, solvers
 from scenarios.market.protocol.messages import HOST, ORDER_TOPICS, Side
@@ -89,7 +88,6 @@ class Market(MarketMetrics, MarketInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try)
 
     # screen/ (the methods at the end choose the views of the mode)
     columns = labels.COLUMNS

@@ -7,14 +7,13 @@ from typing import Any, ClassVar
 
 from engine.base.errors import CommandError
 from engine.declarations.agent import Agent
-from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from scenarios.catalog import introduction_of
 from scenarios.membership.checks.faults import MISBEHAVIOURS
 from scenarios.membership.checks.invariants import MembershipInvariants
 from scenarios.membership.checks.metrics import MembershipMetrics
 from scenarios.membership.commentary import stories
-from scenarios.membership.commentary.guide import GUIDE, faults_to_try
+from scenarios.membership.commentary.guide import GUIDE
 from scenarios.membership.commentary.tutorials import EXPERIMENTS
 from scenarios.membership.protocol.client import Client
 from scenarios.membership.protocol.heartbeat import HeartbeatMember
@@ -69,7 +68,6 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
     guide = GUIDE
     experiments = EXPERIMENTS
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try)
 
     # screen/
     stage = staticmethod(views.main_view)

@@ -8,7 +8,6 @@ from typing import Any, ClassVar
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
 from engine.declarations.agent import Agent
-from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition, first_half, running_agents
 from scenarios.catalog import introduction_of
@@ -17,7 +16,7 @@ from scenarios.quorum.checks import theory
 from scenarios.quorum.checks.faults import MISBEHAVIOURS, IntermittentNode
 from scenarios.quorum.checks.invariants import QuorumInvariants
 from scenarios.quorum.commentary import stories
-from scenarios.quorum.commentary.guide import GUIDE, faults_to_try
+from scenarios.quorum.commentary.guide import GUIDE
 from scenarios.quorum.commentary.tutorials import EXPERIMENTS
 from scenarios.quorum.protocol.client import MAX_FALLBACK_ROUNDS, Call, Client
 from scenarios.quorum.protocol.node import MAINTENANCE_INTERVAL, Node
@@ -89,7 +88,6 @@ class QuorumStore(QuorumInvariants):
     guide = GUIDE
     experiments = EXPERIMENTS
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try)
 
     # screen/
     stage = staticmethod(views.main_view)

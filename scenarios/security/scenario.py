@@ -9,7 +9,6 @@ from typing import Any, ClassVar
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError, abbreviate
 from engine.declarations.agent import Agent
-from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, arg, command, one_of
 from engine.declarations.partitions import ProposedPartition
 from scenarios.catalog import introduction_of
@@ -21,7 +20,7 @@ from scenarios.security.checks.faults import MISBEHAVIOURS, rewrite_entry
 from scenarios.security.checks.invariants import SecurityInvariants
 from scenarios.security.checks.metrics import SecurityMetrics
 from scenarios.security.commentary import headlines, stories
-from scenarios.security.commentary.guide import GUIDE, faults_to_try
+from scenarios.security.commentary.guide import GUIDE
 from scenarios.security.commentary.tutorials import EXPERIMENTS
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.auditor import Auditor
@@ -88,7 +87,6 @@ class Security(SecurityMetrics, SecurityInvariants):
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try)
 
     # screen.py
     stage = staticmethod(screen.main_view)

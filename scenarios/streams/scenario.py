@@ -19,7 +19,6 @@ from engine.base.commands.selection import suggest
 from engine.base.duration import seconds
 from engine.base.errors import CommandError, abbreviate
 from engine.declarations.agent import Agent
-from engine.declarations.commentary import Commentary
 from engine.declarations.decorators import Role, Title, arg, command
 from engine.declarations.partitions import ProposedPartition
 from scenarios.catalog import introduction_of
@@ -30,7 +29,7 @@ from scenarios.streams.checks.faults import MISBEHAVIOURS
 from scenarios.streams.checks.invariants import StreamsInvariants
 from scenarios.streams.checks.metrics import StreamsMetrics
 from scenarios.streams.commentary import headlines, stories
-from scenarios.streams.commentary.guide import GUIDE, faults_to_try
+from scenarios.streams.commentary.guide import GUIDE
 from scenarios.streams.commentary.tutorials import EXPERIMENTS
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.avro import SchemaError
@@ -109,7 +108,6 @@ class Streams(StreamsMetrics, StreamsInvariants):
     experiments = EXPERIMENTS
     headlines = staticmethod(headlines.headlines)
     stories = stories.STORIES
-    commentary = Commentary(faults=faults_to_try)
 
     # screen.py
     stage = staticmethod(screen.main_view)

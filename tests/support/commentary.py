@@ -1,12 +1,17 @@
 """Reads and replaces parts of a scenario's commentary."""
 
-from engine.declarations.commentary import commentary_of
+from app.runs.questions import reasons
+from engine.declarations.stories import stories_of
 
 
 def reasons_of(scenario):
-    return commentary_of(type(scenario)).reasons
+    stories = stories_of(type(scenario))
+    return stories and stories.reasons
 
 
 def set_stories(monkeypatch, kind, stories):
-    """Give the scenario class `kind` these `stories`. With None, it tells none."""
+    """Give the scenario class `kind` these `stories`. With None, it tells none. `W` keeps its reasons."""
+    look_up = reasons.stories_of
+    declared = look_up(kind)
+    monkeypatch.setattr(reasons, "stories_of", lambda one: declared if one is kind else look_up(one))
     monkeypatch.setattr(kind, "stories", stories, raising=False)

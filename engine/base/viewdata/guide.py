@@ -7,7 +7,8 @@ as `{why}`, stands for the user's key.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Any
 
 from msgspec import Struct
 
@@ -85,6 +86,8 @@ class Guide(Struct, frozen=True):
         faults: Default: a crash, a partition and message loss.
         charts: The shared charts of the main view. The help adds any others that are on the screen.
         selected_agent: The name of the agent that is selected when the screen opens. Default: the first agent.
+        faults_for: A function `(sim)` that yields the faults that suit the run now, if `faults` is empty. Use it if
+            they depend on the parameters or the state.
     """
 
     summary: str = ""
@@ -93,9 +96,12 @@ class Guide(Struct, frozen=True):
     faults: tuple[FaultToTry, ...] = ()
     charts: tuple[ChartGuide, ...] = ()
     selected_agent: str = ""
+    faults_for: Callable[[Any], Iterable[FaultToTry]] | None = None
 
     def __post_init__(self) -> None:
         _require_texts(self, "summary", "main_view")
+        if not (self.faults_for is None or callable(self.faults_for)):
+            raise ScenarioError("Guide.faults_for must be a function of the run; give a tuple as Guide.faults")
         symbols = self.symbols
         if not isinstance(symbols, Mapping) or not all(isinstance(one, str) for one in (*symbols, *symbols.values())):
             raise ScenarioError('Guide.symbols must map each symbol to its meaning, as in {"♛": "the leader"}')

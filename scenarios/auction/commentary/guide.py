@@ -21,53 +21,6 @@ from scenarios.common.agent_names import names_of
 MAX_PERIODS = 20  # leases, gaps between tasks or deadlines that an effect may take
 MIN_WORK_US = SECOND // 2  # that the suggested crash interrupts
 
-GUIDE = Guide(
-    summary=(
-        "The Contract Net allocates tasks when only the contractors know their own costs. A manager announces a "
-        "task, contractors bid or refuse, and the manager awards the task to the best bidder. The award is a lease "
-        "that progress reports renew. If it expires, the manager announces the task again.\n\n"
-        "Each manager (`m-1`) has a standby (`s-1`). An election decides which of the two leads. A witness (`w-1`) "
-        "also votes, so that there is no tie."
-    ),
-    main_view=(
-        "The task timeline has a row for each manager and each contractor. The current round of bidding is on the "
-        "right: each contractor's bid or refusal, and the winner. The manager's row says where the price comes "
-        "from. Select a task for its bids. During a failover, or when a contractor stops reporting, a countdown "
-        "below the rows shows the time until the manager or its standby acts. Press {stage}, {zoom} "
-        "and {face} for the board, which lists tasks with their bids, progress and remaining lease.\n\n"
-        "After a fault, the timeline follows the task that the status line speaks of. That task has its "
-        "own colour, and the bids on the right are those of its latest round. A failover adds the witness's row, "
-        "the heartbeats and the votes.\n\n"
-        f"Each failed award multiplies the manager's trust in the contractor by {FAILURE_TRUST_FACTOR:g}. The manager "
-        f"{PROCUREMENT.weight_verb} each bid by that trust, so at 50% a bid of 1.27 counts as "
-        f"{PROCUREMENT.weighted(1.27, 0.5):.2f}. Below {MIN_TRUST:.0%}, the "
-        f"contractor is `barred`: the manager ignores its bids for {BAR_LEASES} lease periods. Under second price, a "
-        "lone bidder gets the ceiling, which is the most that the manager pays for the task."
-    ),
-    symbols={
-        "◇ ↻": "a task is announced, or re-announced",
-        "▅ ▃ ▁": "a task in progress, a task that has ended, and an idle contractor",
-        "█ ◆": "the task that the status line speaks of, and its announcements",
-        "•": "a progress report has renewed the lease on that task",
-        "▶": "that task goes to its next holder",
-        "╱ ▞": "a cheat only pretends to work: on that task, or on another",
-        "✓": "a task is completed",
-        "▇": "on the board: the size of a bid, or the time left on a lease",
-        "♥ ? ▲": "a voter gets the leader's heartbeat, asks for votes, or gives its vote",
-        "↯": "a lease expired",
-        "↶": "a task was returned or abandoned",
-        "✕ ◐": "the agent is down, or frozen; dots continue its row",
-        "÷ × =": "a bid or a price is weighted by the manager's trust in the bidder",
-        "┊": "across the rows: the start and the end of a partition. A letter after each name is the agent's side",
-        "☠": "after a name: the agent is Byzantine",
-        "━ ╸ ─": "below the rows: the countdown to a takeover or to a lease's expiry. `━` is the time left",
-        "▸ ·": "on the board: a task that is open for bids, and any other open task",
-        "!": "the lease expired before the result arrived. On the board: a lease is about to expire",
-        "▓ ░": "on the board: finished and remaining work. On the timeline, `░` is a lease whose holder does not work",
-    },
-    selected_agent="c-01",
-)
-
 
 def faults_to_try(sim: AuctionRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -148,3 +101,52 @@ def _trading_faults(traders: list[str], params: AuctionParams) -> Iterator[Fault
         causes=f"{first} traded and expired",
         timeout=MAX_PERIODS * params.deadline,
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "The Contract Net allocates tasks when only the contractors know their own costs. A manager announces a "
+        "task, contractors bid or refuse, and the manager awards the task to the best bidder. The award is a lease "
+        "that progress reports renew. If it expires, the manager announces the task again.\n\n"
+        "Each manager (`m-1`) has a standby (`s-1`). An election decides which of the two leads. A witness (`w-1`) "
+        "also votes, so that there is no tie."
+    ),
+    main_view=(
+        "The task timeline has a row for each manager and each contractor. The current round of bidding is on the "
+        "right: each contractor's bid or refusal, and the winner. The manager's row says where the price comes "
+        "from. Select a task for its bids. During a failover, or when a contractor stops reporting, a countdown "
+        "below the rows shows the time until the manager or its standby acts. Press {stage}, {zoom} "
+        "and {face} for the board, which lists tasks with their bids, progress and remaining lease.\n\n"
+        "After a fault, the timeline follows the task that the status line speaks of. That task has its "
+        "own colour, and the bids on the right are those of its latest round. A failover adds the witness's row, "
+        "the heartbeats and the votes.\n\n"
+        f"Each failed award multiplies the manager's trust in the contractor by {FAILURE_TRUST_FACTOR:g}. The manager "
+        f"{PROCUREMENT.weight_verb} each bid by that trust, so at 50% a bid of 1.27 counts as "
+        f"{PROCUREMENT.weighted(1.27, 0.5):.2f}. Below {MIN_TRUST:.0%}, the "
+        f"contractor is `barred`: the manager ignores its bids for {BAR_LEASES} lease periods. Under second price, a "
+        "lone bidder gets the ceiling, which is the most that the manager pays for the task."
+    ),
+    symbols={
+        "◇ ↻": "a task is announced, or re-announced",
+        "▅ ▃ ▁": "a task in progress, a task that has ended, and an idle contractor",
+        "█ ◆": "the task that the status line speaks of, and its announcements",
+        "•": "a progress report has renewed the lease on that task",
+        "▶": "that task goes to its next holder",
+        "╱ ▞": "a cheat only pretends to work: on that task, or on another",
+        "✓": "a task is completed",
+        "▇": "on the board: the size of a bid, or the time left on a lease",
+        "♥ ? ▲": "a voter gets the leader's heartbeat, asks for votes, or gives its vote",
+        "↯": "a lease expired",
+        "↶": "a task was returned or abandoned",
+        "✕ ◐": "the agent is down, or frozen; dots continue its row",
+        "÷ × =": "a bid or a price is weighted by the manager's trust in the bidder",
+        "┊": "across the rows: the start and the end of a partition. A letter after each name is the agent's side",
+        "☠": "after a name: the agent is Byzantine",
+        "━ ╸ ─": "below the rows: the countdown to a takeover or to a lease's expiry. `━` is the time left",
+        "▸ ·": "on the board: a task that is open for bids, and any other open task",
+        "!": "the lease expired before the result arrived. On the board: a lease is about to expire",
+        "▓ ░": "on the board: finished and remaining work. On the timeline, `░` is a lease whose holder does not work",
+    },
+    selected_agent="c-01",
+    faults_for=faults_to_try,
+)

@@ -11,34 +11,6 @@ from scenarios.common.agent_names import names_of
 
 LEAD_IN_TIMEOUT_S = 180
 
-GUIDE = Guide(
-    summary=(
-        "Knowledge sources solve a problem by reading and writing a shared board, and never talk to each other. "
-        "The board is a topic that every source subscribes to. Each entry names its author and the entries that "
-        "support it. In each cycle, the sources rate what they could contribute, and a controller activates the "
-        "one with the highest rating."
-    ),
-    main_view=(
-        "The problem is on the left, the board's newest entries are in the middle, and the controller's agenda is "
-        "on the right. A digit in the grid has the colour of its author's name, and clues are dim. In the agenda, "
-        "`last` marks a demoted source.\n\n"
-        "Press {stage} and select an entry with the arrow keys. {why} then marks its support, and a second {why} "
-        "lists the events that posted it."
-    ),
-    symbols={
-        "·": "an empty cell",
-        "= ≠": "an entry that places a digit in a cell, or excludes it",
-        "[ ]": "a story's wrong guess, or the entry selected during it; the list has the entries that rest on it",
-        "?": "a guess",
-        "!": "the entries of a contradiction",
-        "✗": "entries that were just retracted",
-        "▆": "a source's rating",
-        "◇ ✓ ○": "in the sequence diagram: a problem is posed, solved, or abandoned",
-        "↶": "in the sequence diagram: an entry is retracted",
-    },
-    charts=(SEQUENCE_DIAGRAM, BAR_CHART),
-)
-
 
 def faults_to_try(sim: BlackboardRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -72,3 +44,33 @@ def faults_to_try(sim: BlackboardRun) -> Iterator[FaultToTry]:
                 causes="posted 3 times",
             ),
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "Knowledge sources solve a problem by reading and writing a shared board, and never talk to each other. "
+        "The board is a topic that every source subscribes to. Each entry names its author and the entries that "
+        "support it. In each cycle, the sources rate what they could contribute, and a controller activates the "
+        "one with the highest rating."
+    ),
+    main_view=(
+        "The problem is on the left, the board's newest entries are in the middle, and the controller's agenda is "
+        "on the right. A digit in the grid has the colour of its author's name, and clues are dim. In the agenda, "
+        "`last` marks a demoted source.\n\n"
+        "Press {stage} and select an entry with the arrow keys. {why} then marks its support, and a second {why} "
+        "lists the events that posted it."
+    ),
+    symbols={
+        "·": "an empty cell",
+        "= ≠": "an entry that places a digit in a cell, or excludes it",
+        "[ ]": "a story's wrong guess, or the entry selected during it; the list has the entries that rest on it",
+        "?": "a guess",
+        "!": "the entries of a contradiction",
+        "✗": "entries that were just retracted",
+        "▆": "a source's rating",
+        "◇ ✓ ○": "in the sequence diagram: a problem is posed, solved, or abandoned",
+        "↶": "in the sequence diagram: an entry is retracted",
+    },
+    charts=(SEQUENCE_DIAGRAM, BAR_CHART),
+    faults_for=faults_to_try,
+)

@@ -9,29 +9,6 @@ from scenarios.common.agent_names import names_of
 from scenarios.crdt.commentary.stories import Divergence
 from scenarios.crdt.queries.run import CrdtRun
 
-GUIDE = Guide(
-    summary=(
-        "A conflict-free replicated data type (CRDT) lets every replica accept updates at once, even during a "
-        "partition. A fixed rule merges concurrent updates, so replicas that have the same updates have the same "
-        "value (Shapiro et al. 2011)."
-    ),
-    main_view=(
-        "Each row has a replica's value. Below are the conflicts between concurrent updates, with the rule that "
-        "resolved each. A wide or zoomed pane adds the vector clocks, which count the updates that a replica has "
-        "from each origin, the merges without a conflict, and a sequence diagram.\n\n"
-        "Press {stage} and select a replica to see its tags or tombstones, or a merge to see the clocks of its "
-        "updates. {why} on a merge traces the event in which a replica first made it."
-    ),
-    symbols={
-        "≠": "a value that differs from the first running replica's",
-        "→": "the rule that decided a merge",
-        "◀": "the element or the conflict that you have selected, or else that the status line follows",
-        "▾ !": "a clock entry that is behind, and a merge with a conflict",
-        "Ψ": "in the sequence diagram: a replica resolves a conflict",
-    },
-    charts=(SEQUENCE_DIAGRAM,),
-)
-
 
 def faults_to_try(sim: CrdtRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -73,3 +50,28 @@ def faults_to_try(sim: CrdtRun) -> Iterator[FaultToTry]:
         effect="Replicas with the same updates have different values. CRDTs do not tolerate Byzantine replicas.",
         causes="strong-convergence broken",
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "A conflict-free replicated data type (CRDT) lets every replica accept updates at once, even during a "
+        "partition. A fixed rule merges concurrent updates, so replicas that have the same updates have the same "
+        "value (Shapiro et al. 2011)."
+    ),
+    main_view=(
+        "Each row has a replica's value. Below are the conflicts between concurrent updates, with the rule that "
+        "resolved each. A wide or zoomed pane adds the vector clocks, which count the updates that a replica has "
+        "from each origin, the merges without a conflict, and a sequence diagram.\n\n"
+        "Press {stage} and select a replica to see its tags or tombstones, or a merge to see the clocks of its "
+        "updates. {why} on a merge traces the event in which a replica first made it."
+    ),
+    symbols={
+        "≠": "a value that differs from the first running replica's",
+        "→": "the rule that decided a merge",
+        "◀": "the element or the conflict that you have selected, or else that the status line follows",
+        "▾ !": "a clock entry that is behind, and a merge with a conflict",
+        "Ψ": "in the sequence diagram: a replica resolves a conflict",
+    },
+    charts=(SEQUENCE_DIAGRAM,),
+    faults_for=faults_to_try,
+)

@@ -12,28 +12,6 @@ from scenarios.delegation.queries.progress import is_early_in_batch
 LEAD_IN_TIMEOUT_S = 300
 OUTAGE_TASKS = 3  # the mean task sizes for which the top is down
 
-GUIDE = Guide(
-    summary=(
-        "This scenario runs central scheduling and a hierarchy side by side, with the same workers, tasks and "
-        "faults. On one side, a scheduler assigns every task. On the other, the root splits the tasks among leads, "
-        "and each lead splits its share among its team."
-    ),
-    main_view=(
-        "Each side shows who holds the unfinished tasks. The scheduler keeps them until a worker is free, while the "
-        "hierarchy hands them all out in advance. A task is `stuck` at a worker that is down until it is "
-        "reassigned. The bar counts a task as soon as its worker finishes it, and it is `reported` when the "
-        "result reaches the top.\n\n"
-        "Press {stage} again to select the other side. Agents, Messages and Metrics show the selected side. {zoom} "
-        "and then {face} show a Gantt chart of the central side, and the delegation tree of the hierarchy."
-    ),
-    symbols={
-        "● ○": "a running task, and a waiting one",
-        "█ ░": "the share of the batch that the workers have finished, and the rest",
-        "⇄ ♛ ✓": "in the sequence diagram: a member is lost, a member replaces its lead, a job is done",
-    },
-    charts=(GANTT_CHART, DELEGATION_TREE, BAR_CHART, SEQUENCE_DIAGRAM),
-)
-
 
 def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -63,3 +41,27 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
             effect=f"The team of {lead} replaces it. The central side has no leads.",
             causes="Hierarchy: took-over",
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "This scenario runs central scheduling and a hierarchy side by side, with the same workers, tasks and "
+        "faults. On one side, a scheduler assigns every task. On the other, the root splits the tasks among leads, "
+        "and each lead splits its share among its team."
+    ),
+    main_view=(
+        "Each side shows who holds the unfinished tasks. The scheduler keeps them until a worker is free, while the "
+        "hierarchy hands them all out in advance. A task is `stuck` at a worker that is down until it is "
+        "reassigned. The bar counts a task as soon as its worker finishes it, and it is `reported` when the "
+        "result reaches the top.\n\n"
+        "Press {stage} again to select the other side. Agents, Messages and Metrics show the selected side. {zoom} "
+        "and then {face} show a Gantt chart of the central side, and the delegation tree of the hierarchy."
+    ),
+    symbols={
+        "● ○": "a running task, and a waiting one",
+        "█ ░": "the share of the batch that the workers have finished, and the rest",
+        "⇄ ♛ ✓": "in the sequence diagram: a member is lost, a member replaces its lead, a job is done",
+    },
+    charts=(GANTT_CHART, DELEGATION_TREE, BAR_CHART, SEQUENCE_DIAGRAM),
+    faults_for=faults_to_try,
+)

@@ -19,31 +19,6 @@ from scenarios.finality.queries import has_each_branch_settled, has_settled_paym
 
 LEAD_IN_BLOCKS = 60
 
-GUIDE = Guide(
-    summary=(
-        "This scenario runs proof of work, PBFT and Casper FFG side by side, with the same 3f+1 nodes, payments "
-        "and faults. It illustrates the CAP theorem (Gilbert and Lynch, 2002): during a partition, a system cannot "
-        "be both available and consistent."
-    ),
-    main_view=(
-        "Each side shows the state of the payments in its nodes' ledgers, with time running to the right. The "
-        "totals use the state on most nodes, except that a payment counts as reverted if that "
-        "happened on any node. A payment that loses its block before it has settled is pending again. A zoomed side "
-        "adds the charts of its own scenario."
-    ),
-    symbols={
-        "·": "pending",
-        "░": "in a block, but not settled",
-        "█": "settled",
-        "▞": "settled, and then reverted by a reorg; the mark stays if it is mined again",
-        "–": "never sent, for example because the payer was down",
-        "╱": "the start of a partition or an outage",
-        "✓": "its end; in the totals, nothing was reverted",
-        "! △ →": "in the sequence diagram: a client retransmits, a replica times out, and asks for this view",
-    },
-    charts=(BLOCK_TREE, VOTE_MATRIX, SIGNATURES, SEQUENCE_DIAGRAM, LINE_CHART, BAR_CHART, STACKED_BAR),
-)
-
 
 def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -81,3 +56,30 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
         causes=f"PoW: {last} crashed and mined 5 times",
         stops="PBFT: executed",
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "This scenario runs proof of work, PBFT and Casper FFG side by side, with the same 3f+1 nodes, payments "
+        "and faults. It illustrates the CAP theorem (Gilbert and Lynch, 2002): during a partition, a system cannot "
+        "be both available and consistent."
+    ),
+    main_view=(
+        "Each side shows the state of the payments in its nodes' ledgers, with time running to the right. The "
+        "totals use the state on most nodes, except that a payment counts as reverted if that "
+        "happened on any node. A payment that loses its block before it has settled is pending again. A zoomed side "
+        "adds the charts of its own scenario."
+    ),
+    symbols={
+        "·": "pending",
+        "░": "in a block, but not settled",
+        "█": "settled",
+        "▞": "settled, and then reverted by a reorg; the mark stays if it is mined again",
+        "–": "never sent, for example because the payer was down",
+        "╱": "the start of a partition or an outage",
+        "✓": "its end; in the totals, nothing was reverted",
+        "! △ →": "in the sequence diagram: a client retransmits, a replica times out, and asks for this view",
+    },
+    charts=(BLOCK_TREE, VOTE_MATRIX, SIGNATURES, SEQUENCE_DIAGRAM, LINE_CHART, BAR_CHART, STACKED_BAR),
+    faults_for=faults_to_try,
+)

@@ -10,30 +10,6 @@ from scenarios.common.agent_names import names_of
 from scenarios.generals.commentary.stories import Majority, is_attack_due, is_order_due
 from scenarios.generals.queries.run import GeneralsRun
 
-GUIDE = Guide(
-    summary=(
-        "A commander orders attack or retreat, and any general may be a traitor. All loyal lieutenants must obey "
-        "the same order (`IC1`), and it must be the commander's order if the commander is loyal (`IC2`). The "
-        "lieutenants relay what they receive for m + 1 rounds and then decide."
-    ),
-    main_view=(
-        'The main view is a tree of the orders that each lieutenant received. A node such as "g2 says g0 said" is '
-        "one message, and its children are what the other lieutenants say about it. With oral messages, a "
-        "lieutenant takes the majority at each level, from the leaves up. A missing order counts as retreat. Lies "
-        "are highlighted, and the heading counts them. If the pane has no room for the sequence diagram, press "
-        "{stage} and then {zoom}."
-    ),
-    symbols={
-        "▲ ▽": "attack, retreat",
-        "·": "an order that has not arrived yet",
-        "✕": "no valid order arrived; after a name, the general was down",
-        "◆": "both orders arrived with valid signatures",
-        "☠": "a traitor",
-        "?": "a general that is blamed for lost messages",
-    },
-    charts=(TREE, SEQUENCE_DIAGRAM),
-)
-
 
 def faults_to_try(sim: GeneralsRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -64,3 +40,29 @@ def faults_to_try(sim: GeneralsRun) -> Iterator[FaultToTry]:
         stops="2 of * state:attacks",
         lead_in=attack,
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "A commander orders attack or retreat, and any general may be a traitor. All loyal lieutenants must obey "
+        "the same order (`IC1`), and it must be the commander's order if the commander is loyal (`IC2`). The "
+        "lieutenants relay what they receive for m + 1 rounds and then decide."
+    ),
+    main_view=(
+        'The main view is a tree of the orders that each lieutenant received. A node such as "g2 says g0 said" is '
+        "one message, and its children are what the other lieutenants say about it. With oral messages, a "
+        "lieutenant takes the majority at each level, from the leaves up. A missing order counts as retreat. Lies "
+        "are highlighted, and the heading counts them. If the pane has no room for the sequence diagram, press "
+        "{stage} and then {zoom}."
+    ),
+    symbols={
+        "▲ ▽": "attack, retreat",
+        "·": "an order that has not arrived yet",
+        "✕": "no valid order arrived; after a name, the general was down",
+        "◆": "both orders arrived with valid signatures",
+        "☠": "a traitor",
+        "?": "a general that is blamed for lost messages",
+    },
+    charts=(TREE, SEQUENCE_DIAGRAM),
+    faults_for=faults_to_try,
+)

@@ -15,44 +15,6 @@ MIN_CYCLES = 60  # that an effect may take
 MAX_AGENTS_FOR_PERIODIC_UPDATE = 32  # with more, the next version may come before one has reached a whole side
 MIN_AGENTS_FOR_DELAY = 12  # an update reaches fewer agents within 15 s despite the loss
 
-GUIDE = Guide(
-    summary=(
-        "Gossip spreads updates without a coordinator. In each cycle, every agent contacts a random peer and sends "
-        "its updates (push), requests the peer's (pull), or does both. Coverage grows exponentially, so an update "
-        "reaches n agents in O(log n) cycles."
-    ),
-    main_view=(
-        "By default, each agent can contact every other, and the view draws them in a ring. If `topology` limits "
-        "their links, as in a tree, the view draws that shape. When the update reaches an agent, its `○` changes to "
-        "`●` and its label is filled. The label also has the version that the agent holds. "
-        "The chart beside the ring plots the share of agents that have the update "
-        "(the coverage) against the theoretical curve. Select an agent to see the path that the update took to it, "
-        "or a message or an event to see the spread of its version.\n\n"
-        "The title names the update (`f1`, `f2`, …) and its version. If a new version is published before the "
-        "previous one has reached every agent, the view stays on the previous one and counts the agents that have "
-        "that version or a later one. The view also stays on an update that you publish until it stops spreading. "
-        "After a fault or a repair, it follows the update that the status line names. "
-        "While several updates spread, press {stage}, {zoom} and {face} for a matrix that shows which agent "
-        "has which.\n\n"
-        "Agents says which version each agent has. A `susceptible` agent lacks the update, and an `informed` "
-        "one has it. With rumours, an `infective` agent is spreading it, and a `removed` one has it but no longer "
-        "spreads it."
-    ),
-    symbols={
-        "● ○": "an agent has the update, or lacks it",
-        "≠": "an agent holds a false text",
-        "⠶⠶": "the exchange that first crossed a healed partition, or that brought a restarted agent up to date",
-        "✕": "an agent is down, or a message is lost",
-        "⠒⠒ ▶ ◀ ▲ ▼": "a message that infects: it brings the update to an agent that lacked it",
-        "▷ ◁ △ ▽": "any other message, with a dotted trail",
-        "▁▂▃▄▅▆▇█ ░": "the measured coverage (in red: with a false text), and the rest",
-        "⠂⠂": "the theoretical coverage",
-        "╱": "a partition, at which messages stop",
-        "■ □": "in the matrix: the agent has the update, or lacks it",
-        "▣ ◪ ∅": "in the matrix: the agent spreads the update, has another version of it, or has deleted it",
-    },
-)
-
 
 def faults_to_try(sim: GossipRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -113,3 +75,43 @@ def _has_new_version(sim: GossipRun) -> bool:
     """Return whether the latest version is less than a cycle old, so that a false text has time to spread."""
     age = sim.now - propagation.publication_time(propagation.latest_receipts(sim))
     return bool(age < sim.params.interval * SECOND)
+
+
+GUIDE = Guide(
+    summary=(
+        "Gossip spreads updates without a coordinator. In each cycle, every agent contacts a random peer and sends "
+        "its updates (push), requests the peer's (pull), or does both. Coverage grows exponentially, so an update "
+        "reaches n agents in O(log n) cycles."
+    ),
+    main_view=(
+        "By default, each agent can contact every other, and the view draws them in a ring. If `topology` limits "
+        "their links, as in a tree, the view draws that shape. When the update reaches an agent, its `○` changes to "
+        "`●` and its label is filled. The label also has the version that the agent holds. "
+        "The chart beside the ring plots the share of agents that have the update "
+        "(the coverage) against the theoretical curve. Select an agent to see the path that the update took to it, "
+        "or a message or an event to see the spread of its version.\n\n"
+        "The title names the update (`f1`, `f2`, …) and its version. If a new version is published before the "
+        "previous one has reached every agent, the view stays on the previous one and counts the agents that have "
+        "that version or a later one. The view also stays on an update that you publish until it stops spreading. "
+        "After a fault or a repair, it follows the update that the status line names. "
+        "While several updates spread, press {stage}, {zoom} and {face} for a matrix that shows which agent "
+        "has which.\n\n"
+        "Agents says which version each agent has. A `susceptible` agent lacks the update, and an `informed` "
+        "one has it. With rumours, an `infective` agent is spreading it, and a `removed` one has it but no longer "
+        "spreads it."
+    ),
+    symbols={
+        "● ○": "an agent has the update, or lacks it",
+        "≠": "an agent holds a false text",
+        "⠶⠶": "the exchange that first crossed a healed partition, or that brought a restarted agent up to date",
+        "✕": "an agent is down, or a message is lost",
+        "⠒⠒ ▶ ◀ ▲ ▼": "a message that infects: it brings the update to an agent that lacked it",
+        "▷ ◁ △ ▽": "any other message, with a dotted trail",
+        "▁▂▃▄▅▆▇█ ░": "the measured coverage (in red: with a false text), and the rest",
+        "⠂⠂": "the theoretical coverage",
+        "╱": "a partition, at which messages stop",
+        "■ □": "in the matrix: the agent has the update, or lacks it",
+        "▣ ◪ ∅": "in the matrix: the agent spreads the update, has another version of it, or has deleted it",
+    },
+    faults_for=faults_to_try,
+)

@@ -15,23 +15,6 @@ from scenarios.hierarchy.queries.run import HierarchyRun
 FIRST_LEAD = 1  # agent id
 LEAD_IN_JOBS = 2  # the durations of a job for which `N` waits for the team to be at work
 
-GUIDE = Guide(
-    summary=(
-        "The root prepares a job alone, which is its serial part, and splits the rest into tasks. "
-        "Each lead divides its tasks among "
-        "its team, by the number of workers below each member, and sends the orders one after another. A member "
-        "returns one combined result when its order is complete, and reports its progress at every heartbeat."
-    ),
-    main_view=(
-        "The delegation tree shows who reports to whom, and how far each order is. A sequence diagram appears "
-        "below it if there is room."
-    ),
-    symbols={
-        "⇄ ♛ ✓": "in the sequence diagram: a member is lost, a member replaces its lead, a job is done",
-    },
-    charts=(DELEGATION_TREE, SEQUENCE_DIAGRAM),
-)
-
 
 def faults_to_try(sim: HierarchyRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -70,3 +53,22 @@ def faults_to_try(sim: HierarchyRun) -> Iterator[FaultToTry]:
             effect="The job's result is wrong, which violates `correct-result`.",
             causes="correct-result broken",
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "The root prepares a job alone, which is its serial part, and splits the rest into tasks. "
+        "Each lead divides its tasks among "
+        "its team, by the number of workers below each member, and sends the orders one after another. A member "
+        "returns one combined result when its order is complete, and reports its progress at every heartbeat."
+    ),
+    main_view=(
+        "The delegation tree shows who reports to whom, and how far each order is. A sequence diagram appears "
+        "below it if there is room."
+    ),
+    symbols={
+        "⇄ ♛ ✓": "in the sequence diagram: a member is lost, a member replaces its lead, a job is done",
+    },
+    charts=(DELEGATION_TREE, SEQUENCE_DIAGRAM),
+    faults_for=faults_to_try,
+)

@@ -12,22 +12,6 @@ from scenarios.pow.protocol.params import DEFAULT_FORK_CHOICE
 
 LEAD_IN_EPOCHS = 20
 
-GUIDE = Guide(
-    summary=(
-        "Hybrid consensus adds finality to proof of work. Miners propose blocks, and a Byzantine fault tolerant "
-        "protocol finalizes them. An honest node never reverts a finalized block, even for a branch with "
-        f"{DEFAULT_FORK_CHOICE.words.more}. By default, validators vote for links between checkpoints, as in "
-        "Casper FFG."
-    ),
-    main_view=(
-        "The block tree marks checkpoints and finality. A table shows who signed each link or batch. The chart "
-        "compares the mined, justified and finalized heights; it is replaced by the list of slashable validators "
-        "when there are any."
-    ),
-    symbols={"✕ ☠": "after a validator's name: it is down, or Byzantine"},
-    charts=(BLOCK_TREE, SIGNATURES, LINE_CHART),
-)
-
 
 def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -64,3 +48,21 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
                 causes="reorg and finalised",
             ),
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "Hybrid consensus adds finality to proof of work. Miners propose blocks, and a Byzantine fault tolerant "
+        "protocol finalizes them. An honest node never reverts a finalized block, even for a branch with "
+        f"{DEFAULT_FORK_CHOICE.words.more}. By default, validators vote for links between checkpoints, as in "
+        "Casper FFG."
+    ),
+    main_view=(
+        "The block tree marks checkpoints and finality. A table shows who signed each link or batch. The chart "
+        "compares the mined, justified and finalized heights; it is replaced by the list of slashable validators "
+        "when there are any."
+    ),
+    symbols={"✕ ☠": "after a validator's name: it is down, or Byzantine"},
+    charts=(BLOCK_TREE, SIGNATURES, LINE_CHART),
+    faults_for=faults_to_try,
+)

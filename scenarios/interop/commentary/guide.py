@@ -14,32 +14,6 @@ from scenarios.interop.queries.run import InteropRun
 
 LEAD_IN_TIMEOUT_S = 5
 
-GUIDE = Guide(
-    summary=(
-        "Agents from different frameworks cooperate over four protocols: A2A, ANP, MCP and ACP. A client discovers "
-        "the agents, and sends each task to one that has the right skill. That agent calls tools over MCP. A "
-        "caller that gets no reply retries, so servers must recognize repeated requests."
-    ),
-    main_view=(
-        "Each row is the route of a task: from the client to an agent, and on to the server that does the work. "
-        "Below it are the protocol by which the client found the agent, and the agent's skill. At the right is the "
-        "oldest open order, with the time until its next attempt. While the status line follows a tool call, a "
-        "diagram of its attempts replaces the routes.\n\n"
-        "Press {stage}, {zoom} and {face} for the sequence diagram and the latest messages. Select a message there to "
-        "read its JSON. This is the body that the protocol sends over HTTP."
-    ),
-    symbols={
-        "─▶ ━▶": "a link, and one with an open request",
-        "✕": "in the diagram of one call: a message is lost",
-        "◆": "in the sequence diagram: a tool execution or an ACP run",
-        "!": "a repeated execution",
-        "=": "a retry that the server recognized",
-        "✗": "a link that a partition blocks; in the sequence diagram, a description with an invalid signature",
-        "→": "from the sender to the receiver; in `A2A→ACP`, a translation",
-    },
-    charts=(SEQUENCE_DIAGRAM,),
-)
-
 
 def faults_to_try(sim: InteropRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -83,3 +57,31 @@ def faults_to_try(sim: InteropRun) -> Iterator[FaultToTry]:
 def _are_connected(sim: InteropRun) -> bool:
     """Return whether each agent has connected to the tool server. Earlier message loss may have delayed that."""
     return all(agent.tool_server is not None for agent in sim.alive(RemoteAgent))
+
+
+GUIDE = Guide(
+    summary=(
+        "Agents from different frameworks cooperate over four protocols: A2A, ANP, MCP and ACP. A client discovers "
+        "the agents, and sends each task to one that has the right skill. That agent calls tools over MCP. A "
+        "caller that gets no reply retries, so servers must recognize repeated requests."
+    ),
+    main_view=(
+        "Each row is the route of a task: from the client to an agent, and on to the server that does the work. "
+        "Below it are the protocol by which the client found the agent, and the agent's skill. At the right is the "
+        "oldest open order, with the time until its next attempt. While the status line follows a tool call, a "
+        "diagram of its attempts replaces the routes.\n\n"
+        "Press {stage}, {zoom} and {face} for the sequence diagram and the latest messages. Select a message there to "
+        "read its JSON. This is the body that the protocol sends over HTTP."
+    ),
+    symbols={
+        "─▶ ━▶": "a link, and one with an open request",
+        "✕": "in the diagram of one call: a message is lost",
+        "◆": "in the sequence diagram: a tool execution or an ACP run",
+        "!": "a repeated execution",
+        "=": "a retry that the server recognized",
+        "✗": "a link that a partition blocks; in the sequence diagram, a description with an invalid signature",
+        "→": "from the sender to the receiver; in `A2A→ACP`, a translation",
+    },
+    charts=(SEQUENCE_DIAGRAM,),
+    faults_for=faults_to_try,
+)

@@ -11,34 +11,6 @@ from scenarios.knowledge.queries.run import KnowledgeRun
 
 LEAD_IN_TIMEOUT_S = 30
 
-GUIDE = Guide(
-    summary=(
-        "Agents share facts such as `a2 can weld`: a subject, a relation and an object, with a source and a "
-        "confidence. Gossip replicates the stated facts, and each agent infers the rest itself. A task that needs "
-        "`join` finds `a2`, because another agent knows that `weld subclass join`."
-    ),
-    main_view=(
-        "The main view shows the tasks with their providers, the newest inference, and any contradiction. An inferred "
-        "edge is dotted, and runs below the path of facts that it follows from. Press {stage}, {zoom} and {face} for "
-        "the graph of all facts, as paths from left to right. A wide pane shows that graph at once.\n\n"
-        "Select a fact with the arrow keys, and press {why} for its proof tree. With an agent "
-        "selected, {why} proves that agent's newest inference. An inference has the lowest confidence of the "
-        "stated facts in its proof. For a fact that was asserted during the run, {why} traces that event. The "
-        "proof of a fact from the dataset names only its source."
-    ),
-    symbols={
-        "─▶ ◀─": "a stated fact, from its subject to its object",
-        "┄▶ ┄▲": "an inference",
-        "━▶": "in the graph of all facts: a dependency along which a failure spreads",
-        "★": "in the graph of all facts: a new inference",
-        "✗": "a fact that has lost a contradiction, or a task that has no provider or depends on what has failed",
-        "✕": "an agent that has stopped",
-        "✓": "a task with its providers",
-        "≠": "in the sequence diagram: a statement is overruled",
-    },
-    charts=(SEQUENCE_DIAGRAM,),
-)
-
 
 def faults_to_try(sim: KnowledgeRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -65,3 +37,33 @@ def faults_to_try(sim: KnowledgeRun) -> Iterator[FaultToTry]:
             effect="Their new statements reach no one, so the graphs no longer agree.",
             stops="agreement = 100%",
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "Agents share facts such as `a2 can weld`: a subject, a relation and an object, with a source and a "
+        "confidence. Gossip replicates the stated facts, and each agent infers the rest itself. A task that needs "
+        "`join` finds `a2`, because another agent knows that `weld subclass join`."
+    ),
+    main_view=(
+        "The main view shows the tasks with their providers, the newest inference, and any contradiction. An inferred "
+        "edge is dotted, and runs below the path of facts that it follows from. Press {stage}, {zoom} and {face} for "
+        "the graph of all facts, as paths from left to right. A wide pane shows that graph at once.\n\n"
+        "Select a fact with the arrow keys, and press {why} for its proof tree. With an agent "
+        "selected, {why} proves that agent's newest inference. An inference has the lowest confidence of the "
+        "stated facts in its proof. For a fact that was asserted during the run, {why} traces that event. The "
+        "proof of a fact from the dataset names only its source."
+    ),
+    symbols={
+        "─▶ ◀─": "a stated fact, from its subject to its object",
+        "┄▶ ┄▲": "an inference",
+        "━▶": "in the graph of all facts: a dependency along which a failure spreads",
+        "★": "in the graph of all facts: a new inference",
+        "✗": "a fact that has lost a contradiction, or a task that has no provider or depends on what has failed",
+        "✕": "an agent that has stopped",
+        "✓": "a task with its providers",
+        "≠": "in the sequence diagram: a statement is overruled",
+    },
+    charts=(SEQUENCE_DIAGRAM,),
+    faults_for=faults_to_try,
+)

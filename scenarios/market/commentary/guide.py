@@ -11,30 +11,6 @@ from scenarios.market.queries.run import MarketRun
 
 LEAD_IN_TIMEOUT_S = 600
 
-GUIDE = Guide(
-    summary=(
-        "Traders publish limit orders to a `bids` topic and an `asks` topic. A market maker matches them by "
-        "price-time priority, and publishes the trades to a `trades` topic. In each period, every buyer wants one "
-        "unit and every seller offers one. A buyer's value and a seller's cost are private."
-    ),
-    main_view=(
-        "The order book has the best bid and the best ask at the top; the tint shows the cumulative quantity. The "
-        "orders of the last three trades stay at its bottom, and each period starts with an empty book. The "
-        "tape lists the latest trades. Supply and demand show the private costs and values. Efficiency is the "
-        "realized surplus as a share of the area between the two curves, left of the equilibrium.\n\n"
-        "In `solvers` mode, each row shows who has the correct answer, before the exchange and after each round."
-    ),
-    symbols={
-        "×": "the quantity of an order or a trade",
-        "*": "an order that was in the book when the market maker crashed",
-        "→": "a trade, from the seller to the buyer",
-        "⠤⠤ ⠄⠄": "the supply and demand curves, and their equilibrium",
-        "◆": "the price of a trade in this period",
-        "✓ ✗ ·": "a solver's answer is correct, wrong, or missing",
-    },
-    charts=(LINE_CHART, SEQUENCE_DIAGRAM),
-)
-
 
 def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -71,3 +47,29 @@ def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
         effect=f"{sellers[0]} places fake bids and cancels them.",
         causes="cancelled > {start.cancelled}",
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "Traders publish limit orders to a `bids` topic and an `asks` topic. A market maker matches them by "
+        "price-time priority, and publishes the trades to a `trades` topic. In each period, every buyer wants one "
+        "unit and every seller offers one. A buyer's value and a seller's cost are private."
+    ),
+    main_view=(
+        "The order book has the best bid and the best ask at the top; the tint shows the cumulative quantity. The "
+        "orders of the last three trades stay at its bottom, and each period starts with an empty book. The "
+        "tape lists the latest trades. Supply and demand show the private costs and values. Efficiency is the "
+        "realized surplus as a share of the area between the two curves, left of the equilibrium.\n\n"
+        "In `solvers` mode, each row shows who has the correct answer, before the exchange and after each round."
+    ),
+    symbols={
+        "×": "the quantity of an order or a trade",
+        "*": "an order that was in the book when the market maker crashed",
+        "→": "a trade, from the seller to the buyer",
+        "⠤⠤ ⠄⠄": "the supply and demand curves, and their equilibrium",
+        "◆": "the price of a trade in this period",
+        "✓ ✗ ·": "a solver's answer is correct, wrong, or missing",
+    },
+    charts=(LINE_CHART, SEQUENCE_DIAGRAM),
+    faults_for=faults_to_try,
+)

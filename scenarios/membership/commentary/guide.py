@@ -11,30 +11,6 @@ from scenarios.membership.queries.run import MembershipRun
 LEAD_IN_PERIODS = 30
 VICTIM = 3  # the number of the member that fails
 
-GUIDE = Guide(
-    summary=(
-        "Members detect each other's failures, and each keeps its own view of the group. A silent member first "
-        "becomes a suspect. It can refute that by raising its incarnation number, and is otherwise declared dead. "
-        "Members advertise services, and clients route only to the instances that a member reports as healthy."
-    ),
-    main_view=(
-        "Each row is a member: the truth about it, and what the views of the running members say. The timeout is the "
-        "time that a suspect has left to refute the first suspicion.\n\n"
-        "Press {stage}, {zoom} and {face} for the matrix, in which each row is one member's view. A crash fills a "
-        "column, and an overloaded member fills its own row. Under a column's name is the truth; `stop` means frozen. "
-        "Beside the matrix are the healthy instances in the commonest view, and those that each client uses. Select "
-        "a cell to see its record. {why} traces the event that last changed it, or the member's start."
-    ),
-    symbols={
-        "▆ ·": "alive",
-        "▽": "draining",
-        "?": "suspect",
-        "░ ✕": "dead, in a bar and in the matrix",
-        "-": "no record, or the row's member is down",
-        "░ ▒ ▓ █": "in the matrix of a large group: the share of views that do not say alive",
-    },
-)
-
 
 def faults_to_try(sim: MembershipRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -67,3 +43,29 @@ def faults_to_try(sim: MembershipRun) -> Iterator[FaultToTry]:
 
 def _is_calm(sim: MembershipRun) -> bool:
     return is_undisputed(sim, sim.ids[nth_name(sim, "member", VICTIM)]) and not running_suspects(sim)
+
+
+GUIDE = Guide(
+    summary=(
+        "Members detect each other's failures, and each keeps its own view of the group. A silent member first "
+        "becomes a suspect. It can refute that by raising its incarnation number, and is otherwise declared dead. "
+        "Members advertise services, and clients route only to the instances that a member reports as healthy."
+    ),
+    main_view=(
+        "Each row is a member: the truth about it, and what the views of the running members say. The timeout is the "
+        "time that a suspect has left to refute the first suspicion.\n\n"
+        "Press {stage}, {zoom} and {face} for the matrix, in which each row is one member's view. A crash fills a "
+        "column, and an overloaded member fills its own row. Under a column's name is the truth; `stop` means frozen. "
+        "Beside the matrix are the healthy instances in the commonest view, and those that each client uses. Select "
+        "a cell to see its record. {why} traces the event that last changed it, or the member's start."
+    ),
+    symbols={
+        "▆ ·": "alive",
+        "▽": "draining",
+        "?": "suspect",
+        "░ ✕": "dead, in a bar and in the matrix",
+        "-": "no record, or the row's member is down",
+        "░ ▒ ▓ █": "in the matrix of a large group: the share of views that do not say alive",
+    },
+    faults_for=faults_to_try,
+)

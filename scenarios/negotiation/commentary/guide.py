@@ -9,30 +9,6 @@ from scenarios.negotiation.queries.run import NegotiationRun
 
 LEAD_IN_JOBS = 80  # the mean durations of a job for which `N` waits for a holder that blocks another process
 
-GUIDE = Guide(
-    summary=(
-        "Processes request resources from their owners. An owner grants a request, queues it, denies it or makes a "
-        "counter-offer. A process holds what it gets under a lease, so the owner can free the resources of a "
-        "holder that has died."
-    ),
-    main_view=(
-        "An arrow leads from a waiting process to each holder of the resource that it needs. A red cycle is a "
-        "deadlock. An orange one is not a deadlock, because a resource on it has another holder that can still "
-        "finish. Processes that wait for the same holders share one line. The bars show each owner's record of its "
-        "holders, and count down the lease of a silent one.\n\n"
-        "With `demands`, the banker's table or the fair shares appear instead. In `bargaining` mode, each bar is "
-        "one offer."
-    ),
-    symbols={
-        "▶ ◀ ▲ ▼": "the head of an arrow, at a holder",
-        "↻": "a process on a cycle",
-        "━ ┃ ┏ ┓ ┗ ┛ ┣ ┫ ┳ ┻ ╋": "an arrow on a cycle",
-        "•": "a process, with its state beside it if there is room",
-        "█ ▒ ·": "units that are held, held by an agent that is down, and free",
-        "! ╸": "the time until the lease of a silent holder ends",
-    },
-)
-
 
 def faults_to_try(sim: NegotiationRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -63,3 +39,29 @@ def faults_to_try(sim: NegotiationRun) -> Iterator[FaultToTry]:
         effect="No job finishes. The hoarders keep renewing their leases, so none expires.",
         stops="finished",
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "Processes request resources from their owners. An owner grants a request, queues it, denies it or makes a "
+        "counter-offer. A process holds what it gets under a lease, so the owner can free the resources of a "
+        "holder that has died."
+    ),
+    main_view=(
+        "An arrow leads from a waiting process to each holder of the resource that it needs. A red cycle is a "
+        "deadlock. An orange one is not a deadlock, because a resource on it has another holder that can still "
+        "finish. Processes that wait for the same holders share one line. The bars show each owner's record of its "
+        "holders, and count down the lease of a silent one.\n\n"
+        "With `demands`, the banker's table or the fair shares appear instead. In `bargaining` mode, each bar is "
+        "one offer."
+    ),
+    symbols={
+        "▶ ◀ ▲ ▼": "the head of an arrow, at a holder",
+        "↻": "a process on a cycle",
+        "━ ┃ ┏ ┓ ┗ ┛ ┣ ┫ ┳ ┻ ╋": "an arrow on a cycle",
+        "•": "a process, with its state beside it if there is room",
+        "█ ▒ ·": "units that are held, held by an agent that is down, and free",
+        "! ╸": "the time until the lease of a silent holder ends",
+    },
+    faults_for=faults_to_try,
+)

@@ -11,32 +11,6 @@ from scenarios.paxos.queries.run import PaxosRun
 
 LEAD_IN_TIMEOUT_S = 30
 
-GUIDE = Guide(
-    summary=(
-        "Paxos chooses one value for each slot of a log, although messages are lost and agents crash. In phase 1, "
-        "a proposer collects promises from a quorum of acceptors, which reveal any value that may already be "
-        "chosen. In phase 2, it proposes that value, or else its own. A value is chosen once a quorum accepts it "
-        "in one ballot, even if no learner finds out."
-    ),
-    main_view=(
-        "Each row is a ballot, named by its round and proposer, and each column is an acceptor. A cell shows that "
-        "acceptor's response. The row ends with the ballot's outcome. The title gives the quorum sizes. While the "
-        "status line follows a restarted proposer, the slot that it missed is at the bottom, as is a selected slot."
-    ),
-    symbols={
-        "·": "no reply",
-        "▲": "promised",
-        "▽": "rejected with a Nack, which an acceptor also sends unasked when it promises a higher ballot",
-        "■": "accepted",
-        "★": "accepted as part of a quorum",
-        "○": "accepted another value",
-        "✗": "a false reply: a faulty acceptor broke a promise or hid an accepted value",
-        "✕": "after a name: the acceptor or proposer is down",
-        "✓ ♛ !": "in the sequence diagram: a value is decided, a proposer becomes the leader, values collide",
-    },
-    charts=(SEQUENCE_DIAGRAM,),
-)
-
 
 def faults_to_try(sim: PaxosRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -74,3 +48,31 @@ def faults_to_try(sim: PaxosRun) -> Iterator[FaultToTry]:
             stops="decided",
             then=restart if quorum == params.phase2_quorum else None,
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "Paxos chooses one value for each slot of a log, although messages are lost and agents crash. In phase 1, "
+        "a proposer collects promises from a quorum of acceptors, which reveal any value that may already be "
+        "chosen. In phase 2, it proposes that value, or else its own. A value is chosen once a quorum accepts it "
+        "in one ballot, even if no learner finds out."
+    ),
+    main_view=(
+        "Each row is a ballot, named by its round and proposer, and each column is an acceptor. A cell shows that "
+        "acceptor's response. The row ends with the ballot's outcome. The title gives the quorum sizes. While the "
+        "status line follows a restarted proposer, the slot that it missed is at the bottom, as is a selected slot."
+    ),
+    symbols={
+        "·": "no reply",
+        "▲": "promised",
+        "▽": "rejected with a Nack, which an acceptor also sends unasked when it promises a higher ballot",
+        "■": "accepted",
+        "★": "accepted as part of a quorum",
+        "○": "accepted another value",
+        "✗": "a false reply: a faulty acceptor broke a promise or hid an accepted value",
+        "✕": "after a name: the acceptor or proposer is down",
+        "✓ ♛ !": "in the sequence diagram: a value is decided, a proposer becomes the leader, values collide",
+    },
+    charts=(SEQUENCE_DIAGRAM,),
+    faults_for=faults_to_try,
+)

@@ -23,31 +23,6 @@ from scenarios.pbft.queries.run import PbftRun
 
 MAX_LEAD_IN_TIMEOUTS = 3
 
-GUIDE = Guide(
-    summary=(
-        f"Practical Byzantine Fault Tolerance makes {rules.GROUP} replicas execute client requests in the same order, "
-        "even if f of them behave arbitrarily. The primary assigns each request a sequence number (pre-prepare). The "
-        f"replicas then exchange two rounds of votes (prepare and commit), with quorums of {rules.ROUNDS}. If the "
-        "primary fails, a view change replaces it."
-    ),
-    main_view=(
-        "The phase diagram follows one request from its client through the three phases to the replies, above the "
-        "chain of committed sequence numbers. After a fault it stays on the request that the status line names, and "
-        "shows the resend, the timers and the view change, or the logs of a replica that catches up. A view is one "
-        "replica's numbered turn as primary.\n\n"
-        "Click a sequence number, or select a message or a line of Events, to follow its request instead.\n\n"
-        "Press {stage}, {zoom} and {face} for all requests: a vote matrix, the chain of blocks, a sequence diagram "
-        "and, in a large terminal, the latencies. They also replace the phase diagram in manual mode, after a "
-        "violation, and where the replicas do not fit."
-    ),
-    symbols={
-        "! △": "in the sequence diagram: a client retransmits, or a replica times out",
-        "→ ↥": "in the sequence diagram: a replica asks for a view change, or copies the state of others to catch up",
-        "✓ ≠": "in the sequence diagram: a request is executed, or the primary sends conflicting proposals",
-    },
-    charts=(PHASE_DIAGRAM, VOTE_MATRIX, BLOCK_TREE, SEQUENCE_DIAGRAM, BAR_CHART, VIOLATION),
-)
-
 
 def _is_idle(sim: PbftRun) -> bool:
     return not any(client.pending for client in cluster.clients(sim))
@@ -112,3 +87,30 @@ def faults_to_try(sim: PbftRun) -> Iterator[FaultToTry]:
         story=LostBackup,
         lead_in=idle,
     )
+
+
+GUIDE = Guide(
+    summary=(
+        f"Practical Byzantine Fault Tolerance makes {rules.GROUP} replicas execute client requests in the same order, "
+        "even if f of them behave arbitrarily. The primary assigns each request a sequence number (pre-prepare). The "
+        f"replicas then exchange two rounds of votes (prepare and commit), with quorums of {rules.ROUNDS}. If the "
+        "primary fails, a view change replaces it."
+    ),
+    main_view=(
+        "The phase diagram follows one request from its client through the three phases to the replies, above the "
+        "chain of committed sequence numbers. After a fault it stays on the request that the status line names, and "
+        "shows the resend, the timers and the view change, or the logs of a replica that catches up. A view is one "
+        "replica's numbered turn as primary.\n\n"
+        "Click a sequence number, or select a message or a line of Events, to follow its request instead.\n\n"
+        "Press {stage}, {zoom} and {face} for all requests: a vote matrix, the chain of blocks, a sequence diagram "
+        "and, in a large terminal, the latencies. They also replace the phase diagram in manual mode, after a "
+        "violation, and where the replicas do not fit."
+    ),
+    symbols={
+        "! △": "in the sequence diagram: a client retransmits, or a replica times out",
+        "→ ↥": "in the sequence diagram: a replica asks for a view change, or copies the state of others to catch up",
+        "✓ ≠": "in the sequence diagram: a request is executed, or the primary sends conflicting proposals",
+    },
+    charts=(PHASE_DIAGRAM, VOTE_MATRIX, BLOCK_TREE, SEQUENCE_DIAGRAM, BAR_CHART, VIOLATION),
+    faults_for=faults_to_try,
+)

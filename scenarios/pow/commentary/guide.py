@@ -18,30 +18,6 @@ MAX_BLOCKS = 80  # block intervals that an effect may take
 SHARED_BLOCKS = 3  # before the first fault
 MAJORITY, SMALL_SHARE = 0.8, 0.15  # of the hash power
 
-GUIDE = Guide(
-    summary=(
-        "Miners collect signed transactions into blocks and search for a nonce that makes the block's hash meet a "
-        f"target. Every node follows the valid branch with the {DEFAULT_FORK_CHOICE.words.most}. When a competing "
-        "branch overtakes its own, a node reorganizes (a reorg), and the reverted blocks become stale."
-    ),
-    main_view=(
-        "The block tree shows canonical, stale, private and invalid blocks, and each miner's tip. A private block "
-        "is one that an attacker has mined but not published. A tile names "
-        "its miner, as in `miner-4` or `by 4`, above the last four hex digits of its hash. Select one to see its "
-        "transactions and when it reached each node. Press {inspect} to see its nonce, and to compare its hash with "
-        "the target.\n\n"
-        "During a partition, its heal, a double spend or a miner's return, the tree draws two branches large and folds "
-        "the rest. Each branch has its length since the last common block. A tile with an amount, such as `$10`, "
-        "has a payment that the status line follows. The attacker's private branch is dashed and marked `PRIVATE`. "
-        "Scroll back, zoom out or select a folded block with the arrow keys to see the whole tree.\n\n"
-        "The hash power bar has a segment for each miner's share, which is its chance of mining the next block. "
-        "During an attack, it marks the half that the attacker needs for a majority. "
-        "Zoom the view for a chart that compares the block intervals with theory. It changes to the stale rate after "
-        "the first stale block, and to the attacker's revenue during an attack."
-    ),
-    charts=(BLOCK_TREE, STACKED_BAR, LINE_CHART),
-)
-
 
 def faults_to_try(sim: PowRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -122,3 +98,29 @@ def _majority_attack(attacker: str, merchant: str, share: float, timeout: float)
         story=DoubleSpend,  # a change of the hash power alone does not replace the attack
         then=spend_twice,
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "Miners collect signed transactions into blocks and search for a nonce that makes the block's hash meet a "
+        f"target. Every node follows the valid branch with the {DEFAULT_FORK_CHOICE.words.most}. When a competing "
+        "branch overtakes its own, a node reorganizes (a reorg), and the reverted blocks become stale."
+    ),
+    main_view=(
+        "The block tree shows canonical, stale, private and invalid blocks, and each miner's tip. A private block "
+        "is one that an attacker has mined but not published. A tile names "
+        "its miner, as in `miner-4` or `by 4`, above the last four hex digits of its hash. Select one to see its "
+        "transactions and when it reached each node. Press {inspect} to see its nonce, and to compare its hash with "
+        "the target.\n\n"
+        "During a partition, its heal, a double spend or a miner's return, the tree draws two branches large and folds "
+        "the rest. Each branch has its length since the last common block. A tile with an amount, such as `$10`, "
+        "has a payment that the status line follows. The attacker's private branch is dashed and marked `PRIVATE`. "
+        "Scroll back, zoom out or select a folded block with the arrow keys to see the whole tree.\n\n"
+        "The hash power bar has a segment for each miner's share, which is its chance of mining the next block. "
+        "During an attack, it marks the half that the attacker needs for a majority. "
+        "Zoom the view for a chart that compares the block intervals with theory. It changes to the stale rate after "
+        "the first stale block, and to the attacker's revenue during an attack."
+    ),
+    charts=(BLOCK_TREE, STACKED_BAR, LINE_CHART),
+    faults_for=faults_to_try,
+)

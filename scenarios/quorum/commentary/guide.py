@@ -13,32 +13,6 @@ from scenarios.quorum.queries.run import QuorumRun
 LEAD_IN_TIMEOUT_S = 60
 FIRST_WRITES_TIMEOUT_S = 15
 
-GUIDE = Guide(
-    summary=(
-        "A key-value store after Amazon's Dynamo (DeCandia et al. 2007). Consistent hashing assigns each key to "
-        "`n` nodes. A get waits for `r` of them, and a put or delete for `w`. The parameters move the store "
-        "between strong and eventual consistency, and the history checkers report which guarantees held in the "
-        "run."
-    ),
-    main_view=(
-        "Each client has a row with its latest call, the result and its time, and the replicas that it asked. "
-        "A put reads first, and then writes. Below, each key has a row with the value at each replica. A value is "
-        "`stale` if a newer write replaces it. "
-        "`a, lacks b` means that the replica has `a`, but not the concurrent write `b`. "
-        "A `hint` is a copy that a node keeps for another node. Select a key or a node for details.\n\n"
-        "Press {stage}, {zoom} and {face} for the ring, each node's share of it, and the vector clocks, which have an "
-        "entry for each client. A key's replicas are the next `n` nodes clockwise. Labels that would overlap are "
-        "moved apart in the same order, and tokens have no labels if there are too many."
-    ),
-    symbols={
-        "✓ ✗": "the call has reached its quorum, or has timed out",
-        "◀": "the key that the status line follows",
-        "⠤⠤ ■ ◆": "in the other view: the ring, a node's token on it, and a key",
-        "● ○ ◇": "in the other view: an up-to-date version, a stale one, and a hint",
-    },
-    charts=(VIOLATION,),
-)
-
 
 def faults_to_try(sim: QuorumRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -85,3 +59,31 @@ def faults_to_try(sim: QuorumRun) -> Iterator[FaultToTry]:
         effect="A quorum loses an acknowledged write, and a get returns a stale value.",
         causes="stale-read and linearizable broken",
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "A key-value store after Amazon's Dynamo (DeCandia et al. 2007). Consistent hashing assigns each key to "
+        "`n` nodes. A get waits for `r` of them, and a put or delete for `w`. The parameters move the store "
+        "between strong and eventual consistency, and the history checkers report which guarantees held in the "
+        "run."
+    ),
+    main_view=(
+        "Each client has a row with its latest call, the result and its time, and the replicas that it asked. "
+        "A put reads first, and then writes. Below, each key has a row with the value at each replica. A value is "
+        "`stale` if a newer write replaces it. "
+        "`a, lacks b` means that the replica has `a`, but not the concurrent write `b`. "
+        "A `hint` is a copy that a node keeps for another node. Select a key or a node for details.\n\n"
+        "Press {stage}, {zoom} and {face} for the ring, each node's share of it, and the vector clocks, which have an "
+        "entry for each client. A key's replicas are the next `n` nodes clockwise. Labels that would overlap are "
+        "moved apart in the same order, and tokens have no labels if there are too many."
+    ),
+    symbols={
+        "✓ ✗": "the call has reached its quorum, or has timed out",
+        "◀": "the key that the status line follows",
+        "⠤⠤ ■ ◆": "in the other view: the ring, a node's token on it, and a key",
+        "● ○ ◇": "in the other view: an up-to-date version, a stale one, and a hint",
+    },
+    charts=(VIOLATION,),
+    faults_for=faults_to_try,
+)

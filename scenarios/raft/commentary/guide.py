@@ -16,30 +16,6 @@ from scenarios.raft.queries.run import RaftRun
 
 SHOWN_ANSWERS = 4  # before the first fault, so that the logs have entries to lose
 
-GUIDE = Guide(
-    summary=(
-        "Raft keeps identical copies of a log on servers that may crash. The servers elect a leader for each term, "
-        f"and the leader commits an entry once a {QUORUM} has stored it. Clients use the log as a key-value store."
-    ),
-    main_view=(
-        "Each row is one server's log, and each tile is an entry, labelled with its term. Solid tiles are "
-        "committed. During a partition, `A` or `B` gives the server's side. Under loss or duplication, the "
-        "sequence diagram labels each entry that a follower is sent again."
-    ),
-    symbols={
-        "░": "the edges of an entry that is not known to be committed by this server",
-        "━╸─": "the election timer: the heavy part runs down, and a heartbeat resets it; the shortest expires first",
-        "♛": "the leader with the highest term; in the sequence diagram: its election",
-        "● ○ ✕": "a candidate's votes: granted, still needed for a quorum, and rejected",
-        "▴": "the leader's `matchIndex` for this server",
-        "[ ]": "the server and the entry that the status line is about",
-        "⇄": "a configuration entry",
-        "◂": "the log ends further left, or a snapshot has replaced those entries",
-        "▽ ↶ ↥": "in the sequence diagram: a leader steps down, a server deletes entries or installs a snapshot",
-    },
-    charts=(SEQUENCE_DIAGRAM, VIOLATION),
-)
-
 
 def _is_serving(sim: RaftRun) -> bool:
     return ANSWERED.value(sim) >= SHOWN_ANSWERS
@@ -86,3 +62,29 @@ def faults_to_try(sim: RaftRun) -> Iterator[FaultToTry]:
             timeout=10 * longest_timeout / SECOND,
             story=SlowNetwork,
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "Raft keeps identical copies of a log on servers that may crash. The servers elect a leader for each term, "
+        f"and the leader commits an entry once a {QUORUM} has stored it. Clients use the log as a key-value store."
+    ),
+    main_view=(
+        "Each row is one server's log, and each tile is an entry, labelled with its term. Solid tiles are "
+        "committed. During a partition, `A` or `B` gives the server's side. Under loss or duplication, the "
+        "sequence diagram labels each entry that a follower is sent again."
+    ),
+    symbols={
+        "░": "the edges of an entry that is not known to be committed by this server",
+        "━╸─": "the election timer: the heavy part runs down, and a heartbeat resets it; the shortest expires first",
+        "♛": "the leader with the highest term; in the sequence diagram: its election",
+        "● ○ ✕": "a candidate's votes: granted, still needed for a quorum, and rejected",
+        "▴": "the leader's `matchIndex` for this server",
+        "[ ]": "the server and the entry that the status line is about",
+        "⇄": "a configuration entry",
+        "◂": "the log ends further left, or a snapshot has replaced those entries",
+        "▽ ↶ ↥": "in the sequence diagram: a leader steps down, a server deletes entries or installs a snapshot",
+    },
+    charts=(SEQUENCE_DIAGRAM, VIOLATION),
+    faults_for=faults_to_try,
+)

@@ -25,46 +25,6 @@ BURST_FACTOR = 12
 BURST_S = 3
 BURST_STORY_S = {1: 21, SPARE_WORKERS: 19}  # in which a pool with so many spare workers works off the burst
 
-GUIDE = Guide(
-    summary=(
-        "Clients submit tasks to a coordinator, which queues them and assigns them to workers. An autoscaler sets "
-        "the pool size, but a new worker helps only after its start-up time. The default policy is the Kubernetes "
-        "Horizontal Pod Autoscaler, with its tolerance, stabilization window and rate limits.\n\n"
-        f"Workers send heartbeats. {SilenceRule.SUMMARY}"
-    ),
-    main_view=(
-        "The first line compares the measured arrival rate with the capacity of the ready workers. If there is room, "
-        "the second has the calculation of the autoscaler's latest decision. The chart shows the queued "
-        "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
-        "workers. The vertical axis counts tasks. The labels on the two curves count workers.\n\n"
-        "Below the chart, each worker has a timeline. If `spread` makes some workers faster, each worker's row gives "
-        "its speed, such as `3×`. With `policy=predictive`, a second chart plots the forecast number of workers "
-        "against the number that the load required.\n\n"
-        "The parameter `routing` is the rule that chooses a worker for each task. `routing=adaptive` tries several "
-        "rules, and the view shows their scores. The other rules, except the default `central`, add a tile with "
-        "each worker's state. The tiles also appear with `teams=2` or more, which divides the workers into teams. "
-        "Each team has a lead that assigns its tasks and scales it."
-    ),
-    symbols={
-        "▁▂▃▄▅▆▇█": "in the chart: queued tasks",
-        "━ ┃ ┏ ┓ ┗ ┛": "ready workers",
-        "╌ ╎": "desired workers",
-        "┊ ×": "the start and end of a partition, or of a load spike with its factor",
-        "◌": "a worker is starting",
-        "▁ ▅": "it is idle, or busy",
-        "█": "in a row: it runs the task that the status line follows",
-        "▒": "it is draining before it is terminated",
-        "?": "it is suspected",
-        "✕ ◐": "it is down, or frozen; dots continue its row",
-        "÷": "in the autoscaler's calculation: divided by",
-        "▸": "a timer that the pool waits for",
-        "╸ ─": "a lease, an overdue task or the stabilization window is running out. `━` is the time left",
-        "!": "in a row: the worker's result is overdue. Below the rows: a warning",
-    },
-    charts=(LINE_CHART,),
-    selected_agent="w-1",
-)
-
 
 def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -162,3 +122,45 @@ def _overload(params: ScalingParams, workers: int) -> FaultToTry:
         story=Overload,
         lead_in=_lead_in(params, _is_calm),
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "Clients submit tasks to a coordinator, which queues them and assigns them to workers. An autoscaler sets "
+        "the pool size, but a new worker helps only after its start-up time. The default policy is the Kubernetes "
+        "Horizontal Pod Autoscaler, with its tolerance, stabilization window and rate limits.\n\n"
+        f"Workers send heartbeats. {SilenceRule.SUMMARY}"
+    ),
+    main_view=(
+        "The first line compares the measured arrival rate with the capacity of the ready workers. If there is room, "
+        "the second has the calculation of the autoscaler's latest decision. The chart shows the queued "
+        "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
+        "workers. The vertical axis counts tasks. The labels on the two curves count workers.\n\n"
+        "Below the chart, each worker has a timeline. If `spread` makes some workers faster, each worker's row gives "
+        "its speed, such as `3×`. With `policy=predictive`, a second chart plots the forecast number of workers "
+        "against the number that the load required.\n\n"
+        "The parameter `routing` is the rule that chooses a worker for each task. `routing=adaptive` tries several "
+        "rules, and the view shows their scores. The other rules, except the default `central`, add a tile with "
+        "each worker's state. The tiles also appear with `teams=2` or more, which divides the workers into teams. "
+        "Each team has a lead that assigns its tasks and scales it."
+    ),
+    symbols={
+        "▁▂▃▄▅▆▇█": "in the chart: queued tasks",
+        "━ ┃ ┏ ┓ ┗ ┛": "ready workers",
+        "╌ ╎": "desired workers",
+        "┊ ×": "the start and end of a partition, or of a load spike with its factor",
+        "◌": "a worker is starting",
+        "▁ ▅": "it is idle, or busy",
+        "█": "in a row: it runs the task that the status line follows",
+        "▒": "it is draining before it is terminated",
+        "?": "it is suspected",
+        "✕ ◐": "it is down, or frozen; dots continue its row",
+        "÷": "in the autoscaler's calculation: divided by",
+        "▸": "a timer that the pool waits for",
+        "╸ ─": "a lease, an overdue task or the stabilization window is running out. `━` is the time left",
+        "!": "in a row: the worker's result is overdue. Below the rows: a warning",
+    },
+    charts=(LINE_CHART,),
+    selected_agent="w-1",
+    faults_for=faults_to_try,
+)

@@ -13,22 +13,6 @@ from scenarios.scheduling.queries.run import SchedulingRun
 MAX_EXTRA_TASKS = 1000
 LEAD_IN_TASKS = 20  # the mean task sizes for which `N` waits for the worker to be busy
 
-GUIDE = Guide(
-    summary=(
-        "A scheduler assigns tasks to workers by capability, priority and deadline. Workers run one task at a time "
-        "and report their progress in heartbeats. The scheduler takes back the tasks of a worker that misses more "
-        "than three heartbeats, and moves a task that takes over 1.5 times as long as planned. One seed gives the "
-        "same tasks under every policy."
-    ),
-    main_view=(
-        "The Gantt chart marks deadlines below the bars, and its last row has the deadlines of ready tasks. With "
-        "periodic tasks on one worker, each task has a row. Arrow keys select a task. Below the chart are each "
-        "worker's cost and the ready tasks. Work stealing lists its latest steals instead of the costs, and the "
-        "assignment workload compares run times."
-    ),
-    charts=(GANTT_CHART, BAR_CHART),
-)
-
 
 def faults_to_try(sim: SchedulingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -57,3 +41,21 @@ def faults_to_try(sim: SchedulingRun) -> Iterator[FaultToTry]:
             effect="The workers cannot keep up, and deadlines are missed.",
             causes="submitted and finished-late 10 times",
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "A scheduler assigns tasks to workers by capability, priority and deadline. Workers run one task at a time "
+        "and report their progress in heartbeats. The scheduler takes back the tasks of a worker that misses more "
+        "than three heartbeats, and moves a task that takes over 1.5 times as long as planned. One seed gives the "
+        "same tasks under every policy."
+    ),
+    main_view=(
+        "The Gantt chart marks deadlines below the bars, and its last row has the deadlines of ready tasks. With "
+        "periodic tasks on one worker, each task has a row. Arrow keys select a task. Below the chart are each "
+        "worker's cost and the ready tasks. Work stealing lists its latest steals instead of the costs, and the "
+        "assignment workload compares run times."
+    ),
+    charts=(GANTT_CHART, BAR_CHART),
+    faults_for=faults_to_try,
+)

@@ -8,33 +8,6 @@ from scenarios.common.agent_names import names_of, nth_name
 from scenarios.security.commentary.stories import Forgery, Replay
 from scenarios.security.queries.run import SecurityRun
 
-GUIDE = Guide(
-    summary=(
-        "Clients send tasks to workers, which read and write patients' records. Every request passes through a "
-        "broker that a simulated adversary controls. The cryptography is real, and the adversary gets only the "
-        "bytes that pass through the broker, its own keys and what it steals. Nothing leaves the simulation."
-    ),
-    main_view=(
-        "Each row is a decision, and an entry of an audit log. It shows what happened to the request in transit, "
-        "and the four checks in order: encryption, signature, replay and access. With `mode=mpc`, a row "
-        "shows which parties' shares one party holds.\n\n"
-        "Press {stage} and select a row to see its inclusion proof, and {why} to trace the event that wrote the "
-        "entry."
-    ),
-    symbols={
-        "→": "from the client to the worker",
-        "=": "the value that a request writes",
-        "■ □": "the request was encrypted, or plaintext; with `mode=mpc`, `■` is a share that is held",
-        "◉": "the adversary has read it",
-        "↶ ✎": "the adversary replayed it, or altered it",
-        "✓ ✗": "a check has passed, or failed",
-        "○": "a check is off; one that was not reached has no mark",
-        "·": "a decision without a request; with `mode=mpc`, a share that is missing",
-        "◀": "the request that the status line follows",
-        "!": "the request was forged, or went beyond its sender's role",
-    },
-)
-
 
 def faults_to_try(sim: SecurityRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -70,3 +43,32 @@ def faults_to_try(sim: SecurityRun) -> Iterator[FaultToTry]:
         effect="The auditor raises an alarm. The log does not match its signed tree head.",
         causes="alarm",
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "Clients send tasks to workers, which read and write patients' records. Every request passes through a "
+        "broker that a simulated adversary controls. The cryptography is real, and the adversary gets only the "
+        "bytes that pass through the broker, its own keys and what it steals. Nothing leaves the simulation."
+    ),
+    main_view=(
+        "Each row is a decision, and an entry of an audit log. It shows what happened to the request in transit, "
+        "and the four checks in order: encryption, signature, replay and access. With `mode=mpc`, a row "
+        "shows which parties' shares one party holds.\n\n"
+        "Press {stage} and select a row to see its inclusion proof, and {why} to trace the event that wrote the "
+        "entry."
+    ),
+    symbols={
+        "→": "from the client to the worker",
+        "=": "the value that a request writes",
+        "■ □": "the request was encrypted, or plaintext; with `mode=mpc`, `■` is a share that is held",
+        "◉": "the adversary has read it",
+        "↶ ✎": "the adversary replayed it, or altered it",
+        "✓ ✗": "a check has passed, or failed",
+        "○": "a check is off; one that was not reached has no mark",
+        "·": "a decision without a request; with `mode=mpc`, a share that is missing",
+        "◀": "the request that the status line follows",
+        "!": "the request was forged, or went beyond its sender's role",
+    },
+    faults_for=faults_to_try,
+)

@@ -10,33 +10,6 @@ from scenarios.streams.queries.run import StreamsRun
 
 LEAD_IN_TIMEOUT_S = 10
 
-GUIDE = Guide(
-    summary=(
-        "An orchestrator writes keyed commands to a partitioned log, which brokers replicate, as in Apache Kafka. "
-        "Workers form a consumer group, divide the partitions among themselves, and write a result for each "
-        "command to the topic `results`."
-    ),
-    main_view=(
-        "Each row is a partition: a log of records, with the newest at the right. Its reader is the consumer that "
-        "owns it, or `none` while it is unassigned. Its leader is the broker that accepts its writes. Select a "
-        "partition to see its replicas and its latest records.\n\n"
-        "A wide pane adds a timeline of the consumers. Press {stage}, {zoom} and {face} for the offsets, all replicas "
-        "and the output topics."
-    ),
-    symbols={
-        "─": "records that the group has committed",
-        "■": "a record that is not committed; in the other view, one that waits for the consumer",
-        "•": "in the other view: processed, but not committed; it is processed again if the consumer fails",
-        "□": "in the other view: above the high watermark, so consumers cannot read it yet",
-        "[ ]": "the partition that the status line follows",
-        "→": "the partition has just moved to another consumer",
-        "♛ ✗": "in the other view: the leader, and a replica outside the in-sync replicas (ISR)",
-        "✕": "acknowledged records that the partition has lost; after a leader's name, it is down",
-        "▅ ▁ ░": "in the timeline: a consumer is busy, idle, or rebalancing",
-        "▽ ✕ ◐": "in the timeline: it was evicted, is down, or is frozen; dots continue its row",
-    },
-)
-
 
 def faults_to_try(sim: StreamsRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -75,3 +48,32 @@ def faults_to_try(sim: StreamsRun) -> Iterator[FaultToTry]:
             effect="The record fails three times, and goes to the topic `dead-letters`.",
             causes="dead-lettered",
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "An orchestrator writes keyed commands to a partitioned log, which brokers replicate, as in Apache Kafka. "
+        "Workers form a consumer group, divide the partitions among themselves, and write a result for each "
+        "command to the topic `results`."
+    ),
+    main_view=(
+        "Each row is a partition: a log of records, with the newest at the right. Its reader is the consumer that "
+        "owns it, or `none` while it is unassigned. Its leader is the broker that accepts its writes. Select a "
+        "partition to see its replicas and its latest records.\n\n"
+        "A wide pane adds a timeline of the consumers. Press {stage}, {zoom} and {face} for the offsets, all replicas "
+        "and the output topics."
+    ),
+    symbols={
+        "─": "records that the group has committed",
+        "■": "a record that is not committed; in the other view, one that waits for the consumer",
+        "•": "in the other view: processed, but not committed; it is processed again if the consumer fails",
+        "□": "in the other view: above the high watermark, so consumers cannot read it yet",
+        "[ ]": "the partition that the status line follows",
+        "→": "the partition has just moved to another consumer",
+        "♛ ✗": "in the other view: the leader, and a replica outside the in-sync replicas (ISR)",
+        "✕": "acknowledged records that the partition has lost; after a leader's name, it is down",
+        "▅ ▁ ░": "in the timeline: a consumer is busy, idle, or rebalancing",
+        "▽ ✕ ◐": "in the timeline: it was evicted, is down, or is frozen; dots continue its row",
+    },
+    faults_for=faults_to_try,
+)

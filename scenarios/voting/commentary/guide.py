@@ -11,30 +11,6 @@ from scenarios.voting.queries import VotingRun
 
 LEAD_IN_POLLS = 10
 
-GUIDE = Guide(
-    summary=(
-        "A trusted chair sends a proposal to the voters, and counts each voter's first valid ballot. The poll "
-        "closes when all ballots are in, or at the deadline. Without a quorum, or if the chair is down at the "
-        "deadline, there is no decision."
-    ),
-    main_view=(
-        "The line below the poll's status has each voter's first choice. Each chart counts the same ballots under "
-        "one rule, and the first rule decides.\n\n"
-        "Press {stage}, {zoom} and {face} for all rules, the rankings and the messages. The matrix there shows "
-        "head-to-head results; a Condorcet winner beats every rival."
-    ),
-    symbols={
-        "▸": "the binding rule",
-        "▆": "a candidate's score",
-        "✓": "the quorum is met; in the matrix, the row beats the column",
-        "· ○": "a voter has not voted, or abstains",
-        "→ ↻": "a voter has delegated, or its delegate did not vote",
-        "◇ ✓ ○": "in the sequence diagram: a poll opens, is decided, or lapses",
-        "!": "in the sequence diagram: strategic voters agree on a ballot",
-    },
-    charts=(BAR_CHART, SEQUENCE_DIAGRAM),
-)
-
 
 def faults_to_try(sim: VotingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -65,3 +41,29 @@ def faults_to_try(sim: VotingRun) -> Iterator[FaultToTry]:
         effect="The chair declares a loser, which violates `right-winner`.",
         causes="right-winner broken",
     )
+
+
+GUIDE = Guide(
+    summary=(
+        "A trusted chair sends a proposal to the voters, and counts each voter's first valid ballot. The poll "
+        "closes when all ballots are in, or at the deadline. Without a quorum, or if the chair is down at the "
+        "deadline, there is no decision."
+    ),
+    main_view=(
+        "The line below the poll's status has each voter's first choice. Each chart counts the same ballots under "
+        "one rule, and the first rule decides.\n\n"
+        "Press {stage}, {zoom} and {face} for all rules, the rankings and the messages. The matrix there shows "
+        "head-to-head results; a Condorcet winner beats every rival."
+    ),
+    symbols={
+        "▸": "the binding rule",
+        "▆": "a candidate's score",
+        "✓": "the quorum is met; in the matrix, the row beats the column",
+        "· ○": "a voter has not voted, or abstains",
+        "→ ↻": "a voter has delegated, or its delegate did not vote",
+        "◇ ✓ ○": "in the sequence diagram: a poll opens, is decided, or lapses",
+        "!": "in the sequence diagram: strategic voters agree on a ballot",
+    },
+    charts=(BAR_CHART, SEQUENCE_DIAGRAM),
+    faults_for=faults_to_try,
+)

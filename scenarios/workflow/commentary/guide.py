@@ -11,36 +11,6 @@ from scenarios.workflow.queries.run import WorkflowRun
 
 LEAD_IN_TASKS = 90  # the task times for which `N` waits for the worker to run a suitable step
 
-GUIDE = Guide(
-    summary=(
-        "An orchestrator runs state machines in the Amazon States Language, the language of AWS Step Functions, on "
-        "a pool of workers. It appends every event to a durable history, and recovers from a crash by replaying "
-        "it. Its name on the screen is `orch`; commands also accept its role, `orchestrator`."
-    ),
-    main_view=(
-        "Each box is a state, with the number of times that it was entered. The branches of a Parallel (`fork`) or "
-        "a Map follow that state in line. The states that only a Catch leads to are in the lower rows. A large "
-        "graph scrolls to the oldest execution, or to the state that you select with the arrow keys. Zoom the view "
-        "for the running executions, and the history of one of them."
-    ),
-    symbols={
-        "●3": "execution e-3 has a task on a worker, or a vote in progress",
-        "○3 ◷3 ↻3": "it waits for a worker; for a timer, a callback or a stopped agent; or for a retry",
-        "×": "a count of executions whose numbers do not fit",
-        "▶ ◀ ▲ ▼": "a transition",
-        "┄ ┆": "a Catch transition",
-        "┈ ┊ ▷ ◁ △ ▽": (
-            "no execution has entered the state, or taken the transition; these marks appear once an execution has "
-            "ended"
-        ),
-        "━ ┃ ┏ ┓ ┗ ┛ ┣ ┫ ┳ ┻ ╋": (
-            "the critical path of the latest successful execution; until there is one, that of an execution "
-            "without delays or faults"
-        ),
-        "✓ ✗": "a state that ends the execution with success, or with failure",
-    },
-)
-
 
 def faults_to_try(sim: WorkflowRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
@@ -84,3 +54,35 @@ def faults_to_try(sim: WorkflowRun) -> Iterator[FaultToTry]:
                 causes="effect-applied and task-completed",
             ),
         )
+
+
+GUIDE = Guide(
+    summary=(
+        "An orchestrator runs state machines in the Amazon States Language, the language of AWS Step Functions, on "
+        "a pool of workers. It appends every event to a durable history, and recovers from a crash by replaying "
+        "it. Its name on the screen is `orch`; commands also accept its role, `orchestrator`."
+    ),
+    main_view=(
+        "Each box is a state, with the number of times that it was entered. The branches of a Parallel (`fork`) or "
+        "a Map follow that state in line. The states that only a Catch leads to are in the lower rows. A large "
+        "graph scrolls to the oldest execution, or to the state that you select with the arrow keys. Zoom the view "
+        "for the running executions, and the history of one of them."
+    ),
+    symbols={
+        "●3": "execution e-3 has a task on a worker, or a vote in progress",
+        "○3 ◷3 ↻3": "it waits for a worker; for a timer, a callback or a stopped agent; or for a retry",
+        "×": "a count of executions whose numbers do not fit",
+        "▶ ◀ ▲ ▼": "a transition",
+        "┄ ┆": "a Catch transition",
+        "┈ ┊ ▷ ◁ △ ▽": (
+            "no execution has entered the state, or taken the transition; these marks appear once an execution has "
+            "ended"
+        ),
+        "━ ┃ ┏ ┓ ┗ ┛ ┣ ┫ ┳ ┻ ╋": (
+            "the critical path of the latest successful execution; until there is one, that of an execution "
+            "without delays or faults"
+        ),
+        "✓ ✗": "a state that ends the execution with success, or with failure",
+    },
+    faults_for=faults_to_try,
+)

@@ -2,7 +2,7 @@
 
 | Module | Holds |
 |---|---|
-| `hooks` | `Reasons`, the functions that a scenario names in its `Commentary` |
+| `hooks` | `Reasons`, the functions that a scenario names in its `Stories` |
 | `statements` | One point of an answer, with its rule apart from its facts |
 | `harms` | The harms that the status line can report, as data |
 | `evidence` | What those functions can look up in the trace |

@@ -6,6 +6,7 @@ from scenarios.auction.commentary.stories.cheat import Cheat
 from scenarios.auction.commentary.stories.contractors import ContractorReturn, HolderRestart, LostTask, MissingReply
 from scenarios.auction.commentary.stories.managers import Failover, Outage, VoterLoss, VoterReturn
 from scenarios.auction.commentary.stories.rules import absorbing_rule
+from scenarios.auction.commentary.why.hooks import REASONS
 
 RESPONSE_LEASES = 3  # in which a contractor can win a task, and lose it
 
@@ -16,4 +17,5 @@ STORIES = Stories(
     guarantee=sentences.ONE_HOLDER,
     role=sentences.role_of,
     response_time=lambda sim: RESPONSE_LEASES * sim.params.task_lease.first_length(),
+    reasons=REASONS,
 )

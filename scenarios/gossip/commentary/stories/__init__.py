@@ -5,9 +5,11 @@ from scenarios.gossip.commentary.stories.faults import Absence, Delay, Loss, Par
 from scenarios.gossip.commentary.stories.lies import Invention, Lie, LieEnded
 from scenarios.gossip.commentary.stories.repairs import Heal, Repair, Restart
 from scenarios.gossip.commentary.stories.rules import RULES
+from scenarios.gossip.commentary.why.hooks import REASONS
 
 STORIES = Stories(
     responses=(Lie, Invention, Absence, Partition, Loss, Delay, LieEnded, Restart, Heal, Repair),
     rules=RULES,
     guarantee="No agent accepted a false update, or went back to an older version.",
+    reasons=REASONS,
 )

@@ -10,6 +10,7 @@ from scenarios.pbft.commentary.stories.lost_replica import LostBackup, LostPrima
 from scenarios.pbft.commentary.stories.no_quorum import NoQuorum
 from scenarios.pbft.commentary.stories.repair import CatchUp, Recovery
 from scenarios.pbft.commentary.stories.timeout import Timeout
+from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
 
@@ -26,4 +27,5 @@ STORIES = Stories(
     guarantee=GUARANTEE,
     role=_role,
     response_time=response_time,
+    reasons=REASONS,
 )

@@ -10,6 +10,7 @@ from scenarios.pow.commentary.stories.hash_power import CatchUp, HashPower, Lost
 from scenarios.pow.commentary.stories.partition import Heal, Partition
 from scenarios.pow.commentary.stories.rules import RULES
 from scenarios.pow.commentary.stories.slow_network import Agreement, SlowNetwork
+from scenarios.pow.commentary.why.hooks import REASONS
 
 RESPONSE_INTERVALS = 6  # block intervals
 
@@ -29,4 +30,5 @@ STORIES = Stories(
     rules=RULES,
     guarantee="Every honest miner's chain is valid.",
     response_time=lambda sim: round(RESPONSE_INTERVALS * sim.params.interval * SECOND),
+    reasons=REASONS,
 )

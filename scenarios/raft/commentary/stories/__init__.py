@@ -8,6 +8,7 @@ from scenarios.raft.commentary.stories.followers import FollowerLoss, Rejoin
 from scenarios.raft.commentary.stories.outages import NoMajority, SlowNetwork
 from scenarios.raft.commentary.stories.rules import RULES
 from scenarios.raft.commentary.stories.subject import GUARANTEE
+from scenarios.raft.commentary.why.hooks import REASONS
 from scenarios.raft.queries.cluster import current_leader
 
 RESPONSE_TIMEOUTS = 2  # request timeouts; each is at least the longest election timeout
@@ -18,4 +19,5 @@ STORIES = Stories(
     guarantee=f"{GUARANTEE}.",
     role=lambda sim, agent: "leader" if sim.agents[agent] is current_leader(sim) else "",
     response_time=lambda sim: RESPONSE_TIMEOUTS * sim.params.request_timeout,
+    reasons=REASONS,
 )

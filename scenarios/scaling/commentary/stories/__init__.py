@@ -8,6 +8,7 @@ from scenarios.scaling.commentary.stories.network import IdleWorkers
 from scenarios.scaling.commentary.stories.pool import GUARANTEE
 from scenarios.scaling.commentary.stories.rules import RULES
 from scenarios.scaling.commentary.stories.workers import LateWorker, ReturningWorker, SilentWorker
+from scenarios.scaling.commentary.why.hooks import REASONS
 from scenarios.scaling.queries import arrivals, cluster
 from scenarios.scaling.queries.run import ScalingRun
 
@@ -25,4 +26,5 @@ STORIES = Stories(
     role=lambda sim, agent: sim.names[agent] if sim.names[agent] in ("coordinator", "clients") else "",
     response_time=_response_time,
     has_other_cause=lambda sim, start: arrivals.has_periodic_spike(sim, start, sim.now),
+    reasons=REASONS,
 )

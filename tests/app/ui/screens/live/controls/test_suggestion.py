@@ -32,11 +32,10 @@ FREEZE = FaultToTry(
 
 @pytest.fixture
 def suggest(monkeypatch):
-    """Give gossip a guide with these faults, and no commentary, like a user's scenario."""
+    """Give gossip a guide with these faults, like a user's scenario."""
 
     def set_faults(*faults):
         monkeypatch.setattr(find("gossip"), "guide", Guide(faults=faults), raising=False)
-        monkeypatch.delattr(find("gossip"), "commentary")
         set_stories(monkeypatch, find("gossip"), None)
 
     return set_faults
