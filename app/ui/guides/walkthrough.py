@@ -371,7 +371,9 @@ class Walkthrough:
             raise CommandError(f"Skipped “{step.title}”: {error.message}") from None
         is_told = self._stories.count > stops and self._stories.has_conclusion
         self._record(started, step, None if is_told else trial, target=target, report=report_faults(self._sims, before))
-        self._set_remark(self._describe_skip(asked_at, goal), "Added work" if has_added_work else "")
+        self._set_remark(
+            self._describe_skip(asked_at, goal), "Added work for the fault to affect" if has_added_work else ""
+        )
 
     def _describe_skip(self, start: int, goal: str = "") -> str:
         """Return a sentence about the time since `start` (µs), without a full stop. It is empty if that is short."""

@@ -15,6 +15,7 @@ from app.ui.guides.repairs import Repair
 from engine.base.viewdata.guide import FaultToTry
 from engine.runtime.observers.fault_kinds import CLOCK_KINDS, DOWN_KINDS, LINK_COMMANDS, FaultKind
 from engine.simulation import Simulation
+from scenarios.registry import names
 
 
 class Wording(NamedTuple):
@@ -101,7 +102,7 @@ KEYWORDS = {
     "export": "download file",
     "over": "restart start over again simulation",
     "new-seed": "random another different",
-    "menu": "scenario demo another other tutorial open",
+    "menu": " ".join(["scenario demo protocol another other tutorial open switch", *names()]),
     "help": "keys shortcuts legend symbols explain",
     "quit": "exit close",
 }
@@ -218,6 +219,11 @@ def link_reset_wording(kind: FaultKind) -> Wording:
     """Return the wording of the repair of only one `kind` of link fault."""
     title = f"Reset the {LINK_FAULTS[kind].title.lower()}"
     return Wording(title, "Keep the other link faults", "repair fix remove restore")
+
+
+def is_network_fault(fault: FaultToTry) -> bool:
+    """Return whether a form of the network gives the command of `fault`, with the sides or the amount left open."""
+    return not {*LINK_FAULTS, "partition"}.isdisjoint(fault.command.split())
 
 
 def story_keywords(fault: FaultToTry, sim: Simulation) -> str:

@@ -17,7 +17,7 @@ from widgets.kit.text import Line, cells, clean, clip, line_cells
 RESUME = "Resume"
 SPEED = "Speed"
 STOPPED = "Stopped:"
-STORY_KEYS = {"step": ("landmark-next", "Next"), "back": ("landmark-before", "Back")}
+STORY_KEYS = {"step": ("landmark-next", "Next"), "back": ("landmark-before", "Prev")}
 """The actions that a story replaces, each with its replacement and a label of the same width."""
 UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""

@@ -43,7 +43,7 @@ async def crash_primary(screen, pilot, presses=0):
 async def test_the_brackets_show_each_stop_as_it_was():
     async with open_demo("pbft", 1, WIDE) as (screen, pilot):
         log = await crash_primary(screen, pilot)
-        assert "[ Back" in screen_text(screen.app)
+        assert "[ Prev" in screen_text(screen.app)
         seen = [view(screen)]
         while log.next_stage:
             await press(pilot, "]")
@@ -130,9 +130,9 @@ async def test_a_story_asks_before_it_leaves_out_later_commands():
     async with open_demo("pbft", 1) as (screen, pilot):
         await crash_primary(screen, pilot, 1)
         await press(pilot, "home")
-        await choose_action(pilot, "split brain")
+        await choose_action(pilot, "lying primary")
         await press(pilot, "enter")
-        assert [command.split()[0] for command in commands(screen)] == ["partition"]
+        assert [command.split()[0] for command in commands(screen)] == ["byzantine"]
         assert not screen.driver.future_commands() and "Branch 1 keeps" in toasts(screen.app)[0]
 
 
@@ -167,7 +167,7 @@ async def test_the_list_finds_the_wishes_of_a_presenter():
 @pytest.mark.parametrize(
     ("name", "stories", "others"),
     [
-        ("raft", {"kill the leader": "crash", "split brain": "partition"}, ["crash a follower", "slow down"]),
+        ("raft", {"kill the leader": "crash"}, ["crash a follower", "slow down", "split the network"]),
         ("pow", {"double spend": "double-spend"}, ["partition the network"]),
         ("auction", {"cheating contractor": "byzantine"}, ["crash c-02"]),
     ],
@@ -179,4 +179,5 @@ async def test_a_story_comes_first_only_if_all_words_describe_it(name, stories, 
         faults = {f"Story: {fault.title}": fault for fault in screen.suggestions.walkthrough.faults}
         for wish, verb in stories.items():
             assert any(verb in step.command.split() for step in faults[dialog.find(wish)[0].title].steps())
-        assert not [wish for wish in others if dialog.find(wish)[0].is_story]
+        assert not [wish for wish in others if dialog.find(wish)[0].title in faults]
+        assert dialog.find("switch to pbft")[0].title == "Menu"
