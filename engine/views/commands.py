@@ -12,6 +12,7 @@ from engine.base.viewdata.panes import Headline, NarrationLine
 from engine.declarations.theory import verb_of
 from engine.runtime.behaviours import describe_intent
 from engine.runtime.observers.active_faults import asks_for_fault, link_setting
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.meters import UserCommand
 from engine.runtime.trace.trace import Noted
 from engine.views.agent_groups import describe_group
@@ -106,6 +107,8 @@ def _is_answered_elsewhere(sim: Simulation, command: c.Command) -> bool:
     """Return whether `command` has a badge and headlines of the scenario, or belongs to manual mode or a schedule."""
     if link_setting(command):
         return asks_for_fault(sim, command)
+    if isinstance(command, c.CrashAt) and command.point:  # "will crash" is out of date after the crash
+        return not sim.fault_log.spans.active(FaultKind.WAITING_CRASH)
     return isinstance(command, c.Crash | c.Partition | c.OneWay | c.Step | _ManualCommand)
 
 

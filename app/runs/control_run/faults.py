@@ -100,8 +100,10 @@ def is_injected(span: FaultSpan) -> bool:
 
 
 def count_faults(spans: Sequence[FaultSpan]) -> int:
-    """Return the number of faults. Those that one command has started count as one."""
-    return len({span.start.event for span in spans})
+    """Return the number of faults. Those that one command has started count as one, even at a crash point."""
+    starts = {span.start.event for span in spans}
+    waits = [span for span in spans if span.kind is FaultKind.WAITING_CRASH]
+    return len(starts - {span.start.event for span in waits if span.end and span.end.event in starts})
 
 
 def name_faults(spans: Sequence[FaultSpan], article: str = "the ") -> str:

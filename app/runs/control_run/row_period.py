@@ -110,7 +110,8 @@ def _compared_period(snapshot: RecoverySnapshot) -> RowPeriod:
         labels = f"from {start} to {end}", f"{start} to {end}", f"until {end}"
     elif not recovery.base_index and len(snapshot.faults.commands) == 1:
         fault = name_faults(snapshot.spans)
-        labels = f"since {fault} at {start}", f"since {fault}", *labels
+        is_at_start = all(span.start.command for span in snapshot.spans)  # a crash point comes later
+        labels = *([f"since {fault} at {start}"] if is_at_start else []), f"since {fault}", *labels
     between = [state.reading for state in snapshot.states[recovery.base_index + 1 :]]
     readings = [recovery.base, *[one for one in between if one.time < snapshot.time], recovery.reading]
     own, normal = _tally([one.own for one in readings]), _tally([one.normal for one in readings])

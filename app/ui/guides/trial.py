@@ -42,6 +42,8 @@ class EffectTrial:
         self._causes = watch_conditions(kind, self._copies, step.causes)
         self._stops = watch_conditions(kind, self._copies, step.stops)
         self._always_true = {text for text, watcher in self._causes.items() if watcher.check()}
+        self.may_show_early = bool(self._stops or self._always_true)
+        """Whether the screen may show the effect long before the verdict, which has to see that it lasts."""
         was_over = self._is_over()
         for scheduled in read_script(command, kind) if self._copies else ():
             for sim in runs_for_command(scheduled.command, self._copies):

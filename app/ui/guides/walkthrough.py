@@ -22,17 +22,20 @@ from app.ui.guides.ending import Ending
 from app.ui.guides.repairs import Repair, repair_since
 from app.ui.guides.reports import report_faults
 from app.ui.guides.stops import BranchStops, StopMoment
-from app.ui.guides.trial import EffectTrial, Verdict
+from app.ui.guides.trial import TIMEOUT_S, EffectTrial, Verdict
 from engine.base.commands.vocabulary import ScenarioCommand
 from engine.base.duration import NEVER, SECOND, format_span
 from engine.base.errors import CommandError
 from engine.base.viewdata.guide import FaultToTry
 from engine.declarations.stories import LeadIn, StoryStep
+from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.guides import suggested_faults
 from scenarios.launch import read_script
 from scenarios.registry import REAL_TIME_SCENARIOS
 
 SKIP_TO_EFFECT = "Skip to the effect"
+CHECK_EFFECT = "Check the effect"
+SKIP_TO_CRASH = "Wait for the crash"
 SKIP_TO_NORMAL = "Skip to the recovery"
 REPLAY = "Replay the next stop"
 RECOVERY_TIMEOUT_S = 120  # on the screen, from the end of the faults
@@ -191,13 +194,21 @@ class Walkthrough:
                 return (stories.count, stories.latest) != told
 
             return _Skip(title, lambda _: self._driver.sim.now if has_arrived() else stories.next_time + 1, has_arrived)
+        if stories.has_stories and not self._has_crashed():
+            return self._ending_at_stop(_Skip(SKIP_TO_CRASH, self._run_until(self._has_crashed), self._has_crashed))
         if turn and turn.trial and self.is_waiting and not stories.has_conclusion:
-            skip = _Skip(SKIP_TO_EFFECT, partial(self._find_verdict, turn.trial), lambda: not self.is_waiting)
+            title = CHECK_EFFECT if turn.trial.may_show_early else SKIP_TO_EFFECT
+            skip = _Skip(title, partial(self._find_verdict, turn.trial), lambda: not self.is_waiting)
             return self._ending_at_stop(skip)
         if (ending := self.ending) and not ending.is_reached:
             skip = _Skip(SKIP_TO_NORMAL, self._run_until(self._has_ended, needs_control=True), self._has_ended)
             return self._ending_at_stop(skip)
         return None
+
+    def _has_crashed(self) -> bool:
+        """Return whether each crash has reached its crash point, or has waited too long to expect that."""
+        sim, timeout = self._driver.sim, virtual_duration(self._kind, TIMEOUT_S)
+        return all(sim.now >= one.start.time + timeout for one in sim.fault_log.spans.active(FaultKind.WAITING_CRASH))
 
     def _next_replayed(self, skip: _Skip | None) -> StopMoment | None:
         """Return the next stop after a rewind, unless `skip` leads to it or to an earlier one."""

@@ -143,6 +143,8 @@ class StoryLog:
             is_asked_for = is_repair or has_reached_crash_point or any(span.start.command for span in started)
             with self._ending_on_error():
                 self._respond(self._stories, started, ended, is_asked_for=is_asked_for)
+        elif sim.lifecycle.crash_points.waiting:
+            self._schedule(intervals=1)
 
     def _respond(
         self, stories: Stories, started: Sequence[FaultSpan], ended: Sequence[FaultSpan], *, is_asked_for: bool
@@ -217,7 +219,7 @@ class StoryLog:
 
         A command at a stop's time then follows the test, whether a key gives it there or a replay does.
         """
-        if not (self._cued or (self.latest and not self.latest.is_over)):
+        if not (self._cued or (self.latest and not self.latest.is_over) or self._sim.lifecycle.crash_points.waiting):
             if not self._awaited_responses():
                 self.next_time = NEVER
                 return

@@ -1,0 +1,67 @@
+"""What `N` and the screen say about a crash at a crash point, and about an effect that takes time to confirm."""
+
+import pytest
+
+from app.runs.control_run.faults import name_faults
+from app.ui.guides.walkthrough import Walkthrough
+from engine.base.duration import NEVER, SECOND
+from engine.views.commands import command_headline
+from scenarios.launch import read_script
+from scenarios.registry import find
+from swarmscope import FaultToTry
+from tests.support.commentary import set_stories
+from tests.support.examples import COMMIT
+from tests.support.told_stories import start_demo
+
+pytestmark = pytest.mark.integration
+
+CRASH = "crash coordinator at after-votes"
+
+
+def before_crash(seed, command=CRASH):
+    driver = start_demo(str(COMMIT), seed)
+    driver.go_to_time(SECOND)
+    if command:
+        driver.apply(read_script(command, type(driver.sim.scenario))[0])
+    return driver
+
+
+@pytest.mark.parametrize("is_typed", [False, True])
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_each_press_reaches_the_next_stop_and_the_repair_follows_the_last(seed, is_typed):
+    driver = before_crash(seed, CRASH if is_typed else "")
+    walkthrough, log = Walkthrough(driver), driver.sim.fault_log.stories
+    if not is_typed:
+        walkthrough.advance()
+    assert walkthrough.offer == "Wait for the crash"
+    for number in (1, 2, 3):
+        walkthrough.advance()
+        assert (log.count, log.stops[-1].number) == (number, number)
+    assert walkthrough.offer == "Restart coordinator"
+    crash = next(note for note in driver.sim.trace.notes if note.kind == "crash")
+    assert 0 <= log.stops[0].time - crash.time <= log.interval
+
+
+def test_the_wait_for_a_crash_point_that_is_never_reached_ends():
+    walkthrough = Walkthrough(before_crash(1, "crash db-1 at after-votes"))
+    walkthrough.advance()
+    assert walkthrough.offer != "Wait for the crash"
+
+
+def test_it_is_one_crash_and_is_no_longer_announced_once_it_has_happened():
+    driver = before_crash(1)
+    sim = driver.sim
+    assert "will crash" in command_headline(sim, 1).texts[0]
+    driver.go_to_time(2 * SECOND)
+    assert command_headline(sim, 1) is None
+    assert name_faults(sim.fault_log.spans.between(0, NEVER)) == "the crash"
+
+
+@pytest.mark.parametrize(
+    ("condition", "offer"), [({"stops": "heard"}, "Check the effect"), ({"causes": "heard"}, "Skip to the effect")]
+)
+def test_an_effect_that_may_be_on_the_screen_already_is_checked_and_not_skipped_to(condition, offer, monkeypatch):
+    set_stories(monkeypatch, find("gossip"), None)
+    walkthrough = Walkthrough(start_demo("gossip", 1))
+    walkthrough.start(FaultToTry("Lose everything", "loss 100%", "Nothing spreads.", **condition))
+    assert walkthrough.offer == offer
