@@ -22,6 +22,8 @@ def format_error(error: BaseException) -> str:
         text = str(error)
     except Exception as str_error:  # its __str__ is scenario code too
         text = f"(and its text raised {type(str_error).__name__})"
+    if text == "replace() should be called on dataclass instances":
+        text += "; copy a view, a message or a note with msgspec.structs.replace"
     message = f"{kind}: {text}" if text else kind
     return abbreviate(message, MAX_ERROR_LENGTH)
 

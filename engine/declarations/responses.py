@@ -13,7 +13,10 @@ from msgspec import Struct
 from engine.base.duration import format_span
 from engine.base.errors import ScenarioError
 from engine.base.tone import Tone
+from engine.declarations.authoring.source import location_of_value
 from engine.declarations.decorators import NoteFilter
+from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, format_error
+from engine.declarations.labels import note_display_of
 from engine.declarations.notes import Note, Quiet, fill_placeholders
 
 if TYPE_CHECKING:
@@ -25,6 +28,33 @@ Sentence = str | Callable[[Any, Any], str]
 MAX_STOPS = 6  # of one story
 RUN_PLACEHOLDERS = ("who", "params", "took")
 """The placeholders that a stop has besides the fields of its note."""
+
+
+def fill_sentence(sentence: Sentence, sim: Simulation, noted: Noted[Any], **others: str) -> str:
+    """Return an author's `sentence` about `noted`. A mistake that no traceback would locate raises ScenarioError."""
+    try:
+        if not callable(sentence):
+            who, values = sim.name_of(noted.agent), {"params": sim.params, **others}
+            return " ".join(fill_placeholders(sentence, noted.data, who, sim.name_of, values).split())
+        if isinstance(text := sentence(sim, noted), str):
+            return " ".join(text.split())
+        problem = f"returns {text!r:.40}, not a string"
+    except SCENARIO_ERRORS as error:
+        if error_location(error, only_users=True):
+            raise
+        problem = f"raises {format_error(error)}"
+    location = location_of_value(type(sim.scenario), sentence)
+    raise ScenarioError(f"a sentence about {type(noted.data).__name__}{location and f' ({location})'} {problem}")
+
+
+def has_rule(noted: Noted[Any]) -> bool:
+    """Return whether the `NoteDisplay` of `noted` has a rule."""
+    return isinstance(noted.data, Note) and bool(note_display_of(type(noted.data)).rule)
+
+
+def rule_of(sim: Simulation, noted: Noted[Any]) -> str:
+    """Return that rule as a text, or an empty string."""
+    return fill_sentence(note_display_of(type(noted.data)).rule, sim, noted) if has_rule(noted) else ""
 
 
 class StopAt(Struct, frozen=True):
@@ -76,15 +106,8 @@ class StopAt(Struct, frozen=True):
 
     def texts(self, sim: Simulation, noted: Noted[Any], since: int) -> tuple[str, str]:
         """Return the text and the brief for `noted`, in the story of a change at the time `since` (µs)."""
-        values = {"params": sim.params, "took": format_span(noted.time - since)}
-        who = sim.name_of(noted.agent)
-        text, brief = (
-            one(sim, noted) if callable(one) else fill_placeholders(one, noted.data, who, sim.name_of, values)
-            for one in (self.text, self.brief)
-        )
-        if not (isinstance(text, str) and isinstance(brief, str)):
-            raise ScenarioError(f"a function of the stop at {self.note.__name__} returns no string")
-        text, brief = " ".join(text.split()), " ".join(brief.split())
+        took = format_span(noted.time - since)
+        text, brief = (fill_sentence(one, sim, noted, took=took) for one in (self.text, self.brief))
         first, separator, _ = text.partition(". ")
         return text, brief or first + separator.strip()
 

@@ -109,7 +109,7 @@ async def test_the_sentence_that_the_interface_page_asks_about_opens_a_history()
 def test_the_displays_of_an_order_give_the_quoted_steps(tmp_path):
     text = section("writing-views.md", "Follow a piece of work")
     classes, item, count, packed = re.search(
-        r"```python\n(.*?)```\s+The history of `(.+?)`.*?such as `(.+?)`, and `(.+?)`", text, re.DOTALL
+        r"```python\n(.*?)```.*?The history of `(.+?)`.*?such as `(.+?)`, and `(.+?)`", text, re.DOTALL
     ).groups()
     file = tmp_path / "shipping.py"
     file.write_text(classes + SHOP, encoding="utf-8")

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND
+from engine.declarations import responses
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.statements import Statement
@@ -23,7 +24,7 @@ def next_note(history, kind, where=lambda note: True):
 
 def rule_of(sim, note):
     """Return the sentences with which the scenario explains `note`, which the latest event has recorded."""
-    return text_of(reasons_of(sim.scenario).rules[type(note.data)](RunEvidence(sim), note))
+    return responses.rule_of(sim, note) or text_of(reasons_of(sim.scenario).rules[type(note.data)](RunEvidence(sim), note))
 
 
 def text_of(points):

@@ -1,4 +1,4 @@
-"""Finds the mistakes in the responses that a scenario declares, by telling them under many faults."""
+"""Finds the mistakes in a scenario's responses, rules and headlines, by telling them under many faults."""
 
 from __future__ import annotations
 
@@ -14,18 +14,21 @@ from app.ui.guides.repairs import repair_since
 from engine.base.commands.selection import suggest
 from engine.base.commands.values import quote
 from engine.base.errors import CommandError
+from engine.declarations.authoring.members import is_built_in
 from engine.declarations.authoring.source import location_of_value
-from engine.declarations.exceptions import error_location, format_error
+from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, format_error
 from engine.declarations.params import specs
-from engine.declarations.responses import RUN_PLACEHOLDERS, Response, StopAt
+from engine.declarations.responses import RUN_PLACEHOLDERS, Response, StopAt, rule_of
 from engine.declarations.scenario import Scenario
 from engine.declarations.stories import MAX_BRIEF_CELLS, MAX_TEXT_CELLS, StoryStop, stories_of
 from engine.runtime.stories.response_story import ResponseStory
 from engine.simulation import Simulation
+from engine.views.headline import is_warning
 from scenarios.guides import declared_faults, demo_runs
 
 SEEDS = 10  # for the stops that the first one does not reach
 MAX_STEP_EVENTS = 20_000
+MAX_CAUSE_CELLS = 50  # of a warning, which follows the length of a stall
 AGENT_FAULTS = ("crash {}", "freeze {}", "partition {} | *")
 NETWORK_FAULTS = ("loss 30%", "duplicate 30%")
 
@@ -59,6 +62,8 @@ def response_mistakes(kind: type[Scenario], seed: int) -> Iterator[ResponseMista
             for stop, told in _told_stops(kind, sim, commands, WARM_UP_S + number / SEEDS):
                 unreached = [one for one in unreached if one is not stop]
                 yield from [_mistake(kind, stop, problem, sim) for problem in _length_problems(told)]
+            for note in sim.trace.notes:
+                rule_of(sim, note)  # its exception names the line
             if error := sim.sample_error:
                 raised = f"{format_error(error)}{error_location(error, only_users=True)}"
                 yield ResponseMistake(f"the scenario's code raises {raised}", sim)
@@ -67,6 +72,20 @@ def response_mistakes(kind: type[Scenario], seed: int) -> Iterator[ResponseMista
     for stop in unreached:
         advice = "check its note and `only_if`, or add a fault to the guide that provokes it"
         yield _mistake(kind, stop, f"is reached by no fault that was tried; {advice}")
+
+
+def long_headline(kind: type[Scenario], seed: int) -> str:
+    """Return a warning about an author's headline that a narrow status line would leave out or cut, if there is one."""
+    for commands in () if is_built_in(kind.headlines.__module__) else _fault_sequences(kind, demo_runs(kind, seed)[-1]):
+        sim = demo_runs(kind, seed, record=True)[-1]
+        with suppress(*SCENARIO_ERRORS):  # the status line reports it
+            for _ in _under_faults(kind, sim, commands, WARM_UP_S):
+                for headline in sim.scenario.headlines(sim) or ():
+                    text = min(headline.texts, key=cell_len)
+                    if cell_len(text) > (limit := MAX_CAUSE_CELLS if is_warning(headline) else MAX_BRIEF_CELLS):
+                        advice = f"add a wording of at most {limit} characters to its texts"
+                        return f"the headline {text!r} does not fit the status line at 80 columns; {advice}"
+    return ""
 
 
 def _mistake(kind: type[Scenario], stop: StopAt, problem: str, sim: Simulation | None = None) -> ResponseMistake:
@@ -123,24 +142,25 @@ def _fault_sequences(kind: type[Scenario], sim: Simulation) -> Iterator[list[str
 def _told_stops(
     kind: type[Scenario], sim: Simulation, commands: Sequence[str], start_s: float
 ) -> Iterator[tuple[StopAt, StoryStop]]:
-    """Give the `commands` in turn and then repair them. Yield each declared stop that is told, and its sentence."""
+    """Yield each declared stop that is told under the `commands`, and its sentence."""
+    log = sim.fault_log.stories
+    count = log.count
+    for _ in _under_faults(kind, sim, commands, start_s):
+        if log.count > count and isinstance(log.latest, ResponseStory) and log.stops[-1].stop.note:
+            yield log.latest.response(sim).stops[log.latest.reached], log.stops[-1].stop
+        count = log.count
+
+
+def _under_faults(kind: type[Scenario], sim: Simulation, commands: Sequence[str], start_s: float) -> Iterator[None]:
+    """Give the `commands` in turn and then repair them. Yield at each of the `_intervals` that follow."""
     sim.run_to(virtual_duration(kind, start_s))
     with suppress(CommandError):  # no agent has the title, or the scenario refuses the fault
         for command in commands:
             apply_command(kind, [sim], command)
-            yield from _watch(kind, sim)
+            yield from _intervals(kind, sim, STEP_S)
         if repair := repair_since([sim], [0]):
             apply_command(kind, [sim], "\n".join(repair.commands))
-            yield from _watch(kind, sim)
-
-
-def _watch(kind: type[Scenario], sim: Simulation) -> Iterator[tuple[StopAt, StoryStop]]:
-    log = sim.fault_log.stories
-    count = log.count
-    for _ in _intervals(kind, sim, STEP_S):
-        if log.count > count and isinstance(log.latest, ResponseStory) and log.stops[-1].stop.note:
-            yield log.latest.response(sim).stops[log.latest.reached], log.stops[-1].stop
-        count = log.count
+            yield from _intervals(kind, sim, STEP_S)
 
 
 def _intervals(kind: type[Scenario], sim: Simulation, screen_s: float) -> Iterator[None]:

@@ -5,7 +5,13 @@ from __future__ import annotations
 from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Repeated
+from scenarios.gossip.protocol.membership import ADVERT_FORWARDS, INITIAL_GREETINGS
 from scenarios.gossip.protocol.notes import UPDATE_NAME
+
+DISCOVERY_RULE = (
+    f"A new agent greets up to {INITIAL_GREETINGS} neighbours at once, and then another in each cycle. Each agent "
+    f"that hears of it forwards its record {ADVERT_FORWARDS} times before any older record."
+)
 
 
 class Known(Note):
@@ -193,7 +199,7 @@ class Newcomer(Note):
     capability: str
     event_text = "{who} discovers the new agent {other} (capability: {capability})."
 
-    display = NoteDisplay(Field("peer", "the new agent", "other", "agent"))
+    display = NoteDisplay(Field("peer", "the new agent", "other", "agent"), rule=DISCOVERY_RULE)
 
 
 class WellKnown(Note):
@@ -203,7 +209,7 @@ class WellKnown(Note):
     event_text = "Half of the agents have discovered {other} through gossip."
     tone = "good"
 
-    display = NoteDisplay(Field("peer", "the new agent", "other", "agent"))
+    display = NoteDisplay(Field("peer", "the new agent", "other", "agent"), rule=DISCOVERY_RULE)
 
 
 class FirstDistrust(Note):

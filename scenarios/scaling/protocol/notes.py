@@ -447,6 +447,8 @@ class Reused(Note):
     worker: str
     event_text = "{who} keeps the draining {worker} instead of starting a new worker."
 
+    display = NoteDisplay(rule="A scale-up first takes back healthy draining workers, which need no start-up.")
+
 
 class Drained(Note):
     """A worker leaves. `held` lists its unfinished tasks."""

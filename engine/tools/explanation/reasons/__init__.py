@@ -3,6 +3,7 @@
 | Module | Holds |
 |---|---|
 | `hooks` | `Reasons`, the functions that a scenario names in its `Stories` |
+| `note_rules` | The reasons that any scenario gets from the `rule` of a `NoteDisplay` |
 | `statements` | One point of an answer, with its rule apart from its facts |
 | `harms` | The harms that the status line can report, as data |
 | `evidence` | What those functions can look up in the trace |

@@ -6,14 +6,16 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
 from typing import Any, NamedTuple, TypeVar
 
+from engine.base.errors import ScenarioError
 from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, format_error
+from engine.declarations.responses import rule_of
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import describe_fates
 from engine.tools.explanation.reasons.fates import Fates
 from engine.tools.explanation.reasons.hooks import Reason, Reasons
-from engine.tools.explanation.reasons.statements import Statement
+from engine.tools.explanation.reasons.statements import Statement, by_rule
 
 MAX_POINTS = 3
 MAX_DEPTH = 2  # of notes that stand for their rules
@@ -56,7 +58,8 @@ class AnswerWriter:
         try:
             points = self._expand(parts, RunEvidence(self._sim), MAX_DEPTH, MAX_POINTS)
         except SCENARIO_ERRORS as error:
-            failure = f"Cannot give the reason: its code raised {format_error(error)}{error_location(error)}."
+            location = error_location(error, only_users=isinstance(error, ScenarioError))
+            failure = f"Cannot give the reason: its code raised {format_error(error)}{location}."
             return ReasonText([Statement(failure)], has_failed=True)
         return ReasonText(_without_repeated_rules(points))
 
@@ -76,6 +79,8 @@ class AnswerWriter:
             if isinstance(point, Noted):
                 if type(point.data) in self._reasons.rules:
                     yield point
+                elif rule := rule_of(evidence.sim, point):
+                    yield by_rule(rule)
                 continue
             worded = describe_fates(evidence, point) if isinstance(point, Fates) else point
             statement = Statement(worded) if isinstance(worded, str) else worded

@@ -16,7 +16,6 @@ from scenarios.gossip.commentary.why import exchanges
 from scenarios.gossip.commentary.why.obstacles import describe_earlier_obstacles
 from scenarios.gossip.commentary.why.trust import WARNING_RULE, explain_distrust
 from scenarios.gossip.protocol import notes
-from scenarios.gossip.protocol.membership import ADVERT_FORWARDS, INITIAL_GREETINGS
 from scenarios.gossip.protocol.precedence import CERTIFICATE_RULE, ORIGIN_RULE, TEXT_RULE
 from scenarios.gossip.queries import observed
 from scenarios.gossip.queries.tally import NO_SENDER, tally_of
@@ -136,13 +135,6 @@ def _resurrected(evidence: GossipEvidence, noted: Noted[observed.Resurrected]) -
 # Membership and trust
 
 
-def _discovered(evidence: GossipEvidence, noted: Noted[observed.Newcomer | observed.WellKnown]) -> Points:
-    yield by_rule(
-        f"A new agent greets up to {INITIAL_GREETINGS} neighbours at once, and then another in each cycle. Each agent "
-        f"that hears of it forwards its record {ADVERT_FORWARDS} times before any older record."
-    )
-
-
 def _distrusted(evidence: GossipEvidence, noted: Noted[observed.FirstDistrust | observed.Shunned]) -> Points:
     yield from explain_distrust(evidence, noted.agent, noted.data.other)
 
@@ -175,8 +167,6 @@ RULES: Mapping[type[Note], Rule] = {
     observed.DeletedEverywhere: _deleted_everywhere,
     observed.CertificateExpired: _certificate_expired,
     observed.Resurrected: _resurrected,
-    observed.Newcomer: _discovered,
-    observed.WellKnown: _discovered,
     observed.FirstDistrust: _distrusted,
     observed.Shunned: _distrusted,
     notes.Warned: _warned,

@@ -148,8 +148,3 @@ def removal(evidence: ScalingEvidence, note: Noted[notes.Surplus | notes.Suspect
         yield from [one for one in evidence.notes(notes.Suspected) if one.data.worker == note.data.worker][-1:]
     for cause in [one for one in evidence.notes(notes.Shrinks, since=note.time) if one.index == note.index]:
         yield f"The autoscaler shrank the pool from {cause.data.before:,} to {cause.data.wanted:,} ({cause.data.why})."
-
-
-def reuse(evidence: ScalingEvidence, note: Noted[notes.Reused]) -> Points:
-    """Give the rule by which a draining worker is kept."""
-    yield by_rule("A scale-up first takes back healthy draining workers, which need no start-up.")

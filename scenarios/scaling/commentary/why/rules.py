@@ -25,7 +25,6 @@ RULES: Mapping[type[Note], Rule] = {
     notes.Reconciled: autoscaler.reconciliation,
     notes.Surplus: autoscaler.removal,
     notes.SuspectRemoved: autoscaler.removal,
-    notes.Reused: autoscaler.reuse,
     notes.Ready: health.registration,
     notes.Unwanted: health.rejection,
     notes.Suspected: health.suspicion,

@@ -1,13 +1,17 @@
 """`swarmscope check` reports each mistake in a response with its file and line."""
 
+import dataclasses
+
 import pytest
 
-from app.ui.guides.response_check import response_mistakes
+from app.ui.guides.response_check import long_headline, response_mistakes
+from engine.declarations.exceptions import format_error
 from scenarios.registry import find
+from swarmscope import ScenarioError, StageView
 from tests.support.examples import COMMIT
 
 EXAMPLE = COMMIT.read_text(encoding="utf-8")
-LACKS = '"{who} lacks a vote on T{transaction} after {params.timeout} s. That counts as no."'
+LACKS = '"{who} lacks a vote on T{transaction} after {params.timeout} s. A commit needs every vote."'
 
 pytestmark = pytest.mark.integration
 
@@ -47,3 +51,28 @@ def test_a_response_may_not_begin_with_a_note_of_a_healthy_run(tmp_path, monkeyp
 def test_the_response_that_another_follows_must_be_listed(tmp_path, monkeypatch):
     description, _ = first_mistake(tmp_path, monkeypatch, "(BLOCKING, RECOVERY,", "(RECOVERY,")
     assert "follows a response that `responses` does not list" in description
+
+
+def test_a_rule_that_only_a_fault_reaches_is_checked(tmp_path, monkeypatch):
+    with pytest.raises(ScenarioError, match=r"a sentence about VoteOverdue \(mine.py, line \d+\) raises"):
+        first_mistake(tmp_path, monkeypatch, "may abort until it has", "{nobody}")
+
+
+@pytest.mark.parametrize(("shortest", "tone", "limit"), [(51, "warn", 50), (50, "warn", 0), (73, "plain", 72)])
+def test_a_headline_that_does_not_fit_gets_a_warning(tmp_path, shortest, tone, limit):
+    path = tmp_path / "mine.py"
+    method = f"""
+    def headlines(self, sim):
+        from swarmscope import Headline
+        if sim.meters.value("blocked"):
+            yield Headline(("x" * 99, "x" * {shortest}), "{tone}")
+"""
+    path.write_text(EXAMPLE.replace("\n    @hears(Logged)", f"{method}\n    @hears(Logged)"), encoding="utf-8")
+    warning = long_headline(find(str(path)), 0)
+    assert f"at most {limit} characters" in warning if limit else not warning
+
+
+def test_the_error_of_a_view_that_is_copied_like_a_dataclass_names_the_right_function():
+    with pytest.raises(TypeError) as raised:
+        dataclasses.replace(StageView("Votes", ()), title="Logs")
+    assert "msgspec.structs.replace" in format_error(raised.value)

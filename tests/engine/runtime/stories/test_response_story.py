@@ -35,14 +35,21 @@ def test_each_fault_that_provokes_a_response_tells_it_and_its_repair_tells_the_n
     assert stops[-4].is_last and [(one.number, one.total) for one in stops[-3:]] == [(1, 0), (2, 3), (3, 3)]
     blocked, settled = stops[-4].stop, stops[-1].stop
     assert blocked.text.startswith(f"{sim.names[blocked.note.agent]} is blocked on T1.") and blocked.tone == "warn"
-    assert settled.text.startswith(f"T1 is {sim.agents[0].log[1]}, and no running database is in doubt.")
+    assert settled.text.startswith(f"T1 is {sim.agents[0].log[1]}, and no running database is in doubt about it.")
     assert not any(1 in one.contacts for one in sim.agents[1:])
 
 
 def test_a_run_that_bypasses_the_ending_reaches_a_later_stop_and_its_repair_has_nothing_to_resolve():
     sim = commit_run("at 0.505s crash coordinator; at 2s restart *", 4, refusals=0.3)
-    assert told(sim)[2].startswith("3/3 T3 is aborted, and no running database is in doubt.")
+    assert told(sim)[2].startswith("3/3 T3 is aborted, and no running database is in doubt about it.")
     assert "2/2 No process committed what another one aborted." in told(sim)[-1] and len(told(sim)) == 5
+
+
+@pytest.mark.parametrize("fault", ["crash db-1", "freeze db-1", "partition db-1 | *", "partition coordinator | *"])
+@pytest.mark.parametrize("time", [1.06, 1.2])
+def test_a_missing_vote_is_one_story(fault, time):
+    stops = commit_run(f"at {time}s {fault}", 3).fault_log.stories.stops
+    assert [(one.number, one.total) for one in stops] == [(1, 0), (2, 3), (3, 3)] and "lacks a" in stops[1].stop.text
 
 
 def test_a_story_is_the_same_after_a_checkpoint():
