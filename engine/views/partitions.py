@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.runtime.topology.connectivity import Cut, Reachability, reachability
+from engine.runtime.topology.connectivity import Cut
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -42,12 +42,6 @@ def partition_periods(sim: Simulation, since: int = -1) -> list[PartitionPeriod]
         groups[-1].append(span)
         end = max(end, span.end_time)
     return [period for period in map(_period_of, groups) if period.end < 0 or period.end > since]
-
-
-def reachability_at(sim: Simulation, time: int) -> Reachability:
-    """Return which agents could reach each other across the partitions that were active at `time` (µs)."""
-    spans = sim.fault_log.spans.between(time, time, FaultKind.PARTITION)
-    return reachability(sim.present(), sim.topology, [span.target for span in spans])
 
 
 def _period_of(spans: list[FaultSpan]) -> PartitionPeriod:
