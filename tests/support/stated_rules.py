@@ -24,7 +24,9 @@ def next_note(history, kind, where=lambda note: True):
 
 def rule_of(sim, note):
     """Return the sentences with which the scenario explains `note`, which the latest event has recorded."""
-    return responses.rule_of(sim, note) or text_of(reasons_of(sim.scenario).rules[type(note.data)](RunEvidence(sim), note))
+    return responses.rule_of(sim, note) or text_of(
+        reasons_of(sim.scenario).rules[type(note.data)](RunEvidence(sim), note)
+    )
 
 
 def text_of(points):
