@@ -7,8 +7,7 @@ from typing import Any, NamedTuple
 
 from msgspec.structs import replace
 
-from engine.base.viewdata.activities import CUT_OFF, Concern
-from engine.base.viewdata.panes import AgentRow
+from engine.base.viewdata.panes import CUT_OFF, AgentRow, Concern
 from engine.declarations.agent import Agent
 from engine.declarations.stories import rules_of
 from engine.simulation import Simulation
@@ -17,7 +16,7 @@ from engine.views.memoize import memoize
 BEHIND = "behind"
 WAITING = "waiting"
 
-RowFunction = Callable[[Any, Agent], AgentRow]
+RowFunction = Callable[..., AgentRow]
 
 
 class Activity(NamedTuple):

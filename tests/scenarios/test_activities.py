@@ -8,7 +8,7 @@ import pytest
 
 from app.ui.guides.effects import apply_command
 from app.ui.guides.repairs import repair_since
-from engine.base.viewdata.activities import Concern
+from engine.base.viewdata.panes import Concern
 from engine.views.rows import shown_row
 from scenarios.common.wordings import Activity
 from scenarios.guides import demo_runs, suggested_faults

@@ -6,8 +6,7 @@ from collections import Counter
 from collections.abc import Mapping, Sequence
 
 from engine.base.tone import Health
-from engine.base.viewdata.activities import Concern
-from engine.base.viewdata.panes import AgentsView
+from engine.base.viewdata.panes import AgentsView, Concern
 from widgets.agents.status import FAULTS
 
 

@@ -10,8 +10,7 @@ from textual import events
 from textual.binding import Binding, BindingType
 from textual.message import Message
 
-from engine.base.viewdata.activities import Concern
-from engine.base.viewdata.panes import AgentRow, AgentsView
+from engine.base.viewdata.panes import AgentRow, AgentsView, Concern
 from widgets.agents.folding import choose_lines, concerns_of
 from widgets.agents.legend import OTHER, agent_glyph, draw_legend
 from widgets.agents.status import draw_activity, with_category

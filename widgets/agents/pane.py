@@ -8,8 +8,7 @@ from textual.message import Message
 
 from engine.base.duration import NEVER, format_duration
 from engine.base.tone import Health
-from engine.base.viewdata.activities import Concern
-from engine.base.viewdata.panes import AgentsView
+from engine.base.viewdata.panes import AgentsView, Concern
 from widgets.agents.grid import AgentGrid
 from widgets.agents.summary import side_legend
 from widgets.agents.table import AgentsTable

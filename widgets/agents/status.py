@@ -5,9 +5,8 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from engine.base.tone import Health, Tone
-from engine.base.viewdata.activities import CUT_OFF, Concern
 from engine.base.viewdata.note_glyphs import GLYPHS
-from engine.base.viewdata.panes import AgentRow
+from engine.base.viewdata.panes import CUT_OFF, AgentRow, Concern
 from widgets.kit.glyphs import DIFFERS, HEALTH, HEALTH_TONE
 from widgets.kit.palette import text_ink
 from widgets.kit.text import Line, cells, clean, first_fitting, fit_line

@@ -6,8 +6,7 @@ from collections.abc import Sequence
 from typing import Any, ClassVar
 
 from engine.base.tone import Health
-from engine.base.viewdata.activities import Concern
-from engine.base.viewdata.panes import AgentRow, AgentsView
+from engine.base.viewdata.panes import AgentRow, AgentsView, Concern
 from widgets.agents.columns import (
     ACTIVITY_TITLE,
     LOAD_BAR_WIDTH,

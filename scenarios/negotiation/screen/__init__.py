@@ -1,1 +1,1 @@
-"""The main view of each mode, the status line, the summary, and the rows and labels of the panes."""
+"""The main view of each mode, the status line, and the rows and labels of the panes."""

@@ -6,7 +6,7 @@ The phases of a request pass too quickly to read, so a row names one only if a r
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.base.viewdata.activities import CUT_OFF
+from engine.base.viewdata.panes import CUT_OFF
 from scenarios.common.activities import has_queued, has_repair_since, is_separated, isolated, unanswered, waits_for
 from scenarios.common.silence import is_silent
 from scenarios.common.wordings import BEHIND, Activity, cut_off, differs, ordinary, waits

@@ -3,7 +3,7 @@
 import pytest
 
 from engine.base.errors import ScenarioError
-from engine.base.viewdata.activities import Concern
+from engine.base.viewdata.panes import Concern
 from engine.views.rows import shown_row
 from swarmscope import Agent, Role, Scenario, row_of, simulate
 

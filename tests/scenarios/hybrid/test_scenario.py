@@ -1,4 +1,4 @@
-"""Hybrid consensus: when blocks are finalized, what each Byzantine behaviour breaks, and the views."""
+"""Hybrid consensus: when blocks are finalized, what each Byzantine behaviour breaks, and the screen."""
 
 from __future__ import annotations
 
@@ -11,12 +11,12 @@ from app.runs.live.tutorials.headless import play_headless
 from engine.protocols.replicated import Request
 from engine.simulation import Simulation
 from engine.views.headline import headline
+from scenarios.hybrid import screen
 from scenarios.hybrid.commentary.tutorials import PARTITION
 from scenarios.hybrid.protocol.casper import Vote
 from scenarios.hybrid.protocol.committee import STOP_CLIENT, CommitteeNode, Entry
 from scenarios.hybrid.queries import canonical_node, nodes, proven_offences
 from scenarios.hybrid.scenario import Hybrid
-from scenarios.hybrid.screen import views
 from scenarios.launch import launch
 from scenarios.pbft.protocol.embedded import embedded_params
 from tests.scenarios.hybrid.planted import FollowsWork, HalfIsEnough, VotesAgain
@@ -241,7 +241,7 @@ def test_committee_mode_passes_the_scenario_checks(check: Check) -> None:
 def test_the_line_of_finality_runs_between_the_final_checkpoint_and_the_justified_one() -> None:
     sim = played(until=100)
     final = sim.metrics()["finalised_height"]
-    lines = ["".join(text for text, _ in line) for line in compose(views.main_view(sim).parts[:1], 118, 12).lines]
+    lines = ["".join(text for text, _ in line) for line in compose(screen.main_view(sim).parts[:1], 118, 12).lines]
     left, right = next(line for line in lines if f"◆{final}" in line).split("║")
     assert left.split()[-1] == f"◆{final}"
     assert right.split()[:3] == [f"#{final + 1}", f"#{final + 2}", f"◈{final + 3}"]
@@ -250,7 +250,7 @@ def test_the_line_of_finality_runs_between_the_final_checkpoint_and_the_justifie
 
 def test_the_next_batch_shows_the_number_of_pending_payments() -> None:
     sim = played("at 0s byzantine miner-1,miner-2 silent\nat 1s pay miner-3 miner-4 5", 3, mode="committee")
-    lines = compose(views.main_view(sim).parts, 78, 18).lines
+    lines = compose(screen.main_view(sim).parts, 78, 18).lines
     assert any("1 waiting" in "".join(text for text, _ in line) for line in lines)
 
 

@@ -6,8 +6,7 @@ import pytest
 from msgspec.structs import replace
 
 from engine.base.tone import Health
-from engine.base.viewdata.activities import Concern
-from engine.base.viewdata.panes import AgentRow, AgentsView, Column
+from engine.base.viewdata.panes import AgentRow, AgentsView, Column, Concern
 from scenarios.common.wordings import cut_off, differs, ordinary, waits
 from tests.support.widgets import bench, screen
 from widgets.agents.folding import choose_lines, concerns_of

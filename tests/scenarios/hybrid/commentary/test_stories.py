@@ -3,7 +3,7 @@
 import pytest
 
 from scenarios.hybrid.queries import canonical_node
-from scenarios.hybrid.screen.views import main_view
+from scenarios.hybrid.screen import main_view
 from tests.support.responses import responses_to, stop_with
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 

@@ -1,1 +1,0 @@
-"""The main view, and the summary in Metrics."""
