@@ -60,24 +60,18 @@ BLOCK_TREE = ChartGuide(
 )
 PHASE_DIAGRAM = ChartGuide(
     "Phase diagram",
-    "Each agent has a lane, and each phase has a column with the messages of one request. Below its name is the rule "
-    "that completes the phase. Its time runs from its first message to the first message of the next phase.",
+    "Each agent has a lane, and each phase has a column with the messages of one item, such as a request. Below its "
+    "name is the rule that completes the phase. Its time runs from its first message to the first message of the next "
+    "phase.",
     {
         "●": "a message is sent",
         "▶ ▷ ✕": "it is delivered, is still in flight, or is lost",
         "2": "in place of an arrowhead: the message has arrived twice",
-        "■ □": "a vote or a reply that the agent has, or still needs; the pre-prepare is the primary's prepare vote",
-        "A B": "one of two requests that were given the same sequence number, or a vote for it",
-        "✗": "a false message",
+        "■ □": "a vote or a reply that the agent has, or still needs",
         "━ ╸ ─": "in a bar: the time left on a timer, and the time that has passed",
         "✓": "the agent has completed the phase",
-        "!": "a replica's timer has run out",
-        "→": "a view change; on a lane, the replica joins it before its own timeout, because it saw enough votes",
         "╌": "the agent is down or frozen",
         "═": "a partition separates the lanes above from those below",
-        "[ ]": "around the sequence number of the request in the diagram",
-        "+ ?": "a batch that a replica has copied from others, or still lacks",
-        "♛": "the primary",
     },
 )
 VOTE_MATRIX = ChartGuide(

@@ -107,6 +107,13 @@ GUIDE = Guide(
         "violation, and where the replicas do not fit."
     ),
     symbols={
+        "♛": "the primary, whose pre-prepare counts as its prepare vote",
+        "A B": "one of two requests that were given the same sequence number, or a vote for it",
+        "✗": "a false message",
+        "!": "in the phase diagram: a replica's timer has run out",
+        "→": "a view change; on a lane, the replica joins it before its own timeout, because it saw enough votes",
+        "[ ]": "around the sequence number of the request in the diagram",
+        "+ ?": "a batch that a replica has copied from others, or still lacks",
         "! △": "in the sequence diagram: a client retransmits, or a replica times out",
         "→ ↥": "in the sequence diagram: a replica asks for a view change, or copies the state of others to catch up",
         "✓ ≠": "in the sequence diagram: a request is executed, or the primary sends conflicting proposals",

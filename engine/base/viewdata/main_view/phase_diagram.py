@@ -1,4 +1,4 @@
-"""The data of a diagram that follows one request through the phases of a protocol. These types are private."""
+"""The data of a diagram that follows one item through the phases of a protocol. These types are private."""
 
 from __future__ import annotations
 
@@ -111,7 +111,7 @@ class DiagramSubject(Struct, frozen=True):
 
 
 class PhaseDiagram(Struct, frozen=True):
-    """A lane for each agent, a column for each phase, and the end of the committed `chain` below them.
+    """A lane for each agent, a column for each phase, and the end of a `chain` below them, after its `caption`.
 
     `facts` has wordings for the right of the heading, longest first.
     """
@@ -120,7 +120,8 @@ class PhaseDiagram(Struct, frozen=True):
     facts: tuple[str, ...]
     lanes: tuple[DiagramLane, ...]
     phases: tuple[PhaseColumn, ...]
-    chain: tuple[LogEntry, ...]
+    caption: str = ""
+    chain: tuple[LogEntry, ...] = ()
 
     def passages(self) -> Iterator[Passage]:
         """Yield the messages that are drawn."""

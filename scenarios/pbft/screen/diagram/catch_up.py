@@ -5,12 +5,13 @@ from __future__ import annotations
 from engine.base.viewdata.main_view.phase_diagram import LaneState, LogEntry, PhaseColumn
 from engine.runtime.events import TARGET
 from engine.views.parts.replicated import LABEL_DIGITS, execution_at
+from engine.views.phases.traffic import Traffic, arrows
 from scenarios.pbft.commentary.stories.repair import CatchUp
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
-from scenarios.pbft.screen.diagram.traffic import Traffic, arrows, own
+from scenarios.pbft.screen.diagram.normal_case import own
 
 MAX_MISSED_ENTRIES = 12
 

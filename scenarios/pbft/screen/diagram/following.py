@@ -6,17 +6,14 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from engine.base.duration import NEVER
-from engine.declarations.stories import screen_time
 from engine.protocols.replicated import Batch, short_digest
 from engine.runtime.events import TIME
 from engine.runtime.trace.ring import CAPACITY
+from engine.views.phases.elements import followed_item
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
-
-HOLD_S = 0.25  # on the screen, from the result of one request to the choice of the next
-PERIOD_S = 10  # on the screen; the choices are repeated from the start of the previous period
 
 
 class Followed(NamedTuple):
@@ -71,17 +68,5 @@ def _batches(sim: PbftRun) -> Iterator[tuple[tuple[str, ...], Batch]]:
 
 
 def followed_request(sim: PbftRun) -> Followed | None:
-    """Follow a request to its result, hold it briefly, and go on to the oldest late request or else to the newest.
-
-    The newest has the most votes still to collect. The choice depends only on the run, so a rewind repeats it.
-    """
-    period, hold, late = screen_time(sim, PERIOD_S), screen_time(sim, HOLD_S), waiting.late_after(sim.params)
-    free = (sim.now // period - 1) * period
-    requests, followed = requests_since(sim, free), None
-    if not requests:
-        return next(reversed(requests_since(sim, -1)), None)
-    while free <= sim.now and (requests := [one for one in requests if one.answered > free]):
-        sent = [one for one in requests if one.sent <= free]
-        followed = sent[-1] if sent and free - sent[0].sent <= late else requests[0]
-        free = followed.answered + hold
-    return followed
+    """Return a recent request, or the oldest one that is late."""
+    return followed_item(sim, lambda start: requests_since(sim, start), waiting.late_after(sim.params))

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from itertools import pairwise
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
 from engine.base.duration import NEVER
@@ -11,6 +10,8 @@ from engine.base.viewdata.main_view import FALSE_MESSAGE
 from engine.base.viewdata.main_view.phase_diagram import LaneState, PhaseColumn
 from engine.protocols.replicated import Request
 from engine.views.parts.replicated import execution_at
+from engine.views.phases.elements import durations, quorum_rules
+from engine.views.phases.traffic import Sent, Traffic, arrows
 from scenarios.pbft.checks.faults import FORGED_RESULT
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.protocol import messages as m
@@ -20,7 +21,6 @@ from scenarios.pbft.protocol.rules import Quorums
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
 from scenarios.pbft.screen.diagram.following import Followed
-from scenarios.pbft.screen.diagram.traffic import Sent, Traffic, arrows, own
 from scenarios.pbft.screen.versions import Versions
 
 
@@ -71,7 +71,7 @@ class NormalCase:
         prepares, commits = [own(traffic.of(kind, self._is_in_slot)) for kind in (m.Prepare, m.Commit)]
         replies = [one for one in own(traffic.of(m.Reply, self._is_about_request)) if one.message.view >= self.view]
         is_resent = self._request is not None and any(one.time > self._request.sent for one in requests)
-        durations = self._durations(proposals, prepares, commits, replies)
+        times = self._durations(proposals, prepares, commits, replies)
         rows = list(self._replica_states())
         accepted, prepared, committed, executed = [
             tuple([state for row in rows if (state := row[phase])]) for phase in range(4)
@@ -81,7 +81,7 @@ class NormalCase:
                 ("REQUEST", "REQ"),
                 rules=("resent to all", "resent") if is_resent else (),
                 arrows=arrows(requests),
-                duration=durations[0],
+                duration=times[0],
             ),
             PhaseColumn(
                 ("PRE-PREPARE", "PRE-PREP", "PRE"),
@@ -90,7 +90,7 @@ class NormalCase:
                 arrows=arrows(proposals),
                 states=accepted,
                 word_width=len("A"),
-                duration=durations[1],
+                duration=times[1],
             ),
             PhaseColumn(
                 ("PREPARE",),
@@ -101,7 +101,7 @@ class NormalCase:
                 prepared,
                 quorums.prepare,
                 len("prepared"),
-                durations[2],
+                times[2],
             ),
             PhaseColumn(
                 ("COMMIT",),
@@ -112,7 +112,7 @@ class NormalCase:
                 committed,
                 quorums.commit,
                 len("committed"),
-                durations[3],
+                times[3],
             ),
             PhaseColumn(
                 ("REPLY",),
@@ -123,7 +123,7 @@ class NormalCase:
                 (*executed, *self._client_state()),
                 quorums.reply,
                 len("answered"),
-                durations[4],
+                times[4],
             ),
         )
 
@@ -132,8 +132,9 @@ class NormalCase:
         sent, answered = self._request[1:] if self._request else (NEVER, NEVER)
         is_honest = [replica.mode == "honest" for replica in cluster.replicas(self._sim)]
         votes = [[one for one in messages if is_honest[one.source]] for messages in phases[1:]]
-        starts = [sent, *[messages[0].time if messages else NEVER for messages in (phases[0], *votes)], answered]
-        return [end - start if start <= end < NEVER else None for start, end in pairwise(starts)]
+        return durations(
+            [sent, *[messages[0].time if messages else NEVER for messages in (phases[0], *votes)], answered]
+        )
 
     def _replica_states(self) -> Iterator[list[LaneState | None]]:
         """Yield the state of each running honest replica in the phases from the pre-prepare to the reply."""
@@ -180,9 +181,9 @@ class NormalCase:
             yield LaneState(client.id, have=max(map(results.count, results)))
 
 
-def quorum_rules(needed: int, replicas: int) -> tuple[str, ...]:
-    """Return the wordings of the rule of a phase that needs a quorum of votes."""
-    return f"needs {needed} of {replicas}", f"needs {needed}"
+def own(messages: Iterable[Sent]) -> list[Sent]:
+    """Return the `messages` that their author sent, and not those that another replica relayed or forged."""
+    return [one for one in messages if one.source == one.message.replica]
 
 
 def _prepare_rules(quorums: Quorums) -> tuple[str, ...]:

@@ -6,9 +6,9 @@ from engine.base.duration import NEVER, format_moment, format_span
 from engine.base.viewdata.main_view.phase_diagram import DiagramLane, DiagramSubject, LogEntry, PhaseDiagram
 from engine.protocols.replicated import Request
 from engine.runtime.events import NOBODY
-from engine.runtime.topology.connectivity import reachability
 from engine.views.parts.replicated import payee_of
-from engine.views.stopped import stopped_state
+from engine.views.phases.elements import diagram_lanes
+from engine.views.phases.traffic import Traffic
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.commentary.stories.repair import CatchUp
@@ -20,7 +20,6 @@ from scenarios.pbft.queries.run import PbftRun
 from scenarios.pbft.screen.diagram import catch_up, view_change
 from scenarios.pbft.screen.diagram.following import Followed, find_request, followed_request
 from scenarios.pbft.screen.diagram.normal_case import NormalCase
-from scenarios.pbft.screen.diagram.traffic import Traffic
 from scenarios.pbft.screen.versions import Versions
 
 MAX_CHAIN_ENTRIES = 24
@@ -81,7 +80,7 @@ def _normal_case(sim: PbftRun, traffic: Traffic, request: Followed | None, case:
         ]
     place = f"view {case.view}, seq {case.seq}" if case.seq else f"view {case.view}"
     lanes = _lanes(sim, request.id.client if request else NOBODY, case.view)
-    return PhaseDiagram(tuple(subjects), _facts(place, request), lanes, case.phases(), _chain(sim, case.seq))
+    return PhaseDiagram(tuple(subjects), _facts(place, request), lanes, case.phases(), *_chain(sim, case.seq))
 
 
 def _view_change(sim: PbftRun, traffic: Traffic, request: Followed, started: int | None) -> PhaseDiagram:
@@ -90,14 +89,14 @@ def _view_change(sim: PbftRun, traffic: Traffic, request: Followed, started: int
     shown = min(view, current)
     facts = _facts(f"view {current} → {view}" if is_changing else f"view {shown}", request)
     lanes, phases = _lanes(sim, request.id.client, shown), view_change.phases(sim, traffic, request, view)
-    return PhaseDiagram((_subject(sim, traffic, request),), facts, lanes, phases, _chain(sim))
+    return PhaseDiagram((_subject(sim, traffic, request),), facts, lanes, phases, *_chain(sim))
 
 
 def _logs(sim: PbftRun, story: CatchUp) -> PhaseDiagram:
     view = cluster.current_view(sim)
     subject = DiagramSubject((f"{story.name} missed {story.describe_missed()}",))
     phases = catch_up.phases(sim, Traffic(sim, story.start), story)
-    return PhaseDiagram((subject,), (f"view {view}",), _lanes(sim, None, view), phases, _chain(sim))
+    return PhaseDiagram((subject,), (f"view {view}",), _lanes(sim, None, view), phases, *_chain(sim))
 
 
 def _subject(sim: PbftRun, traffic: Traffic, request: Followed | None) -> DiagramSubject:
@@ -134,34 +133,26 @@ def _facts(place: str, request: Followed | None) -> tuple[str, ...]:
 
 def _lanes(sim: PbftRun, client: int | None, view: int) -> tuple[DiagramLane, ...]:
     """Return the lanes by side of the partition. The client is first, unless the first replica is on another side."""
-    sides: dict[int, int] = {}
-    if sim.network.cuts:
-        groups = reachability(sim.present(), sim.topology, sim.network.cuts).groups
-        sides = {agent: min(members) for members in groups for agent in members}
     primary = cluster.primary_of(sim, view)
-    lanes = [
-        _lane(sim, one, "primary" if one == primary else "backup", sides.get(one, 0))
-        for one in range(sim.params.replicas)
-    ]
-    lanes.sort(key=lambda lane: lane.side)
+    roles = {one: _role(sim, one, "primary" if one == primary else "backup") for one in range(sim.params.replicas)}
+    lanes = diagram_lanes(sim, roles, primary)
     if client is None:
         return tuple(lanes)
     if client == NOBODY:
         return DiagramLane(NOBODY, "", "client"), *lanes
-    own = _lane(sim, client, "client", sides.get(client, 0))
+    (own,) = diagram_lanes(sim, {client: _role(sim, client, "client")})
     neighbours = [index for index, lane in enumerate(lanes) if lane.side == own.side]
     lanes.insert(neighbours[-1] + 1 if neighbours and neighbours[0] else 0, own)
     return tuple(lanes)
 
 
-def _lane(sim: PbftRun, agent: int, role: str, side: int) -> DiagramLane:
-    stopped, is_honest = stopped_state(sim, agent), sim.agents[agent].mode == "honest"
-    word = "left" if agent not in sim.present() else stopped.text if stopped else role if is_honest else "faulty"
-    return DiagramLane(agent, sim.names[agent], word, sim.health(agent), role == "primary", side)
+def _role(sim: PbftRun, agent: int, role: str) -> str:
+    return role if sim.agents[agent].mode == "honest" else "faulty"
 
 
-def _chain(sim: PbftRun, followed: int = 0) -> tuple[LogEntry, ...]:
-    """Return the latest sequence numbers that a correct replica has executed, and those around `followed`."""
+def _chain(sim: PbftRun, followed: int = 0) -> tuple[str, tuple[LogEntry, ...]]:
+    """Return a caption, and the latest sequence numbers that have been executed, with those around `followed`."""
     newest = max([replica.last_executed for replica in cluster.correct_replicas(sim)])
     shown = [*range(1, min(newest, (followed or newest) + MAX_CHAIN_ENTRIES // 2))[-MAX_CHAIN_ENTRIES:], newest]
-    return tuple([LogEntry(seq, state="followed" if seq == followed else "executed") for seq in shown if seq])
+    entries = tuple([LogEntry(seq, state="followed" if seq == followed else "executed") for seq in shown if seq])
+    return "committed seq" if entries else "committed nothing yet", entries

@@ -7,6 +7,8 @@ from collections.abc import Iterator
 from engine.base.duration import NEVER, format_span
 from engine.base.viewdata.main_view.phase_diagram import LaneState, PhaseColumn
 from engine.protocols.replicated import Request
+from engine.views.phases.elements import quorum_rules
+from engine.views.phases.traffic import Traffic, arrows
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import request_timeout
@@ -14,8 +16,7 @@ from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 from scenarios.pbft.screen.diagram.following import Followed
-from scenarios.pbft.screen.diagram.normal_case import quorum_rules
-from scenarios.pbft.screen.diagram.traffic import Traffic, arrows, own
+from scenarios.pbft.screen.diagram.normal_case import own
 
 TIMER_CELLS = 13  # a bar and the remaining time
 
@@ -90,7 +91,7 @@ def _timers(sim: PbftRun, replicas: list[Replica], view: int, first_vote: int) -
         elif replica.id in reasons:
             yield LaneState(replica.id, "timed out", "!", "warn")
         elif replica.view < view and (timer := waiting.view_change_timer(replica)):
-            yield LaneState(replica.id, timer=timer)
+            yield LaneState(replica.id, tone="warn", timer=timer)
 
 
 def _votes(replicas: list[Replica], view: int, heir: int) -> Iterator[LaneState]:
@@ -110,4 +111,4 @@ def _new_view_states(replicas: list[Replica], view: int, heir: int) -> Iterator[
         elif cluster.last_active_view(replica) == view:
             yield LaneState(replica.id, f"in view {view}", "✓", "accent")
         elif replica.view == view and (timer := waiting.view_change_timer(replica)):
-            yield LaneState(replica.id, timer=timer)
+            yield LaneState(replica.id, tone="warn", timer=timer)

@@ -21,7 +21,6 @@ from widgets.main_view.shared.numbering import put_numbers
 from widgets.main_view.shared.versions import tag_ink
 
 SENT, DELIVERED, IN_FLIGHT, TWICE, WALL = "●", "▶", "▷", "2", "═"
-_CHAIN_LABEL = "committed seq "
 _MIN_CHAIN_CELLS = 34
 _LEGEND = (
     LegendEntry(SENT, "plain", "sent"),
@@ -88,7 +87,7 @@ class _Drawing:
         label: Line = [(f"{clean(lane.name)} ", "plain!" if is_up else f"{tone}!")] if lane.name else []
         label += [(CROWN + " " * has_roles, "warn!")] if lane.leads else []
         if has_roles or not lane.name:
-            label.append((lane.role, "dim" if is_up else tone))
+            label.append((clean(lane.role), "dim" if is_up else tone))
         elif not is_up:
             label.append((HEALTH[lane.health], tone))
         self.sheet.put_line(0, y, label)
@@ -168,13 +167,16 @@ class _Drawing:
         sheet, phases, legend = self.sheet, self.diagram.phases, list(_LEGEND)
         if phases[-1].has_logs:
             legend[-1] = _COPIED_ENTRY
+        elif not any(phase.need for phase in phases):
+            legend.pop()
         elif any(arrow.tag == FALSE_MESSAGE for phase in phases for arrow in phase.arrows):
             legend.insert(0, _FALSE_ENTRY)
         if any(arrow.has_arrived_twice for phase in phases for arrow in phase.arrows):
             legend.insert(0, _TWICE_ENTRY)
-        end = max(_MIN_CHAIN_CELLS, sheet.width - sum([entry.width for entry in legend]))
-        sheet.put(0, y, _CHAIN_LABEL if self.diagram.chain else "committed nothing yet", "dim")
-        self.items += marks.put_entries(sheet, self.diagram.chain, len(_CHAIN_LABEL), y, end - len(_CHAIN_LABEL))
+        caption = self.diagram.caption
+        end = max(_MIN_CHAIN_CELLS if caption else 0, sheet.width - sum([entry.width for entry in legend]))
+        sheet.put(0, y, f"{caption} " if self.diagram.chain else caption, "dim")
+        self.items += marks.put_entries(sheet, self.diagram.chain, len(caption) + 1, y, end - len(caption) - 1)
         put_legend(sheet, legend, y, end, sheet.width)
 
 

@@ -10,7 +10,7 @@ from widgets.kit.text import cells
 
 MAX_SQUARES = 5  # more votes are counted in digits
 _MAX_LANE_STEP = 4
-_ROLE_CELLS = len(" ♛ primary ")
+_MIN_ROLE_CELLS = len("crashed")
 _SIGN_CELLS = len(" ♛✕ ")
 _MIN_NAME_CELLS = len("c-1")
 _MIN_LOG_CELLS = 24
@@ -83,7 +83,10 @@ def _phase_width(phase: PhaseColumn, detail: Detail) -> int:
 
 def _gutter(diagram: PhaseDiagram, detail: Detail) -> int:
     names = max(_MIN_NAME_CELLS, *[cells(lane.name) for lane in diagram.lanes])
-    return names + (_ROLE_CELLS if detail.has_roles else _SIGN_CELLS) - 1
+    if not detail.has_roles:
+        return names + _SIGN_CELLS - 1
+    label = max(names + _MIN_ROLE_CELLS, *[cells(lane.name + lane.role) for lane in diagram.lanes])
+    return label + len(" ♛ ") if any(lane.leads for lane in diagram.lanes) else label + 2
 
 
 def min_width(diagram: PhaseDiagram, detail: Detail = _DETAILS[-1]) -> int:
@@ -119,7 +122,7 @@ def plan_rows(diagram: PhaseDiagram, height: int) -> Rows:
     has_footer, has_rules, has_times = spare >= 1, spare >= 2, spare >= 3
     room = height - _FIXED_ROWS - has_footer - has_rules - has_times - 1
     walls_below = [upper.side != lower.side for upper, lower in pairwise(diagram.lanes)]
-    step = max(1, min(_MAX_LANE_STEP, room // len(walls_below)))
+    step = max(1, min(_MAX_LANE_STEP, room // max(1, len(walls_below))))
     gaps = [max(step, 1 + has_wall) for has_wall in walls_below]
     margins = room - sum(gaps)
     titles = 1 + (margins >= 2)

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from msgspec.structs import replace
 
 from engine.base.viewdata.main_view.phase_diagram import PhaseArrow
-from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event, Kind
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Event
 from engine.views.messages.traffic import FATES, to_passage
-from scenarios.pbft.queries.run import PbftRun
+
+if TYPE_CHECKING:
+    from engine.simulation import Simulation
 
 
 class Sent(NamedTuple):
@@ -30,11 +32,15 @@ class Sent(NamedTuple):
         """The time (µs) at which it was sent."""
         return self.event[SENT]
 
+    @property
+    def has_arrived(self) -> bool:
+        return bool(self.position) and FATES[self.event[KIND]] == "arrived"
+
 
 class Traffic:
     """The messages that were sent from the time `start` (µs) on."""
 
-    def __init__(self, sim: PbftRun, start: int) -> None:
+    def __init__(self, sim: Simulation, start: int) -> None:
         self._by_type: defaultdict[type, list[tuple[int, Event]]] = defaultdict(list)
         for entry in sim.trace.ring.newest():
             if entry[1][TIME] < start:
@@ -55,19 +61,14 @@ class Traffic:
         return sorted(sent, key=lambda one: one.time)
 
 
-def own(messages: Iterable[Sent]) -> list[Sent]:
-    """Return the `messages` that their author sent, and not those that another replica relayed or forged."""
-    return [one for one in messages if one.source == one.message.replica]
-
-
 def arrows(messages: Iterable[Sent], tag_of: Callable[[Any], str] = lambda message: "") -> tuple[PhaseArrow, ...]:
     """Return an arrow for each sender and receiver: the first copy that arrived, or else the latest one."""
     best: dict[tuple[int, int], Sent] = {}
     arrivals: Counter[tuple[tuple[int, int], int]] = Counter()  # by link and time of sending
     for one in messages:
         link = one.source, one.event[TARGET]
-        arrivals[link, one.time] += bool(one.position) and one.event[KIND] == Kind.DELIVER
-        if link not in best or not (best[link].position and best[link].event[KIND] == Kind.DELIVER):
+        arrivals[link, one.time] += one.has_arrived
+        if link not in best or not best[link].has_arrived:
             best[link] = one
     return tuple([_arrow(one, tag_of(one.message), arrivals[link, one.time]) for link, one in sorted(best.items())])
 
