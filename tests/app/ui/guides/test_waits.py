@@ -1,4 +1,4 @@
-"""What `N` and the screen say about a crash at a crash point, and about an effect that takes time to confirm."""
+"""`N` stops at the crash of a crash point, and offers to check an effect that takes time to confirm."""
 
 import pytest
 
