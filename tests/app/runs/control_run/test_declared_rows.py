@@ -110,3 +110,18 @@ def test_an_exception_in_such_a_metric_is_reported_and_the_other_rows_stay():
 def test_a_single_label_needs_a_comma():
     with pytest.raises(ScenarioError, match="needs a comma"):
         Work("job", "finished", 0, 0, delay_labels="wait")
+
+
+def test_operations_that_are_the_work_have_one_row():
+    class Client(Agent):
+        def on_start(self):
+            self.ctx.returned(self.ctx.invoked("read", "x"), None)
+
+    class Recorded(Scenario):
+        """Each client completes one operation."""
+
+        name, title = "recorded", "Recorded"
+        roles = (Role("c{}", Client, 3),)
+
+    labels = row_values(summary_of(simulate(Recorded, until=1)))
+    assert [label for label in labels if "operations" in label] == ["operations completed"]
