@@ -23,6 +23,7 @@ class PaymentStates(NamedTuple):
         times: When each payment was due, in µs.
         rows: For each node, the state of each payment.
         majority: The most common state of each payment across the running nodes, or across all if none runs.
+            Of equally common states, it is the furthest.
         reverted: The number of payments that any node has reverted after they had settled.
     """
 
@@ -101,7 +102,7 @@ def pbft_states(sim: Simulation) -> PaymentStates:
 
 def _with_majority(sim: Simulation, payments: Sequence[Payment], rows: Sequence[bytes], reverted: int) -> PaymentStates:
     running = [row for node, row in enumerate(rows) if sim.lifecycle.is_up(node)] or rows
-    majority = [max(sorted(set(column)), key=column.count) for column in zip(*running, strict=True)]
+    majority = [max(sorted(set(column), reverse=True), key=column.count) for column in zip(*running, strict=True)]
     return PaymentStates(tuple([payment.time for payment in payments]), tuple(rows), majority, reverted)
 
 

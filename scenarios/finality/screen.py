@@ -35,8 +35,11 @@ def _ledgers_view(sim: Simulation, states: queries.PaymentStates, *, in_blocks: 
     confirming = len(states.times_in(queries.IN_BLOCK, queries.REINCLUDED))
     age = (sim.now - waiting[0]) // SECOND if waiting else 0
     longest = f", up to {age}s" if age else ", no delay"  # similar widths keep the layout stable
+    columns = zip(states.majority, *states.rows, strict=True)
+    disputed = sum([state == queries.SETTLED and queries.PENDING in others for state, *others in columns])
+    partly = f", {disputed:,} on only some nodes" if in_blocks and disputed else ""
     shares = [
-        Share("settled", settled, "good", "█"),
+        Share(f"settled{partly}", settled, "good", "█"),
         Share("reverted", reverted, "bad" if reverted else "good", "▞" if reverted else "✓"),
         Share(f"pending{longest}", len(waiting), "warn" if waiting else "plain", "·"),
     ]

@@ -31,14 +31,14 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
         title="Split the nodes in half",
         command="partition",
         effect="Each half mines its own branch, while PBFT waits for a quorum. "
-        f"PBFT and the hybrid settle a payment only with votes from {len(nodes) - tolerated} of {len(nodes)} nodes.",
+        f"The hybrid mines too, but needs {len(nodes) - tolerated} votes to settle.",
         causes="PoW: fork 4 times",
         stops="PBFT: executed; Hybrid: finalised",
         lead_in=LeadIn(has_settled_payment, timeout, "a settled payment"),
         then=StoryStep(
             title="Heal",
             command="heal",
-            effect="Proof of work reverts one branch, with its settled payments. PBFT and finality resume.",
+            effect="Proof of work keeps the longest chain, and reverts the other branch. PBFT and finality resume.",
             causes="PoW: reorg and max_reorg_depth >= 3; PBFT: executed; Hybrid: finalised",
             lead_in=LeadIn(has_each_branch_settled, timeout, "a settled payment in each half"),
         ),
@@ -52,7 +52,7 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     yield FaultToTry(
         title="Crash more than f nodes",
         command=f"crash {','.join(nodes[-tolerated - 1 :])}",
-        effect="PBFT stalls, and mining continues.",
+        effect="PBFT stalls without a quorum. Mining needs none, and continues.",
         causes=f"PoW: {last} crashed and mined 5 times",
         stops="PBFT: executed",
     )
@@ -66,7 +66,7 @@ GUIDE = Guide(
     ),
     main_view=(
         "Each side shows the state of the payments in its nodes' ledgers, with time running to the right. The "
-        "totals use the state on most nodes, except that a payment counts as reverted if that "
+        "totals use the state on most nodes, or the furthest one in a tie. A payment counts as reverted if that "
         "happened on any node. A payment that loses its block before it has settled is pending again. A zoomed side "
         "adds the charts of its own scenario."
     ),

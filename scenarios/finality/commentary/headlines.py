@@ -1,4 +1,4 @@
-"""The status line that compares proof of work with PBFT."""
+"""The status line that compares proof of work with PBFT and the hybrid."""
 
 from __future__ import annotations
 
@@ -8,43 +8,85 @@ from math import ceil
 from engine.base.duration import NEVER, SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
+from engine.declarations.stories import Effect, screen_time
 from engine.declarations.work import work_of
 from engine.simulation import Simulation
-from engine.views.headline import COMMANDED
+from engine.views.headline import COMMANDED, DISPLAY_TIME_S
+from scenarios.common.silence import side_of
 from scenarios.finality import queries
 from scenarios.pow.protocol.miner import Miner
 
 LAG_RANK = 0
-OUTCOME_RANK = COMMANDED + 1  # above the effect of a suggested fault, which has no numbers
+FAULT_RANK = COMMANDED + 1  # above the answer to a command, and the effect of a suggested fault
 OUTCOME_BLOCK_INTERVALS = 20  # after the repair, for which the outcome stays in the status line
 
 
-def comparison_headlines(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[Headline]:
-    """Yield the headlines that compare the two sides: the lag of proof of work, and the outcome of a fault."""
+def comparison_headlines(pow_sim: Simulation, pbft_sim: Simulation, hybrid_sim: Simulation) -> Iterator[Headline]:
+    """Yield the lag of proof of work, the rules that a fault or a repair brings into play, and the outcome."""
     yield from _lag_headline(pow_sim, pbft_sim)
-    yield from _outcome_headline(pow_sim, pbft_sim)
+    yield from list(_outcome_headline(pow_sim, pbft_sim, hybrid_sim)) or _rule_headline(pow_sim, pbft_sim)
 
 
-def _outcome_headline(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[Headline]:
+def _rule_headline(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[Headline]:
+    """Yield the rule by which the sides will differ, if the latest command has just separated or reconnected nodes."""
+    since = pow_sim.now - screen_time(pow_sim, DISPLAY_TIME_S)
+    spans = [span for span in pow_sim.fault_log.spans.between(since, pow_sim.now) if span.effect is Effect.SILENCE]
+    changes = [change for span in spans for change in (span.start, span.end) if change and change.time >= since]
+    commands = pow_sim.series.latest_commands
+    if not (commands and any(change.event >= commands[-1].index for change in changes)):
+        return
+    total, quorum = pbft_sim.params.replicas, pbft_sim.params.quorum
+    count = _count_connected(pow_sim, total)
+    if count != _count_connected(pbft_sim, total):  # the fault differs between the sides
+        return
+    fact = f"{count:,} of {total:,} nodes can reach each other"
+    if count == total:
+        text = f"All {total:,} nodes are connected again. PoW will keep the longest chain"
+        texts = f"{text}, and drop any other branch. PBFT and the hybrid have a quorum.", f"{text}."
+    elif count >= quorum:
+        texts = f"{fact}: a quorum for PBFT and the hybrid. Proof of work needs none.", f"{fact}: a quorum for PBFT."
+    else:
+        rule = f"PBFT and the hybrid need a quorum of {quorum:,}; PoW needs none"
+        texts = f"Only {fact}. {rule}.", f"Only {count:,} nodes are connected, and PBFT needs {quorum:,}."
+    yield Headline(texts, "plain", FAULT_RANK)
+
+
+def _count_connected(sim: Simulation, total: int) -> int:
+    """Return the size of the largest running group among the `total` nodes that can reach each other."""
+    nodes = list(filter(sim.lifecycle.is_up, range(total)))
+    return max([len(side_of(sim, node, nodes)) for node in nodes], default=0)
+
+
+def _work_during_fault(sim: Simulation) -> int | None:
+    """Return the work that a side has done from its latest fault to the repair, or None if it has had no repair."""
+    period = next(reversed(sim.fault_log.periods), None)
+    before, after = (period.before.work, period.repair.totals.work) if period and period.repair else (None, None)
+    return after.done - before.done if before and after else None
+
+
+def _outcome_headline(pow_sim: Simulation, pbft_sim: Simulation, hybrid_sim: Simulation) -> Iterator[Headline]:
     """Yield what a fault has cost each side, from when the miners agree after its repair until the next command."""
     period, marks = next(reversed(pbft_sim.fault_log.periods), None), pow_sim.series.command_marks
-    if period is None or period.repair is None or (marks and marks[-1].time > period.repaired):
+    settled = _work_during_fault(pbft_sim)
+    if period is None or settled is None or (marks and marks[-1].time > period.repaired):
         return
     is_recent = pow_sim.now - period.repaired <= OUTCOME_BLOCK_INTERVALS * pow_sim.params.interval * SECOND
-    before, after = period.before.work, period.repair.totals.work
-    if not (is_recent and before and after and _has_resolved_forks(pow_sim, period.repaired)):
+    if not (is_recent and _has_resolved_forks(pow_sim, period.repaired)):
         return
     reverted = queries.count_reverted_since(pow_sim, period.repaired)
     loss = f"reverted {plural(reverted, 'settled payment')}" if reverted else "reverted no settled payment"
-    settled, length = after.done - before.done, format_span(period.repaired - period.start.time)
+    length = format_span(period.repaired - period.start.time)
     response = f"settled {settled:,} in the {length} of the fault" if settled else f"waited for {length}"
+    voters = f"PBFT {response}. It and the hybrid reverted none"
+    if not settled and _work_during_fault(hybrid_sim) == 0:
+        voters = f"PBFT and the hybrid need a quorum: they {response}, and reverted none"
     texts = (
-        f"After the repair, proof of work {loss}. PBFT {response}, and reverted none. Nor did the hybrid.",
-        f"Proof of work {loss}. PBFT {response}, and reverted none.",
+        f"PoW kept the longest chain, and {loss}. {voters}.",
+        f"PoW kept the longest chain, and {loss}. PBFT {response}, and reverted none.",
         f"PoW {loss}. PBFT {'continued' if settled else response}, and reverted none.",
         f"PoW {loss}, PBFT none.",
     )
-    yield Headline(texts, "warn" if reverted else "plain", OUTCOME_RANK)
+    yield Headline(texts, "warn" if reverted else "plain", FAULT_RANK)
 
 
 def _has_resolved_forks(pow_sim: Simulation, repaired: int) -> bool:
