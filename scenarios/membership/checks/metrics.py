@@ -115,7 +115,10 @@ class MembershipMetrics(Scenario):
     # Metrics
 
     @metric(
-        unit="periods", theory="SWIM §3.1: e/(e − 1) in a large group", cumulative=True, row=Row("detected in", place=4)
+        unit="periods",
+        theory="SWIM §3.1: e/(e − 1) in a large group",
+        cumulative=True,
+        row=Row("detected in", place=4, in_summary=False),
     )
     def detection_periods(self, sim: MembershipRun) -> float | None:
         """Mean periods from a crash until the first member suspects it, or declares it with suspicion=0."""
@@ -148,7 +151,7 @@ class MembershipMetrics(Scenario):
         row=Row("predicted OK", place=8),
     )
 
-    @metric(unit="periods", cumulative=True, row=Row("removed in"))
+    @metric(unit="periods", cumulative=True, row=Row("removed in", in_summary=False))
     def removal_periods(self, sim: MembershipRun) -> float | None:
         """Mean periods from a crash until the first member declares it dead."""
         return counters.REMOVAL_PERIODS.mean(sim)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from engine.base.duration import format_span
-from engine.base.plural import join_with_and, list_names, plural
+from engine.base.plural import list_names, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
     Effect,
@@ -68,18 +68,24 @@ def running_suspects(sim: MembershipRun) -> list[str]:
     return [sim.names[member] for member in sorted(suspects) if sim.lifecycle.is_up(member)]
 
 
+def _describe_suspects(sim: MembershipRun) -> str:
+    """Return a sentence about the `running_suspects` after a space, or an empty string if there are none."""
+    suspects = running_suspects(sim)
+    verb = "is" if len(suspects) == 1 else "are"
+    return f" {list_names(suspects)} {verb} up, but under suspicion after lost or late acks." if suspects else ""
+
+
 class Detection(Story):
     """Follows a member from the first unanswered ping until its `judges` have it as dead, or it refutes them."""
 
     cues = (notes.Suspected,)
     hears = (notes.Suspected, notes.DeclaredDead)
-    usual_plan = ("probe", "suspicion", "removal")
 
     def __init__(self, sim: MembershipRun, member: int, judges: list[int]) -> None:
         super().__init__(sim)
         self.member, self.name, self.judges = member, sim.names[member], judges
         self.timeout = suspicion_timeout(sim.params, one_of(Member, sim, member).view.size)
-        self.failures, self.mistakes = counters.FAILED_REQUESTS.value(sim), counters.FALSE_POSITIVES.value(sim)
+        self.mistakes = counters.FALSE_POSITIVES.value(sim)
 
     @classmethod
     def at_change(cls, sim: MembershipRun, change: FaultOrRepair) -> Story | None:
@@ -116,18 +122,16 @@ class Detection(Story):
             heard[:] = [note for note in heard if note.data.member == self.member]
 
     def restate(self, sim: MembershipRun) -> StoryStop | None:
-        """Add the harm since the start to the latest stop, which would otherwise hide it."""
-        failures = counters.FAILED_REQUESTS.value(sim) - self.failures
+        """Add the false deaths since the start to the latest stop, which would otherwise hide them."""
         mistakes = counters.FALSE_POSITIVES.value(sim) - self.mistakes
-        if not (mistakes or (failures and self.is_over)):
+        if not mistakes:
             return None
-        counts = {"false death": mistakes, "failed request": failures}
-        harm = f"Meanwhile: {join_with_and([plural(count, noun) for noun, count in counts.items() if count])}."
+        harm = f"Meanwhile: {plural(mistakes, 'false death')}."
         stop = sim.fault_log.stories.stops[-1].stop
         return stop._replace(
             text=fitting_text(f"{stop.text} {harm}", f"{stop.brief} {harm}"),
-            brief=harm if mistakes else stop.brief,
-            tone="warn" if mistakes and stop.tone != "bad" else stop.tone,
+            brief=harm,
+            tone="bad" if stop.tone == "bad" else "warn",
         )
 
     def open(self, sim: MembershipRun) -> StoryStop:
@@ -179,16 +183,16 @@ class Detection(Story):
             return StoryStop(text, f"{fact}.", tone="warn" if death else "plain")
         if death is None or set(_opinions(sim, self.member, self.judges)) != {DEAD}:
             return None
-        judge, timeout, count = sim.names[death.agent], format_span(self.timeout), len(self.judges)
+        timeout, count = format_span(self.timeout), len(self.judges)
         if is_running:
             fact = f"{self.name} is running, but dead in {count:,} of {len(_running(sim)):,} views"
-            rule = f"No refutation reached {judge} within {timeout}, so it declared {self.name} dead"
+            rule = f"No refutation arrived within {timeout}"
             return StoryStop(f"{rule}. {fact}: SWIM cannot tell silence from a crash.", f"{fact}.", tone="warn")
         fault = "its crash" if sim.lifecycle.is_down(self.member) else "it stopped"
         views = f"all {count:,} views" if count > 1 else "the only view"
-        text = f"{self.name} did not refute the suspicion within {timeout}, so {judge} declared it dead"
+        text = f"{self.name} sent no refutation within {timeout}, so it is dead in {views}, {delay} after {fault}."
         return violation_stop(sim, f"The detection took {delay}.") or StoryStop(
-            f"{text}. It is dead in {views}, {delay} after {fault}.",
+            fitting_text(text + _describe_suspects(sim), text),
             f"No refutation: {self.name} is dead in {views} after {delay}.",
             tone="good",
         )
@@ -226,10 +230,9 @@ class Rejoin(Story):
             return None
         fact = f"{self.name} is alive in all {len(_running(sim)):,} views"
         delay = format_span(sim.now + 1 - self.start)
-        cost, suspects = f"Gossip took {delay} to spread its new incarnation.", running_suspects(sim)
-        others = f" Missed acks have put {list_names(suspects)} under suspicion." if suspects else ""
+        cost = f"Gossip took {delay} to spread its new incarnation."
         return violation_stop(sim, cost) or StoryStop(
-            f"{fact}. {cost}{others}", f"{fact}, {delay} after its return.", tone="good"
+            f"{fact}. {cost}{_describe_suspects(sim)}", f"{fact}, {delay} after its return.", tone="good"
         )
 
 

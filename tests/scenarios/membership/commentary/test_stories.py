@@ -45,11 +45,15 @@ def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
         for note in sim.trace.notes
         if isinstance(note.data, notes.DeclaredDead) and note.data.member == victim and note.time > crash.time
     )
-    assert death.time - suspicion.note.time == 9 * SECOND and f"so {sim.names[death.agent]} declared" in last.stop.text
+    assert death.time - suspicion.note.time == 9 * SECOND and "no refutation within 9 s" in last.stop.text
     assert last.is_last and statuses() == {"dead"}
     assert f"dead in all 7 views, {format_span(last.time - crash.time)} after its crash." in last.stop.text
-    failures = [one for one in sim.trace.notes if isinstance(one.data, notes.RequestFailed) and one.time > crash.time]
-    assert (f" {len(failures)} failed request" in Framer(sim).headline().texts[0]) == bool(failures)
+    line = Framer(sim).headline().texts[0]
+    suspects = {
+        one for member in sim.alive(Member) for one, record in member.view.changes.items() if record.status == "suspect"
+    }
+    assert "failed request" not in line and ("under suspicion" in line) == bool(suspects)
+    assert not suspects or f" {sim.names[min(suspects)]}" in line.partition("after its crash.")[2]
 
     text = next(stops).told.stop.text
     assert f"announces incarnation {sim.agents[victim].incarnation}." in text
