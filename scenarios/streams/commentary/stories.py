@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import takewhile
 
 from engine.base.duration import SECOND, format_span
-from engine.base.plural import plural
+from engine.base.plural import list_names, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stories, Story, StoryStop, fitting_text, stage, violation_stop
 from engine.runtime.liveness.stalls import stall_of
@@ -34,7 +34,7 @@ def _partitions_of(sim: StreamsRun, consumer: int) -> list[str]:
 
 
 class Takeover(Story):
-    """Follows the `partition` with the largest lag of a consumer that loses its session."""
+    """Follows the `partition` with the largest lag of a consumer that loses its session, and waits for the others."""
 
     cues = (notes.Evicted,)
     hears = (notes.Evicted, notes.Assigned, notes.Skipped, notes.OffsetReset)
@@ -42,10 +42,12 @@ class Takeover(Story):
     def __init__(self, sim: StreamsRun, consumer: int) -> None:
         super().__init__(sim)
         self.consumer, self.name = consumer, sim.names[consumer]
-        self.partition = max(_partitions_of(sim, consumer), key=lambda partition: cluster.lag_of(sim, partition))
+        self.partitions = _partitions_of(sim, consumer)
+        self.partition = max(self.partitions, key=lambda partition: cluster.lag_of(sim, partition))
         self.offset = 0  # the committed offset from which the new owner reads
         self.repeated = 0  # the records after it that were processed before the takeover
-        self.backlog = 0  # the records after it at the takeover
+        self.backlog = 0  # the uncommitted records of all `partitions` at the takeover
+        self.ends: dict[str, int] = {}  # the offset after those records in each partition
         self.pause = 0  # µs from the start to the takeover
         self.follow(sim)
 
@@ -69,12 +71,12 @@ class Takeover(Story):
 
     def follow(self, sim: StreamsRun) -> None:
         if not self._assignment():
-            self.offset, log = self._committed(sim), cluster.leader_log(sim, self.partition)
+            self.offset, log = self._committed(sim, self.partition), cluster.leader_log(sim, self.partition)
             records = log.records(max(self.offset, log.start.offset), log.end.offset)
             self.repeated = len(list(takewhile(lambda one: has_reached(sim, one[1].id, "consumed"), records)))
 
-    def _committed(self, sim: StreamsRun) -> int:
-        return cluster.coordinator(sim).offsets.positions[self.partition].offset
+    def _committed(self, sim: StreamsRun, partition: str) -> int:
+        return cluster.coordinator(sim).offsets.positions[partition].offset
 
     def _assignment(self) -> Noted[notes.Assigned] | None:
         return self.first(notes.Assigned, lambda one: self.partition in one.data.partitions)
@@ -84,42 +86,38 @@ class Takeover(Story):
         stall = stall_of(sim)
         if stall is None or stall.duration < (2 + ASSIGNMENT_SESSIONS) * sim.params.session_timeout * SECOND:
             return None
-        return StoryStop(f"The records of {self.partition} still wait.", tone="warn", is_ending=True)
+        return StoryStop(f"Records of {list_names(self.partitions)} still wait.", tone="warn", is_ending=True)
 
     def open(self, sim: StreamsRun) -> StoryStop:
         absence = describe_absence(sim, [self.consumer], cluster.coordinator(sim).id)
-        owned, is_down = plural(len(_partitions_of(sim, self.consumer)), "partition"), sim.lifecycle.is_down
+        owned, is_down = plural(len(self.partitions), "partition"), sim.lifecycle.is_down
         fact = f"{absence} while it {'owned' if is_down(self.consumer) else 'owns'} {owned}. A partition has one reader"
-        if sim.lifecycle.is_up(self.consumer):
-            return StoryStop(
-                f"{fact}, so no other consumer reads {self.partition} until the coordinator evicts {self.name}.",
-                f"{absence}, but still owns {self.partition}.",
-            )
-        return StoryStop(
-            f"{fact}, so the records of {self.partition} wait until the coordinator notices the "
-            f"{'crash' if is_down(self.consumer) else 'silence'}.",
-            f"{absence}; records of {self.partition} wait for their one reader.",
-        )
+        text = f"{fact}, so no other consumer reads {list_names(self.partitions)} until the coordinator notices."
+        return StoryStop(fitting_text(text, f"{fact}."), f"{absence}; no other consumer reads {self.partition} yet.")
 
     @stage("Wait for the timeout", "The coordinator did not evict {name}")
     def eviction(self, sim: StreamsRun) -> StoryStop | None:
         noted = self.first(notes.Evicted, lambda one: one.data.consumer == self.consumer)
         if noted is None:
             return None
-        timeout, brief = format_span(round(sim.params.session_timeout * SECOND)), f"{self.name} is evicted and loses"
+        timeout, brief = (
+            format_span(round(sim.params.session_timeout * SECOND)),
+            f"{self.name} is evicted and loses its partitions.",
+        )
         cause = f"evicted {self.name}, because {noted.data.reason}"
         if noted.data.reason == SESSION_TIMED_OUT:
             cause = f"had no heartbeat from {self.name} for the session timeout of {timeout}, so it evicted {self.name}"
             brief = f"No heartbeat for {timeout}: {brief}"
-        text = f"The coordinator {cause}. A rebalance finds a new reader for {self.partition}."
-        return StoryStop(text, f"{brief} {self.partition}.", noted, "warn")
+        return StoryStop(f"The coordinator {cause}. A rebalance reassigns its partitions.", brief, noted, "warn")
 
     @stage("Wait for the takeover", "No consumer took over {partition}")
     def takeover(self, sim: StreamsRun) -> StoryStop | None:
         if (noted := self._assignment()) is None:
             return self._stalled(sim)
         log, offset = cluster.leader_log(sim, self.partition), f"the committed offset {self.offset:,}"
-        self.backlog, self.pause = max(0, log.end.offset - self.offset), noted.time - self.start
+        lag, self.pause = max(0, log.end.offset - self.offset), noted.time - self.start
+        self.ends = {one: cluster.leader_log(sim, one).end.offset for one in self.partitions}
+        self.backlog = sum([max(0, end - self._committed(sim, one)) for one, end in self.ends.items()])
         fact = (
             f"{sim.names[noted.agent]} {'got back' if noted.agent == self.consumer else 'took over'} {self.partition}"
         )
@@ -128,33 +126,32 @@ class Takeover(Story):
             return StoryStop(f"{fact} at {offset}, but retention has deleted that record.", brief, noted, "warn")
         again = f" It processes {plural(self.repeated, 'uncommitted record')} again." if self.repeated else ""
         return StoryStop(
-            f"{fact} with a lag of {plural(self.backlog, 'record')}. It resumed at {offset}, the last position that "
+            f"{fact} with a lag of {plural(lag, 'record')}. It resumed at {offset}, the last position that "
             f"the group saved.{again}",
-            f"{fact} at {offset}; lag {self.backlog:,}.",
+            f"{fact} at {offset}; lag {lag:,}.",
             noted,
             is_ending=not self.backlog,
         )
 
-    @stage("Wait for the commit", "The group did not commit the waiting records of {partition}")
+    @stage("Wait for the commit", "The group did not commit the records that {name} left")
     def catch_up(self, sim: StreamsRun) -> StoryStop | None:
-        if skip := self.first(notes.Skipped, lambda one: one.data.partition == self.partition):
+        skips = {one.data.partition: one for one in reversed(self.notes(notes.Skipped))}
+        if skip := next(filter(None, map(skips.get, (self.partition, *self.partitions))), None):
             fact = f"{sim.names[skip.agent]} skipped from offset {skip.data.old:,} to {skip.data.new:,}"
             rule = "so it resumed at the earliest one left (Kafka's auto.offset.reset=earliest)"
-            text = f"{fact} in {self.partition}. Retention had deleted those records, {rule}."
+            text = f"{fact} in {skip.data.partition}. Retention had deleted those records, {rule}."
             return StoryStop(fitting_text(text, f"{fact}."), f"{fact}, because of retention.", skip, "warn")
-        if self.first(notes.OffsetReset, lambda one: one.data.partition == self.partition):
-            return StoryStop(f"A seek has moved the offset of {self.partition}.", tone="warn")
-        if self._committed(sim) < self.offset + self.backlog:
+        if reset := self.first(notes.OffsetReset, lambda one: one.data.partition in self.partitions):
+            return StoryStop(f"A seek has moved the offset of {reset.data.partition}.", tone="warn")
+        if any(self._committed(sim, one) < end for one, end in self.ends.items()):
             return self._stalled(sim)
         records, pause = plural(self.backlog, "record"), format_span(self.pause)
-        lag = cluster.lag_of(sim, self.partition)
-        cost, brief = f"The takeover took {pause}.", f"takeover in {pause}"
-        if self.change.agents == (self.consumer,) and sim.lifecycle.is_down(self.consumer):
-            cost, brief = f"The crash left {self.partition} unread for {pause}.", f"unread for {pause}"
+        lag = sum([cluster.lag_of(sim, one) for one in self.partitions])
+        cost = f"The takeover took {pause}."
         return violation_stop(sim, cost) or StoryStop(
-            f"The group has committed the {records} that waited in {self.partition}, and skipped none. {cost}"
-            + (f" Its lag is now {plural(lag, 'newer record')}." if lag else ""),
-            f"{self.partition}: {records} committed, none skipped; {brief}.",
+            f"The group committed the {records} that waited in {list_names(self.partitions)}, and skipped none. {cost}"
+            + (f" The lag there is now {plural(lag, 'newer record')}." if lag else ""),
+            f"{records} committed, none skipped; takeover in {pause}.",
             tone="good",
         )
 

@@ -15,12 +15,13 @@ from tests.support.told_stories import check_rewinds_and_replay
 @pytest.mark.parametrize("seed", SEEDS)
 def test_another_consumer_resumes_at_the_committed_offset(seed):
     sim, stops = first_story("streams", seed)
-    partition = re.search(r"records of (\S+) wait", next(stops).text)[1]
+    partition = re.search(r"reads (\S+) yet", next(stops).brief)[1]
     start, crashed = sim.now, sim.ids["c-01"]
-    assert partition in cluster.coordinator(sim).group.members[crashed].assigned
+    owned = list(cluster.coordinator(sim).group.members[crashed].assigned)
+    assert partition in owned and len(owned) > 1
     assert any(line.startswith(f"[{partition}] ✕ c-01") for line in drawn(sim))
 
-    assert f"c-01 is evicted and loses {partition}" in next(stops).brief
+    assert "c-01 is evicted and loses its partitions" in next(stops).brief
     assert [note.data.consumer for note in notes_of(sim, "evicted", start)] == [crashed]
 
     stop = next(stops)
@@ -31,11 +32,14 @@ def test_another_consumer_resumes_at_the_committed_offset(seed):
     owner, lag = cluster.owners(sim)[partition], cluster.lag_of(sim, partition)
     assert stop.brief == f"{owner.name} took over {partition} at the committed offset {offset}; lag {lag}."
     waiting = [record.id for _, record in cluster.leader_log(sim, partition).records(offset, offset + lag)]
+    backlog = sum([cluster.lag_of(sim, one) for one in owned])
+    ends = {one: cluster.leader_log(sim, one).end.offset for one in owned}
 
     stop = next(stops)
     assert lag > 0 and all(accounting.has_reached(sim, record, "answered") for record in waiting)
-    assert cluster.coordinator(sim).offsets.positions[partition].offset >= offset + lag
-    assert stop.brief.startswith(f"{partition}: {lag} record") and stop.tone == "good"
+    assert all(cluster.coordinator(sim).offsets.positions[one].offset >= end for one, end in ends.items())
+    assert all(one in stop.text for one in owned)
+    assert stop.brief.startswith(f"{backlog} record") and stop.tone == "good"
     assert sim.lifecycle.is_down(crashed)
     assert [stop.brief for stop in stops] == ["c-01 restarted."]
 
