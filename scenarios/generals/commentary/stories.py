@@ -77,9 +77,10 @@ class Majority(Story):
             rule = "" if self.change.effect is Effect.LIES else " A general whose messages are missing counts as one."
             text = f"{self.change.cause}. {bound}{rule}"
             return StoryStop(fitting_text(f"{text} {named}" if traitors else text, text, bound), self.change.brief)
+        former = [sim.names[one] for one in sorted(sim.lifecycle.misbehaved) if one != COMMANDER]
         plan = (
-            f"The commander g0 is now the only traitor. In order {self.order}, it will tell some lieutenants to "
-            "attack and others to retreat."
+            f"{list_names(former) + ' became loyal. ' if former else ''}The only traitor is the commander g0, "
+            f"whose order {self.order} will be attack for some and retreat for others."
         )
         return StoryStop(
             fitting_text(f"{plan} {bound}", plan),

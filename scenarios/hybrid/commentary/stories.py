@@ -92,10 +92,10 @@ class Stall(FinalityStory):
                 self.epoch = epoch
                 height, share = epoch * sim.params.checkpoint_every, f"{count:,} of {self.validators:,} votes"
                 return StoryStop(
-                    f"Validators vote on a checkpoint every {plural(sim.params.checkpoint_every, 'block')}. "
-                    f"Two thirds of the votes make it “justified”, the step before final. "
-                    f"The one at height {height} got {share}.",
-                    f"Checkpoint {height} got {share}, under two thirds.",
+                    f"The checkpoint at height {height} failed: it got {share}, and needs two thirds to be "
+                    "“justified”, the step before final. "
+                    f"Validators vote on one every {plural(sim.params.checkpoint_every, 'block')}.",
+                    f"Checkpoint {height} got {share}, under two thirds, and failed.",
                 )
         return None
 

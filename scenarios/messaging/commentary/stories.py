@@ -147,11 +147,12 @@ class LostAck(Story):
             return None
         delivered, retries, duplicates = (self._count(sim, kind) for kind in ("delivered", "retried", "duplicate"))
         cost = (
-            f"Since the {'repair' if self.change.is_repair else 'fault'}: {plural(delivered, 'message')} delivered, "
-            f"at a cost of {plural(retries, 'retry')} and {plural(duplicates, 'duplicate')}."
+            f"Since the {'repair' if self.change.is_repair else 'fault'}: {delivered:,} delivered, "
+            f"{plural(retries, 'retry')} and {plural(duplicates, 'duplicate')}"
+            f"{', including any from the usual loss' if sim.params.loss else ''}."
         )
         return violation_stop(sim, cost) or StoryStop(
-            f"No message is silently lost: its sender retries, or reports the failure. {cost}",
+            f"No message is silently lost: its sender retries or reports failure. {cost}",
             f"No silent loss: {delivered:,} delivered, {plural(duplicates, 'duplicate')}.",
             tone="good",
         )

@@ -66,7 +66,7 @@ class Delivered(Note):
     def get_event_text(self) -> str:
         message = self.message
         if not message.told:
-            return "A worker completes a task." if message.to == ANY_RECEIVER else "A message is delivered."
+            return "A worker completes a task." if message.to == ANY_RECEIVER else "A new message is delivered."
         if message.to == ANY_RECEIVER:
             return "{to} completes a task from {writer}."
         if message.topic and not isinstance(message, Question):

@@ -71,7 +71,7 @@ GUIDE = Guide(
     main_view=(
         "Each client has a row with its latest call, the result and its time, and the replicas that it asked. "
         "A put reads first, and then writes. Below, each key has a row with the value at each replica. A value is "
-        "`stale` if a newer write replaces it. "
+        "`stale` if a newer write replaces it. Each client numbers its own values, so `B7` is from call 7 of c2. "
         "`a, lacks b` means that the replica has `a`, but not the concurrent write `b`. "
         "A `hint` is a copy that a node keeps for another node. Select a key or a node for details.\n\n"
         "Press {stage}, {zoom} and {face} for the ring, each node's share of it, and the vector clocks, which have an "

@@ -35,7 +35,7 @@ class VotingMetrics(Scenario):
         """candidate who beats every rival head to head in the votes so far, if any"""
         return rules.condorcet_winner(current_tally(sim).profile())
 
-    @metric(unit="rules", row=Row("same winner"))
+    @metric(unit="rules", row=Row("same winner", in_summary=False))
     def rules_agree(self, sim: VotingRun) -> int | None:
         """rules that elect the same winner, out of seven preferential or five majority rules"""
         winner = self.winner(sim)
@@ -53,12 +53,12 @@ class VotingMetrics(Scenario):
         """total messages sent"""
         return sim.messages["sent"]
 
-    @metric(row=Row("manipulable"))
+    @metric(row=Row("lying can pay"))
     def manipulable(self, sim: VotingRun) -> bool | None:
         """whether a single voter could gain by voting insincerely; checked for up to five candidates"""
         return _is_manipulable(sim) if self.winner(sim) else None
 
-    @metric(is_name=True, row=Row("sincere vote"))
+    @metric(is_name=True, row=Row("honest winner"))
     def sincere_winner(self, sim: VotingRun) -> str | None:
         """winner if every ballot had been the voter's true preference"""
         return sincere_tally(sim).result.winner if self.winner(sim) else None
@@ -72,7 +72,7 @@ class VotingMetrics(Scenario):
         """whether there is a winner, but no Condorcet winner"""
         return self.condorcet_winner(sim) is None if self.winner(sim) else None
 
-    @metric(row=Row("tie"))
+    @metric(row=Row("tie-break", in_summary=False))
     def tied(self, sim: VotingRun) -> bool | None:
         """whether the winner was chosen by a tie-break"""
         return current_tally(sim).result.is_tied if self.winner(sim) else None

@@ -17,9 +17,11 @@ def test_the_lieutenants_agree_by_majority(seed, start_s):
     driver = start_demo("generals", seed)
     sim, stops = driver.sim, press_through(driver, "Split the orders", start_s)
     lieutenants = sim.agents[1:]
+    [traitor] = [one.name for one in lieutenants if one.mode != "honest"]
 
     text, order = next(stops).told.stop.text, sim.agents[0].campaign.number
-    assert f"only traitor. In order {order}, it" in text and main_view(sim).title.endswith(f"order {order}")
+    assert text.startswith(f"{traitor} became loyal. The only traitor is the commander g0, whose order {order} ")
+    assert "4 > 3 × 1" in text and main_view(sim).title.endswith(f"order {order}")
     assert not sequence_diagram(sim).passages
     assert [general.campaign.status for general in sim.agents] == ["traitor", "loyal", "loyal", "loyal"]
     sent = sim.messages["sent"]

@@ -25,7 +25,7 @@ def test_the_chain_grows_while_finality_stalls_and_then_resumes(seed, start_s):
 
     text, node = next(stops).told.stop.text, canonical_node(sim)
     votes = node.statements.from_epoch(justified // 3 + 1)
-    assert f"height {justified + 3} got 2 of 4 votes" in text
+    assert f"height {justified + 3} failed: it got 2 of 4 votes" in text
     assert {sim.names[vote.signer] for vote in votes} == {"v3", "v4"}
 
     text, node = next(stops).told.stop.text, canonical_node(sim)

@@ -50,7 +50,11 @@ def test_a_restarted_proposer_adopts_the_value_that_was_chosen_without_it(seed, 
 
     last = next(stops).told
     (own_slot,) = {one.data.slot for one in sim.trace.notes if one.kind == "learnt" and one.data.value == own}
-    assert last.is_last and f"“{own}” is chosen in slot {own_slot}," in last.stop.text and own_slot > slot
+    assert (
+        last.is_last
+        and f"“{own}” is chosen in slot {own_slot}. In all, p-1 needed" in last.stop.text
+        and own_slot > slot
+    )
     assert ballot_table(sim).polls[-1].group == f"slot {own_slot}" and not list(stops)
 
 

@@ -35,7 +35,9 @@ def test_a_get_meets_a_stale_replica_returns_the_new_value_and_repairs_it(seed, 
     stop = next(stops).told.stop
     key = stop.note.data.key
     old = sim.agents[node].data[key]  # the lead-in has waited for a value
-    assert f"put {key} = {stop.note.data.value}." in stop.text and stop.text.endswith(f"still has {describe(old)}.")
+    value = stop.note.data.value
+    assert f"put {key} = {value}," in stop.text and f"still has the older {describe(old)}." in stop.text
+    assert stop.text.endswith("numbers its own values.")
     assert [row[0].pieces[0][0] for row in main_view(sim).parts[0].rows if row and row[1].pieces[:1] == MARK] == [key]
 
     restart = next(stops).told
@@ -86,7 +88,7 @@ def test_the_story_says_so_if_no_get_repairs_the_replica():
 )
 def test_any_fault_that_keeps_a_put_from_a_replica_is_told(fault, repair):
     sim, stops = responses_to("quorum", f"at 2s {fault}; {repair}", 30)
-    stop = stop_with(stops, "The write succeeded")
+    stop = stop_with(stops, "which succeeded once")
     node, put = sim.agents[sim.ids[re.search(r"without (n\d)", stop.brief)[1]]], stop.note.data
     held = node.data.get(put.key, ())
     assert put.version not in held and stop.text.endswith(f"still has {describe(held)}.")
