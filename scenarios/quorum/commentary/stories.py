@@ -170,9 +170,9 @@ class StaleReplica(Story):
                 self.missed_time = sim.now + 1
                 put = f"{sim.names[note.agent]} put {self.label} = {_describe((note.data.version,))}"
                 missed = "has yet to handle it" if sim.lifecycle.is_frozen(self.node) else "missed it"
-                old = f"the older {_describe(self.held)}" if self.held else "nothing"
+                old = f"{_describe(self.held)}, which is older" if self.held else "nothing"
                 text = (
-                    f"{put}, which succeeded once {sim.params.w} of {sim.params.n} replicas had it. "
+                    f"{put}, which succeeded with {sim.params.w} of {sim.params.n} replicas. "
                     f"{self.name} {missed}, and still has {old}."
                 )
                 named = f"{text} Each client has a letter, and numbers its own values."

@@ -36,7 +36,7 @@ def test_a_get_meets_a_stale_replica_returns_the_new_value_and_repairs_it(seed, 
     key = stop.note.data.key
     old = sim.agents[node].data[key]  # the lead-in has waited for a value
     value = stop.note.data.value
-    assert f"put {key} = {value}," in stop.text and f"still has the older {describe(old)}." in stop.text
+    assert f"put {key} = {value}," in stop.text and f"still has {describe(old)}, which is older." in stop.text
     assert stop.text.endswith("numbers its own values.")
     assert [row[0].pieces[0][0] for row in main_view(sim).parts[0].rows if row and row[1].pieces[:1] == MARK] == [key]
 
@@ -88,10 +88,10 @@ def test_the_story_says_so_if_no_get_repairs_the_replica():
 )
 def test_any_fault_that_keeps_a_put_from_a_replica_is_told(fault, repair):
     sim, stops = responses_to("quorum", f"at 2s {fault}; {repair}", 30)
-    stop = stop_with(stops, "which succeeded once")
+    stop = stop_with(stops, "which succeeded with")
     node, put = sim.agents[sim.ids[re.search(r"without (n\d)", stop.brief)[1]]], stop.note.data
     held = node.data.get(put.key, ())
-    assert put.version not in held and stop.text.endswith(f"still has {describe(held)}.")
+    assert put.version not in held and f"still has {describe(held)}, which is older." in stop.text
     assert f"{put.key} was stale on {node.name}" in stop_with(stops, "No get missed").text
     assert node.data[put.key] != held
 
