@@ -81,8 +81,8 @@ def _outcome_headline(pow_sim: Simulation, pbft_sim: Simulation, hybrid_sim: Sim
     if not settled and _work_during_fault(hybrid_sim) == 0:
         voters = f"PBFT and the hybrid need a quorum: they {response}, and reverted none"
     texts = (
-        f"PoW kept the longest chain, and {loss}. {voters}.",
-        f"PoW kept the longest chain, and {loss}. PBFT {response}, and reverted none.",
+        f"PoW kept the longest chain and {loss}. {voters}.",
+        f"PoW kept the longest chain and {loss}. PBFT {response}, and reverted none.",
         f"PoW {loss}. PBFT {'continued' if settled else response}, and reverted none.",
         f"PoW {loss}, PBFT none.",
     )
