@@ -63,10 +63,10 @@ COLUMNS = (
 )
 MESSAGE_KINDS = (
     MessageKind("order", "▼", "blue", arrow="root > lead"),
-    MessageKind("progress", "•", "dim", quiet=True, arrow="root < lead"),
+    MessageKind("progress", "•", "dim", quiet=True, arrow="root < lead", priority=3),
     MessageKind("result", "▲", "good", arrow="root < lead", priority=2),
     MessageKind("order", arrow="lead > worker"),
-    MessageKind("progress", arrow="lead < worker"),
+    MessageKind("progress", arrow="lead < worker", priority=3),
     MessageKind("result", arrow="lead < worker", priority=1),
     MessageKind("heartbeat", "·", "dim", quiet=True, arrow=False),
     MessageKind("probe", "?", "dim", quiet=True, arrow=False),

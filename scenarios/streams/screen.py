@@ -54,7 +54,7 @@ MESSAGE_KINDS = (
     MessageKind("heartbeat", "·", "dim", quiet=True, priority=2),
     MessageKind("join-group", "△", "warn", recovery=True),
     MessageKind("assignment", "▼", "warn", priority=3, recovery=True),
-    MessageKind("broker-heartbeat", "·", "dim", quiet=True),
+    MessageKind("broker-heartbeat", "·", "dim", quiet=True, priority=3),
     MessageKind("rebalance-in-progress", "◇", "warn", arrow=False),
     MessageKind("metadata", "▣", "violet", arrow=False),
     MessageKind("metadata-request", "·", "dim", quiet=True, arrow=False),

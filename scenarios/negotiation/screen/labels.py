@@ -13,7 +13,7 @@ MESSAGE_KINDS = (
     MessageKind("grant", "■", "good"),
     MessageKind("counter-offer", "◆", "accent", priority=3, recovery=True),
     MessageKind("deny", "✗", "bad", recovery=True),
-    MessageKind("renew", "·", "dim", quiet=True),
+    MessageKind("renew", "·", "dim", quiet=True, priority=3),
     MessageKind("release", "□", "blue", priority=1),
     MessageKind("probe", "●", "violet", priority=4, recovery=True),
     MessageKind("offer", "◆", "accent", arrow="a bargainer > the other"),
