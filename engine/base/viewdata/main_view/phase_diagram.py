@@ -54,8 +54,8 @@ class LaneState(Struct, frozen=True):
     Attributes:
         lane: The agent's id.
         word: Such as `prepared`. Where that does not fit, `sign` replaces it.
-        sign: One glyph.
-        tone: The colour of the word.
+        sign: The short form of the word.
+        tone: The colour of the word or the timer.
         have: The votes that it holds, of the `need` of its phase.
         version: The letter of the version that it votes for, if there are several.
         timer: A timer that it runs.
@@ -87,6 +87,7 @@ class PhaseColumn(Struct, frozen=True):
         duration: Its time in µs, once the next phase has begun.
         is_wait: Whether it has timers, and no messages.
         has_logs: Whether its `states` are logs, which take all spare width.
+        sign_width: The cells that the longest sign of its `states` can take.
     """
 
     titles: tuple[str, ...]
@@ -100,6 +101,7 @@ class PhaseColumn(Struct, frozen=True):
     duration: int | None = None
     is_wait: bool = False
     has_logs: bool = False
+    sign_width: int = 1
 
 
 class DiagramSubject(Struct, frozen=True):
@@ -113,7 +115,8 @@ class DiagramSubject(Struct, frozen=True):
 class PhaseDiagram(Struct, frozen=True):
     """A lane for each agent, a column for each phase, and the end of a `chain` below them, after its `caption`.
 
-    `facts` has wordings for the right of the heading, longest first.
+    `facts` has wordings for the right of the heading, longest first. `latest` has each lane's latest mark, for a narrow
+    pane.
     """
 
     subjects: tuple[DiagramSubject, ...]
@@ -122,6 +125,7 @@ class PhaseDiagram(Struct, frozen=True):
     phases: tuple[PhaseColumn, ...]
     caption: str = ""
     chain: tuple[LogEntry, ...] = ()
+    latest: tuple[LaneState, ...] = ()
 
     def passages(self) -> Iterator[Passage]:
         """Yield the messages that are drawn."""

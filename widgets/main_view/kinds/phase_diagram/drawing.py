@@ -32,6 +32,7 @@ _LEGEND = (
 _FALSE_ENTRY = LegendEntry(FALSE_MESSAGE, "bad!", "false")
 _TWICE_ENTRY = LegendEntry(TWICE, "warn!", "arrived twice")
 _COPIED_ENTRY = LegendEntry("+", "warn!", "copied")
+_TIMER_ENTRY = LegendEntry("━", "warn!", "time to timeout")
 _STOPPED = (Health.CRASHED, Health.FAILED, Health.FROZEN)
 
 
@@ -174,6 +175,7 @@ class _Drawing:
         if any(arrow.has_arrived_twice for phase in phases for arrow in phase.arrows):
             legend.insert(0, _TWICE_ENTRY)
         caption = self.diagram.caption
+        legend += [] if caption else [_TIMER_ENTRY]  # the chain needs the room
         end = max(_MIN_CHAIN_CELLS if caption else 0, sheet.width - sum([entry.width for entry in legend]))
         sheet.put(0, y, f"{caption} " if self.diagram.chain else caption, "dim")
         self.items += marks.put_entries(sheet, self.diagram.chain, len(caption) + 1, y, end - len(caption) - 1)

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from msgspec.structs import replace
+
 from engine.base.viewdata.countdown_text import ELAPSED, format_remaining, remaining_bar
 from engine.base.viewdata.main_view import Countdown
 from engine.base.viewdata.main_view.phase_diagram import LaneState, LogEntry
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.sheet import Sheet
-from widgets.kit.text import Line
+from widgets.kit.text import Line, line_cells
 from widgets.kit.viewport import Hotspot
 from widgets.main_view.kinds.phase_diagram.plan import MAX_SQUARES
 from widgets.main_view.shared.versions import tag_ink
@@ -24,7 +26,8 @@ _ENTRY_INKS = {"executed": "plain/accent~1", "followed": "good!/reverse", "copie
 def state_line(state: LaneState, need: int, width: int, *, has_words: bool) -> Line:
     """Return the votes of `state`, of the `need` of its phase, and its word or its timer, in about `width` cells."""
     if state.timer:
-        return _timer_line(state.timer, width)
+        votes = [] if state.have is None else state_line(replace(state, timer=None), need, width, has_words=False)
+        return [*votes, *_timer_line(state.timer, width - line_cells(votes), state.tone)]
     ink = f"{tag_ink(state.version) if state.version else state.tone}!"
     if state.have is None:
         return [(f" {state.word} " if has_words else state.sign, f"{ink}/reverse" if state.version else ink)]
@@ -40,12 +43,12 @@ def state_line(state: LaneState, need: int, width: int, *, has_words: bool) -> L
     return [(" ", "plain"), *votes, (f" {state.have} of {need} " if need <= MAX_SQUARES else " ", "warn")]
 
 
-def _timer_line(timer: Countdown, width: int) -> Line:
+def _timer_line(timer: Countdown, width: int, tone: str) -> Line:
     has_time = width >= _MIN_BAR_CELLS + _TIME_CELLS
     cells = min(_MAX_BAR_CELLS, width - _TIME_CELLS if has_time else width)
     bar = remaining_bar(timer.remaining, timer.duration, cells)
     time = format_remaining(timer.remaining).rjust(_TIME_CELLS) if has_time else ""
-    return [(bar, "warn!"), (ELAPSED * (cells - len(bar)), "faint"), (time, "warn!")]
+    return [(bar, f"{tone}!"), (ELAPSED * (cells - len(bar)), "faint"), (time, f"{tone}!")]
 
 
 def put_entries(sheet: Sheet, entries: Sequence[LogEntry], x: int, y: int, width: int) -> list[Hotspot]:

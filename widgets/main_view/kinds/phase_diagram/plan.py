@@ -5,6 +5,8 @@ from __future__ import annotations
 from itertools import accumulate, pairwise
 from typing import NamedTuple
 
+from msgspec.structs import replace
+
 from engine.base.viewdata.main_view.phase_diagram import PhaseColumn, PhaseDiagram
 from widgets.kit.text import cells
 
@@ -76,7 +78,8 @@ def _phase_width(phase: PhaseColumn, detail: Detail) -> int:
     elif detail.has_words:
         states = (votes and votes + 1) + phase.word_width + 1
     else:
-        states = _MAX_TIMER_CELLS_WITHOUT_WORDS if phase.is_wait else votes + bool(phase.word_width)
+        signs = votes + bool(phase.word_width) * phase.sign_width
+        states = max(signs, _MAX_TIMER_CELLS_WITHOUT_WORDS) if phase.is_wait else signs
     rule = cells(phase.rules[-1]) if phase.rules and detail.has_words else 0
     return max(cells(title_of(phase, detail)) + 2 * detail.has_words, rule, arrows_width(phase, detail) + states)
 
@@ -92,6 +95,18 @@ def _gutter(diagram: PhaseDiagram, detail: Detail) -> int:
 def min_width(diagram: PhaseDiagram, detail: Detail = _DETAILS[-1]) -> int:
     """Return the cells that `diagram` needs at this `detail`."""
     return _gutter(diagram, detail) + sum([_phase_width(phase, detail) + 1 for phase in diagram.phases]) - 1
+
+
+def narrowed(diagram: PhaseDiagram, width: int) -> PhaseDiagram:
+    """Return `diagram` with a column of its `latest` marks in place of all marks, if that helps it to fit `width`."""
+    if not diagram.latest or min_width(diagram) <= width:
+        return diagram
+    phases = [
+        replace(one, states=tuple([replace(s, sign="") for s in one.states]), sign_width=0) for one in diagram.phases
+    ]
+    longest = max([cells(state.sign) for state in diagram.latest])
+    latest = PhaseColumn(("STATE",), states=diagram.latest, word_width=longest + 1, is_wait=True, sign_width=longest)
+    return min(diagram, replace(diagram, phases=(*phases, latest)), key=min_width)
 
 
 def plan_columns(diagram: PhaseDiagram, width: int) -> Columns:

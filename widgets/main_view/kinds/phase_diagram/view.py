@@ -20,20 +20,20 @@ _MIN_DETAILS_WIDTH, _MAX_DETAILS_WIDTH = 20, 44
 
 
 def _fits(part: GridWithDiagram, width: int, height: int) -> bool:
-    return width >= plan.min_width(part.diagram) and height >= plan.min_height(part.diagram)
+    return width >= plan.min_width(plan.narrowed(part.diagram, width)) and height >= plan.min_height(part.diagram)
 
 
 def draw(part: GridWithDiagram, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw the diagram, or the matrix if the diagram does not fit."""
     if not _fits(part, width, height):
         return phases.draw(part.grid, width, height, viewport)
-    return draw_diagram(part.diagram, width, height, viewport.causes)
+    return draw_diagram(plan.narrowed(part.diagram, width), width, height, viewport.causes)
 
 
 def arrange(layout: MainViewLayout, part: GridWithDiagram, others: Parts, height: int) -> Picture:
     """Draw the diagram alone, or beside the details of the selection. Otherwise arrange the matrix and the `others`."""
     details = others[-1] if others and others[-1].is_text else None
-    details_width = min(_MAX_DETAILS_WIDTH, layout.width - GAP - plan.min_width(part.diagram))
+    details_width = min(_MAX_DETAILS_WIDTH, layout.width - GAP - plan.min_width(plan.narrowed(part.diagram, 0)))
     has_room = layout.width >= _MIN_VIEW_WIDTH and _fits(part, layout.width, height)
     if not has_room or _needs_other_parts(part, layout.viewport) or (details and details_width < _MIN_DETAILS_WIDTH):
         return layout.arrange((part.grid, *others), height)
