@@ -459,10 +459,11 @@ def test_a_recovery_during_a_fault_is_not_said_to_follow_it():
     assert recoveries and all(text.startswith("Recovered despite the partition") for text in recoveries)
 
 
-def test_a_recovery_without_another_harm_counts_the_work_of_both_runs():
-    script = "at 10.2s crash w-1; at 15.25s restart w-1"
-    run = Run("workflow", 19721, script)
-    pattern = r"Recovered after the crash, with (\d+) tasks completed since t=([\d.]+)s \((\d+) with no fault\)"
-    own, start, usual = re.fullmatch(pattern, run.sentence(21)).groups()
-    end = run.snapshot(21).recovery.reading.time / SECOND
-    assert [int(own), int(usual)] == [done_between("workflow", 19721, one, float(start), end) for one in (script, "")]
+def test_a_recovery_without_another_harm_claims_no_difference_that_luck_explains():
+    script = "at 11.8s crash w-1; at 16.2s restart w-1"
+    run = Run("workflow", 17645, script)
+    assert run.sentence(22) == "Recovered after the crash, with about as many tasks completed as without the fault"
+    recovery = run.snapshot(22).recovery
+    period = recovery.base.time / SECOND, recovery.reading.time / SECOND
+    own, usual = [done_between("workflow", 17645, one, *period) for one in (script, "")]
+    assert 0 < own - usual < 3
