@@ -4,6 +4,8 @@ import pytest
 
 from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import SECOND
+from engine.views.headline import COMMANDED
+from scenarios.delegation.queries import progress
 from scenarios.hierarchy.protocol.worker import Worker as TeamWorker
 from scenarios.scheduling.protocol.worker import Worker as CentralWorker
 from tests.support.sole_crashes import SEEDS, STARTS_S, read
@@ -68,3 +70,19 @@ async def test_the_status_line_ends_each_fault_with_a_comparison():
     assert hierarchy > 2 * central
     assert int(*read(r"^Tasks done in the outage: .*; reassigned: 1 and (\d+)$", worker)) > 1
     assert lead.startswith("Tasks done: central ")  # Only the hierarchy had that outage.
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_the_crash_and_the_restart_of_the_top_are_explained_for_both_sides(seed):
+    driver = start_demo("delegation", seed)
+    driver.go_to_time(10 * SECOND)
+    walkthrough, runs, told = Walkthrough(driver), [history.sim for history in driver.runs.histories], []
+    for _ in range(4):
+        walkthrough.advance()
+        walkthrough.follow()
+        headline = next(driver.runs.scenario.compare_sides(runs))
+        told.append(headline.texts[0] if headline.rank > COMMANDED else "")
+    crash, effect, restart, _ = told
+    assert crash.startswith("scheduler and root crashed. scheduler assigns one task") and not effect
+    assert restart.startswith("scheduler and root restarted.") and "heartbeat" in restart
+    assert progress.central_unreported(runs[0]) == 0
