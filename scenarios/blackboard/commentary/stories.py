@@ -124,14 +124,14 @@ class WrongEntry(Story):
         contents, text = board_of(sim).contents, self.entry.text
         if self.entry.number not in contents.entries or not contents.is_open:
             return self.pass_on(sim)
-        blame = resolve_contradiction(contents.entries) if grid_of(contents.entries).contradiction else None
+        conflict = grid_of(contents.entries).conflict
+        blame = resolve_contradiction(contents.entries) if conflict else None
         if blame is None or blame.retracts != self.entry.number:
             return None
         built = f"{plural(len(self.dependents), 'entry')} built on {text}" if self.dependents else text
-        culprit = "latest guess there" if self.entry.kind == "guess" else "first digit without a valid proof"
+        culprit = "latest guess" if self.entry.kind == "guess" else "first unproven digit"
         return StoryStop(
-            f"With {built}, the entries marked ! cannot all be true. The checker will trace what they rest on, and "
-            f"blame the {culprit}.",
+            f"With {built}, the entries marked ! {conflict}. The checker will blame the {culprit} that they rest on.",
             f"Contradiction (!), with {built}.",
             tone="warn",
         )
@@ -165,7 +165,7 @@ class WrongEntry(Story):
         lost = plural(len(self.dependents), "entry") if self.dependents else "no entry"
         cost = f"In {format_span(self.lifetime)} on the board, it wasted {lost}."
         return violation_stop(sim, cost) or StoryStop(
-            f"Work continues: {sim.names[posted.data.author]} posted {posted.data.text}. No entry rests on the wrong "
+            f"Work continues with the new entry {posted.data.text}. No entry rests on the wrong "
             f"{self.entry.text} any more. {cost}",
             f"Nothing rests on {self.entry.text} any more; it wasted {lost}.",
             tone="good",

@@ -112,8 +112,8 @@ class ExpiringLease(Story):
         length = format_span(self.lease)
         return self._withdrawal(sim) or StoryStop(
             f"A lease reserves {self.resource} for {length} at a time, and no renewal from {self.holder_name} arrives. "
-            f"The owner cannot tell a crashed holder from a slow one, so {self.waiter_name} must wait until it ends.",
-            f"{self.holder_name} no longer renews its {length} lease. {self.waiter_name} must wait for its end.",
+            f"The owner cannot tell a crashed holder from a slow one, so {self.waiter_name} waits for the lease's end.",
+            f"{self.holder_name} no longer renews its {length} lease. {self.waiter_name} waits for the lease to end.",
         )
 
     @stage("Wait for the expiry", "{waiter_name} did not get {resource}")

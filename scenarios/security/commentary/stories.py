@@ -66,8 +66,6 @@ class AttackStory(Story):
 class Forgery(AttackStory):
     """Follows the first task that the adversary forges in a client's name."""
 
-    hears = (notes.Attacked,)
-
     @staticmethod
     def is_due(sim: SecurityRun) -> bool:
         return adversary_of(sim).attack == "impersonate" and adversary_of(sim).stolen_serial is None
@@ -93,7 +91,8 @@ class Forgery(AttackStory):
 
     @stage("Check the guarantee", "The attack was not checked")
     def guarantee(self, sim: SecurityRun) -> StoryStop | None:
-        attempts = sum([note.data.how == "forged" for note in self.notes(notes.Attacked)])
+        decided = [case for case in evidence_of(sim).cases if case.event > self.start_event]  # none is in transit
+        attempts = sum([case.interference == "forged" for case in decided])
         if attempts < MIN_ATTEMPTS and sim.now - self.start < self.stage_timeout(sim) // 4:
             return None
         cost = "Each rejection costs one certificate check and one audit log entry."

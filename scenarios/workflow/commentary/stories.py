@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
+from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
@@ -17,6 +18,7 @@ from scenarios.workflow.protocol.asl.execution import Execution, TaskRequest
 from scenarios.workflow.protocol.messages import ORCHESTRATOR, Assign
 from scenarios.workflow.protocol.orchestrator import MISSED_HEARTBEATS, RESTARTED
 from scenarios.workflow.protocol.worker import Worker
+from scenarios.workflow.queries import counters
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.run import WorkflowRun
 
@@ -66,6 +68,7 @@ class LostStep(Story):
         names = [abbreviate(name, MAX_NAME_LENGTH) for name in _finished_steps(execution)]
         self.finished = " and ".join(names) if len(names) <= MAX_NAMED_STEPS else f"the {len(names):,} earlier steps"
         self.repeater = ""  # the worker whose call has got the stored result
+        self.earlier_failures = counters.FAILED.value(sim)
 
     @classmethod
     def at_change(cls, sim: WorkflowRun, change: FaultOrRepair) -> Story | None:
@@ -135,15 +138,17 @@ class LostStep(Story):
         if (completed := self._completion()) is None:
             return self._failure(sim)
         origin = f"the {self.change.noun}" if self.start == self.change.time else "the step was taken back"
-        cost = f"The result came {format_span(completed.time - self.start)} after {origin}."
+        delay = f"{format_span(completed.time - self.start)} after {origin}"
         if self.first(notes.TaskCompleted, lambda note: note.data.visit in self.past_visits):
             return StoryStop(f"{self.step} is done, but a finished step ran again.", tone="bad")
         losses = sum([note.data.state == self.state for note in self.notes(notes.WorkerLost)])
         runs = "ran twice, and " if self.repeater and losses == 1 else ""
-        done = f"{self.step} is done: it {runs}had its effect once."
-        kept = f"No worker repeated {self.finished}. " if self.finished else ""
-        return violation_stop(sim, cost) or StoryStop(
-            fitting_text(f"{done} {kept}{cost}", f"{done} {cost}"),
+        done = f"{self.step} is done {delay}: it {runs}had its effect once."
+        kept = f" No worker repeated {self.finished}." if self.finished else ""
+        failed = counters.FAILED.value(sim) - self.earlier_failures if sim.params.failure_rate else 0
+        luck = f" Steps also fail at random: {plural(failed, 'execution')} failed." if failed else ""
+        return violation_stop(sim, f"The result came {delay}.") or StoryStop(
+            fitting_text(done + kept + luck, done + luck, done),
             fitting_brief(
                 f"{self.step} is done: one effect, no finished step repeated.", f"{self.step} had its effect once."
             ),

@@ -11,7 +11,7 @@ from functools import cached_property
 from scenarios.blackboard.protocol.entries import FILLS_CELL, Entries, Entry, support_numbers
 from scenarios.blackboard.protocol.sudoku import placements
 from scenarios.blackboard.protocol.sudoku.placements import ALL_DIGITS, CELL_RULE, UNIT_RULES
-from scenarios.blackboard.protocol.sudoku.puzzles import CELLS, DIGITS, UNITS, UNITS_OF, Unit
+from scenarios.blackboard.protocol.sudoku.puzzles import CELLS, DIGITS, UNITS, UNITS_OF, Unit, cell_name
 
 
 def digits_in(mask: int) -> list[int]:
@@ -52,8 +52,8 @@ class Grid:
         possible = self._made | self._open
         self._cells = CELL_RULE.check(possible)
         self._units = [rule.check(possible) for rule in UNIT_RULES]
-        self.contradiction = self._find_contradiction()
-        """The numbers of entries that cannot all be true, or an empty tuple if there are none in plain sight."""
+        self.contradiction, self.conflict = self._find_contradiction()
+        """The numbers of any entries that plainly cannot all be true, and what they do, as in `repeat the digit 7`."""
 
     def _add(self, entry: Entry) -> None:
         self.entries.append(entry)
@@ -125,21 +125,26 @@ class Grid:
             all(self.against_other_cells(cell, digit, UNITS[index])) for index in UNITS_OF[cell]
         )
 
-    def _find_contradiction(self) -> tuple[int, ...]:
+    def _find_contradiction(self) -> tuple[tuple[int, ...], str]:
         if self._clash is not None:
-            return support_numbers([self._clash, self.reason_against(self._clash.cell, self._clash.value)])
+            cell, digit = self._clash.cell, self._clash.value
+            return support_numbers([self._clash, self.reason_against(cell, digit)]), f"repeat the digit {digit}"
         if not any(verdict.has_empty_group for verdict in (self._cells, *self._units)):
-            return ()
+            return (), ""
         for cell, mask in self.candidates.items():
             if not mask:
-                return support_numbers([self.reason_against(cell, digit) for digit in DIGITS])
+                reasons = [self.reason_against(cell, digit) for digit in DIGITS]
+                return support_numbers(reasons), f"leave no digit for {cell_name(cell)}"
         for unit, used in zip(UNITS, self._used, strict=True):
             homeless = ALL_DIGITS & ~used
             for cell in unit:
                 homeless &= ~self.candidates.get(cell, 0)
             if homeless:
-                return support_numbers([self.reason_against(cell, digits_in(homeless)[0]) for cell in unit])
-        return ()
+                digit = digits_in(homeless)[0]
+                reasons = [self.reason_against(cell, digit) for cell in unit]
+                kind = ("row", "column", "box")[UNITS.index(unit) // len(DIGITS)]
+                return support_numbers(reasons), f"leave no place for {digit} in the {kind} of {cell_name(unit[0])}"
+        return (), ""
 
     def solution(self) -> str:
         """Return the 81 digits if the grid is full and has no contradiction, or else ""."""

@@ -5,8 +5,8 @@ import re
 import pytest
 
 from engine.views.framing import Framer
-from scenarios.blackboard.protocol.entries import with_dependents
-from scenarios.blackboard.protocol.sudoku.grid import grid_of
+from scenarios.blackboard.protocol.entries import Claim, with_dependents
+from scenarios.blackboard.protocol.sudoku.grid import Grid, grid_of
 from scenarios.blackboard.queries.cluster import board_of
 from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by, whole_story
 from tests.support.stories import stories
@@ -40,7 +40,7 @@ def test_a_wrong_guess_is_retracted_with_its_dependents(seed):
     entries = board_of(sim).contents.entries
     assert not doomed.keys() & entries.keys()
     assert all(number in entries for entry in entries.values() for number in entry.support)
-    assert f"posted {notes_of(sim, 'posted')[-1].data.text}." in stop.text
+    assert f"new entry {notes_of(sim, 'posted')[-1].data.text}." in stop.text
     assert f"wasted {retracted.dependents} entries" in stop.text and stop.tone == "good"
     assert [stop.text for stop in stops] == ["guesser is honest again."]
 
@@ -71,7 +71,7 @@ def test_other_faults_have_no_story(script):
 @pytest.mark.integration
 def test_a_selected_entry_replaces_the_wrong_guess():
     sim, stops = first_story("blackboard", 1)
-    next(stop for stop in stops if "cannot all be true" in stop.text)
+    next(stop for stop in stops if "the entries marked !" in stop.text)
     usual = Framer(sim).main_view().parts[0]
     chosen = usual.dependents[0]
     view = Framer(sim).main_view(f"entry {chosen}")
@@ -99,3 +99,16 @@ def test_the_title_numbers_each_further_puzzle():
 @pytest.mark.integration
 def test_a_rewind_and_a_replay_tell_the_same():
     check_rewinds_and_replay("blackboard", 1, ["byzantine guesser wrong", "byzantine guesser honest", "retract last"])
+
+
+@pytest.mark.parametrize(
+    ("digits", "conflict"),
+    [
+        ({0: 7, 5: 7}, "repeat the digit 7"),
+        ({**{cell: cell for cell in range(1, 9)}, 27: 9}, "leave no digit for r1c1"),
+        ({12: 1, 24: 1, 0: 2, 1: 3, 2: 4}, "leave no place for 1 in the row of r1c1"),
+    ],
+)
+def test_each_kind_of_contradiction_is_named(digits, conflict):
+    entries = [Claim("digit", digit, cell).as_entry(cell + 1, 0) for cell, digit in digits.items()]
+    assert Grid(entries).conflict == conflict

@@ -41,8 +41,10 @@ def test_the_story_follows_the_step_that_the_worker_was_running(seed):
     )
 
     _, text = next(stops)
-    (delay,) = read(rf"^{step} is done: .* No worker repeated {kept}\. The result came ([\d.]+) s", text)
+    (delay,) = read(rf"^{step} is done ([\d.]+) s after the crash: .* No worker repeated {kept}\.", text)
     assert (sim.now - crash) / SECOND == pytest.approx(float(delay), abs=0.11)
+    failed = len(notes_since(sim, crash, notes.ExecutionFailed))
+    assert (f"at random: {failed} execution" in text) if failed else ("at random" not in text)
     assert states_of(notes.TaskCompleted) == [*finished, state]
     assert states_of(notes.EffectApplied).count(state) == 1 and safety_holds(sim)
 
