@@ -31,7 +31,7 @@ def measure_work(sim: MarketRun) -> Work:
         correct, waiting = counters.CORRECT_VERDICTS.value(sim), 0 if aggregator_of(sim).is_finished else None
         wrong = Harm("question", "decided wrongly", counters.VERDICTS.value(sim) - correct)
         return Work("question", "decided", counters.VERDICTS.value(sim), waiting, harms=(wrong,))
-    harms = (Harm("fake order", "placed", counters.FAKE_ORDERS.value(sim), is_fraud=True),)
+    harms = (Harm("fake order", "placed", counters.FAKE_ORDERS.value(sim)),)
     if maker_of(sim).is_finished or not params.rate:
         return Work("trade", "made", counters.TRADES.value(sim), 0, harms=harms)
     period = params.quotes / (params.buyers + params.sellers) + IDLE_GAPS  # in gaps between one trader's orders

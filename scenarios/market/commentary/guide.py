@@ -44,7 +44,10 @@ def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
     yield FaultToTry(
         title="Spoof the book",
         command=f"byzantine {sellers[0]} spoof",
-        effect=f"{sellers[0]} places fake bids and cancels them.",
+        effect=(
+            f"{sellers[0]} placed a large fake bid to lure buyers into bidding more, and cancelled it. The market "
+            "maker cannot tell it from a real bid."
+        ),
         causes="cancelled > {start.cancelled}",
     )
 
