@@ -49,6 +49,7 @@ class HierarchySideMetrics(HierarchyMetrics):
     metric_labels: ClassVar[Mapping[str, str]] = {
         **dict.fromkeys(METRICS, ""),
         **HierarchyMetrics.metric_labels,
+        "reassigned": "reassigned",
         "done": "total reported",
         "top_messages": "top messages",
     }

@@ -33,9 +33,11 @@ def row_names(kind):
 
 @pytest.mark.parametrize("name", BUILT_IN)
 def test_no_label_exceeds_13_characters(name):
-    """A metric without a label appears under its name."""
+    """A metric without a label appears under its name. A longer label needs a short one."""
     kinds = [kind for kind in classes_of(name) if issubclass(kind, Scenario) and "name" in vars(kind)]
     labels = {str(kind.metric_labels.get(row, row)) for kind in kinds for row in row_names(kind)}
+    short = {row.label: row.short_label for kind in kinds for row in declared_rows(kind).values()}
+    labels = {short.get(label) or label for label in labels}
     assert sorted(label for label in labels if len(label) > MAX_LABEL_LENGTH) == []
 
 

@@ -22,6 +22,7 @@ from widgets.metrics.columns import (
     MIN_SPARKLINE_WIDTH,
     THEORY,
     TREND,
+    VALUE_WIDTH,
     Widths,
     fit_columns,
     needed_columns,
@@ -266,6 +267,8 @@ def _fitting(texts: Sequence[str], width: int) -> str:
 def _row_text(metric: MetricView, widths: Widths) -> _RowText:
     """Return the text of a row. It loses its mark first, then digits, and last the end of its label."""
     name, width, other = clean(metric.label), widths.text, ""
+    if metric.short_label and cells(name) + 1 + VALUE_WIDTH > width:
+        name = clean(metric.short_label)
     room = width - 1 - cells(name)
     if widths.control:
         value, other = _fit_pair(control_forms(metric), room, widths.control - len(_divider(widths)))

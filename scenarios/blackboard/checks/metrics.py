@@ -55,7 +55,7 @@ class BlackboardMetrics(Scenario):
     retracted = counter(
         counters.RETRACTED,
         "entries retracted, including those that only rested on a retracted one",
-        row=Row("retracted", place=2),
+        row=Row("entries retracted", place=2, short_label="retracted"),
     )
 
     @metric(unit="s", row=Row("solved at"))
@@ -69,7 +69,7 @@ class BlackboardMetrics(Scenario):
         outcome = board_of(sim).contents.outcome
         return outcome.solution if outcome is not None and outcome.solution else None
 
-    solved = counter(notes.Solved, "solutions found", row=Row("solved"))
+    solved = counter(notes.Solved, "solutions found", row=Row("problems solved", short_label="solved"))
     activations = counter(
         notes.Activated, "times that the controller has picked a source", row=Row("activations", place=4)
     )

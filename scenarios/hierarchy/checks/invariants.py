@@ -27,9 +27,10 @@ OVERDUE_JOB_TIMES = 2
 
 
 def measure_work(sim: HierarchyRun) -> Work:
-    """Count the tasks whose result has reached the root, and the other tasks of its job."""
+    """Count the tasks whose result has reached the root, and the other tasks of a job that it has prepared."""
     root = root_of(sim)
-    waiting = 0 if root.is_finished else None if root.job is None else len(root.job.tasks) - len(root.values)
+    job = root.job if root.job and root.job.is_decomposed else None
+    waiting = 0 if root.is_finished else None if job is None else len(job.tasks) - len(root.values)
     harms = (Harm("deadline", "missed", counters.LATE.value(sim)),)
     done = counters.DONE.value(sim)
     return Work("task", "returned to root", done, waiting, 3 * sim.params.work, harms, waiting_label="not returned")

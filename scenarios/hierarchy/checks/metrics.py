@@ -87,7 +87,7 @@ class HierarchyMetrics(Scenario):
         counters.REASSIGNED,
         "tasks moved to another member, after a failure or to share work",
         unit="tasks",
-        row=Row("reassigned"),
+        row=Row("tasks reassigned", short_label="reassigned"),
     )
     done = counter(
         counters.DONE,
@@ -106,7 +106,7 @@ class HierarchyMetrics(Scenario):
         mean = counters.JOB_TIME.value(sim) / SECOND / done if done else None
         return mean_with_open(sim, mean, done, () if job is None else (job.started_at,))
 
-    @metric(unit="tasks", cumulative=True, row=Row("missed"))
+    @metric(unit="tasks", cumulative=True, row=Row("deadlines missed", short_label="missed"))
     def missed_deadlines(self, sim: HierarchyRun) -> int:
         """tasks whose result reached the root late, or is overdue; only a task file has deadlines"""
         root = root_of(sim)

@@ -33,12 +33,12 @@ class KnowledgeMetrics(Scenario):
         """Distinct stated facts that running agents accept: neither retracted nor overruled."""
         return len(census(sim).stated)
 
-    @metric(theory="for chains of subclass facts", row=Row("inferred"))
+    @metric(theory="for chains of subclass facts", row=Row("inferred facts", short_label="inferred"))
     def inferred(self, sim: KnowledgeRun) -> int:
         """Distinct facts that running agents have derived, without stated and reflexive ones."""
         return len(census(sim).inferred)
 
-    @metric(row=Row("overruled"))
+    @metric(row=Row("overruled facts", short_label="overruled"))
     def contradictions(self, sim: KnowledgeRun) -> int:
         """Stated facts that are currently overruled by one with more weight."""
         return len(census(sim).contradictions)

@@ -87,7 +87,7 @@ class MarketMetrics(Scenario):
         """Root mean square distance of the last closed period's prices from the equilibrium, relative to it."""
         return counters.PRICE_ERROR.value(sim, None)
 
-    cancelled = counter(notes.Cancelled, "orders that were cancelled while in the book", row=Row("cancelled"))
+    cancelled = counter(notes.Cancelled, "orders that were cancelled while in the book", row=Row("cancellations"))
 
     # Solvers
 

@@ -118,7 +118,7 @@ class MembershipMetrics(Scenario):
         unit="periods",
         theory="SWIM §3.1: e/(e − 1) in a large group",
         cumulative=True,
-        row=Row("detected in", place=4, in_summary=False),
+        row=Row("periods to detect", place=4, in_summary=False, short_label="detected in"),
     )
     def detection_periods(self, sim: MembershipRun) -> float | None:
         """Mean periods from a crash until the first member suspects it, or declares it with suspicion=0."""
@@ -143,15 +143,15 @@ class MembershipMetrics(Scenario):
     predictions = counter(
         notes.Drained,
         "times that a member has drained because its replies slowed down",
-        row=Row("predictions", place=7),
+        row=Row("crashes predicted", place=7, short_label="predictions"),
     )
     predictions_correct = counter(
         counters.CORRECT_PREDICTIONS,
         "times that a member has crashed while it was draining",
-        row=Row("predicted OK", place=8),
+        row=Row("predicted correctly", place=8, short_label="predicted OK"),
     )
 
-    @metric(unit="periods", cumulative=True, row=Row("removed in", in_summary=False))
+    @metric(unit="periods", cumulative=True, row=Row("periods to remove", in_summary=False, short_label="removed in"))
     def removal_periods(self, sim: MembershipRun) -> float | None:
         """Mean periods from a crash until the first member declares it dead."""
         return counters.REMOVAL_PERIODS.mean(sim)

@@ -148,14 +148,14 @@ class NegotiationMetrics(Scenario):
     denied = counter(
         counters.DENIED,
         "requests refused, not counting those that wait; in bargaining, rejected offers",
-        row=Row("denied", place=5),
+        row=Row("requests denied", place=5, short_label="denied"),
     )
     deadlocks = counter(
         notes.Deadlock,
         "deadlocks that have formed, whether or not a process detected them",
         row=Row("deadlocks", place=2),
     )
-    aborted = counter(counters.VICTIMS, "jobs aborted to break a deadlock", row=Row("aborted", place=3))
+    aborted = counter(counters.VICTIMS, "jobs aborted to break a deadlock", row=Row("jobs aborted", place=3))
     waiting_p95 = percentile(
         counters.WAITING.name,
         0.95,
@@ -198,7 +198,7 @@ class NegotiationMetrics(Scenario):
     deferred = counter(
         notes.Deferred,
         "requests that the banker delayed because they were available but unsafe",
-        row=Row("deferred", place=10),
+        row=Row("requests deferred", place=10, short_label="deferred"),
     )
     leases_expired = counter(
         counters.EXPIRED_LEASES, "expired leases that freed resources", row=Row("expiries", place=9)

@@ -76,7 +76,7 @@ class PaxosMetrics(Scenario):
         "values that some agent has learned are chosen",
         unit="values",
         counts_operations=True,
-        row=Row("chosen", place=2),
+        row=Row("values chosen", place=2),
     )
 
     @metric(theory="1 without contention", cumulative=True, row=Row("ballots/value", place=4))

@@ -205,7 +205,7 @@ class QuorumMetrics(Scenario):
         row=Row("conflicts", place=4),
     )
     repaired = counter(
-        notes.Repaired, "updates of a replica's key by read repair or anti-entropy", row=Row("repaired", place=5)
+        notes.Repaired, "updates of a replica's key by read repair or anti-entropy", row=Row("keys repaired", place=5)
     )
     resurrected = counter(
         observed.Resurrected,

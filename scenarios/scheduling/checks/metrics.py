@@ -67,7 +67,12 @@ class SchedulingMetrics(Scenario):
         row=Row("done", in_summary=False),
     )
 
-    @metric(unit="tasks", theory="none for a schedulable set of periodic tasks", cumulative=True, row=Row("missed"))
+    @metric(
+        unit="tasks",
+        theory="none for a schedulable set of periodic tasks",
+        cumulative=True,
+        row=Row("deadlines missed", short_label="missed"),
+    )
     def missed_deadlines(self, sim: SchedulingRun) -> int:
         """tasks that were completed late, or are unfinished after their deadline"""
         return counters.LATE.value(sim) + cluster.overdue(sim)
@@ -78,7 +83,9 @@ class SchedulingMetrics(Scenario):
         return counters.LAST_COMPLETION.value(sim, 0) / SECOND if self.done(sim) else None
 
     @metric(
-        theory="Σ 1/k² on average for an optimal assignment, Σ 1/k for a greedy one", cumulative=True, row=Row("cost")
+        theory="Σ 1/k² on average for an optimal assignment, Σ 1/k for a greedy one",
+        cumulative=True,
+        row=Row("cost", in_summary=False),  # a fault may lower it, by moving tasks to cheaper workers
     )
     def cost(self, sim: SchedulingRun) -> float:
         """busy seconds times the worker's price, including lost work"""
@@ -93,7 +100,7 @@ class SchedulingMetrics(Scenario):
         counters.REBALANCED,
         "tasks taken from workers that failed, left or were slow",
         unit="tasks",
-        row=Row("rebalanced"),
+        row=Row("tasks rebalanced", short_label="rebalanced"),
     )
 
     @metric(unit="s", theory="response-time analysis for fixed priorities", cumulative=True, row=Row("max response"))
@@ -103,7 +110,7 @@ class SchedulingMetrics(Scenario):
         return longest / SECOND if longest or self.done(sim) else None
 
     stolen = counter(
-        notes.Stole, "tasks that an idle worker took from another's queue", unit="tasks", row=Row("stolen")
+        notes.Stole, "tasks that an idle worker took from another's queue", unit="tasks", row=Row("tasks stolen")
     )
     work_messages = counter(
         counters.WORK_MESSAGES, "assignments, cancellations and results sent", unit="messages", row=Row("work messages")

@@ -126,12 +126,14 @@ class SecurityMetrics(Scenario):
     forged_accepted = counter(
         counters.FORGERIES_ACCEPTED,
         "accepted requests that their claimed sender did not send in that form",
-        row=Row("forgeries run"),
+        row=Row("forgeries accepted", short_label="forgeries run"),
     )
     replays_accepted = counter(
-        counters.REPLAYS_ACCEPTED, "requests accepted again, after a replay or a retransmission", row=Row("replays run")
+        counters.REPLAYS_ACCEPTED,
+        "requests accepted again, after a replay or a retransmission",
+        row=Row("replays accepted", short_label="replays run"),
     )
-    denied = counter(notes.Denied, "requests, responses and handshakes that were refused", row=Row("denied"))
+    denied = counter(notes.Denied, "requests, responses and handshakes that were refused", row=Row("denials"))
     audit_gaps = counter(
         compliance.BREACHES["audit"],
         "decisions that are missing from an audit log, or were rewritten there",

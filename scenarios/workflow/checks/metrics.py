@@ -47,7 +47,11 @@ class WorkflowMetrics(Scenario):
         counters.MAKESPAN.set(sim, seconds(noted.time))
 
     started = counter(notes.ExecutionStarted, "executions started", row=Row("started", place=8))
-    succeeded = counter(notes.ExecutionSucceeded, "executions that succeeded", row=Row("succeeded", place=1))
+    succeeded = counter(
+        notes.ExecutionSucceeded,
+        "executions that succeeded",
+        row=Row("executions succeeded", place=1, short_label="succeeded"),
+    )
     failed = counter(counters.FAILED, "executions that failed or timed out", row=Row("failed", place=2))
     retries = counter(
         counters.RETRIES,
@@ -57,7 +61,7 @@ class WorkflowMetrics(Scenario):
     compensated = counter(
         notes.Compensated,
         "executions that ran a Task that only a Catch leads to, and did not succeed on the normal path",
-        row=Row("compensated", place=5),
+        row=Row("executions compensated", place=5, short_label="compensated"),
     )
     recoveries = counter(
         notes.Recovered,
@@ -70,7 +74,7 @@ class WorkflowMetrics(Scenario):
         """time from the start of the run to the latest end of an execution"""
         return counters.MAKESPAN.value(sim, None)
 
-    @metric(row=Row("running", place=3))
+    @metric(row=Row("executions running", place=3, short_label="running"))
     def running(self, sim: WorkflowRun) -> int:
         """executions that have started and not ended"""
         return len(orchestrator_of(sim).histories)

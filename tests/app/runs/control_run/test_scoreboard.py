@@ -183,3 +183,17 @@ def test_a_latency_has_its_unit_and_a_lower_bound_is_rounded_down(latency, text)
 def test_no_metric_repeats_the_completed_work(name, label):
     summary = summary_at(name, 3, "", 6)
     assert label not in [row.labels[0] for row in (*summary.rows[1:], *summary.spare_rows)]
+
+
+def test_the_chart_of_a_broadcast_says_that_it_omits_a_crashed_agent():
+    assert summary_at("knowledge", 1, "at 2s crash a3", 6).chart.names[0] == "statements missing at running agents"
+
+
+def test_no_task_is_outstanding_between_two_jobs():
+    assert summary_at("hierarchy", 73156, "at 15.2s crash lead-1", 19.4).chart.own[-1][1] == 0
+
+
+def test_the_summary_names_what_it_counts_and_omits_a_cost_that_a_crash_lowers():
+    summary = summary_at("scheduling", 48213, "at 13s crash w-2", 21.15)
+    labels = [row.labels[0] for row in (*summary.rows, *summary.spare_rows)]
+    assert "deadlines missed, whole run" in labels and not [label for label in labels if label.startswith("cost")]

@@ -65,7 +65,7 @@ async def test_the_summary_counts_the_rows_that_it_has_no_room_for(write, size):
         starts = [re.split(r"  +| (?=[\d>]+[\d.,]*( |$))", line.strip("│ "))[0] for line in lines]
         hidden = [row for row in rows if not set(row.labels) & set(starts)]
         assert ("packets", "packets") in [row.labels for row in hidden]
-        assert re.search(rf"\+{len(hidden)} | {len(hidden)} more", title)
+        assert f" {len(hidden)} more" in title
 
 
 async def test_a_summary_with_room_lists_the_metric_and_counts_nothing(write):
