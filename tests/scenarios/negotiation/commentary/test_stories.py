@@ -25,7 +25,7 @@ def test_the_story_follows_the_job_that_waits_for_the_crashed_holder(seed):
     assert f"following {waiter.name}" in main_view_text(sim)
 
     _, text = next(stops)
-    assert f"reserves {owner.name} for {sim.params.lease:g} s" in text and f"{waiter.name} must wait" in text
+    assert f"reserves {owner.name} for {sim.params.lease:g} s" in text and f"{waiter.name} waits for" in text
     (remaining,) = read(rf"queue: {waiter.name}.*! lease.* ([\d.]+) s", main_view_text(sim))
     assert (table.leases.held[holder.id].expires - sim.now) / SECOND == pytest.approx(float(remaining), abs=0.1)
     assert holder.id in table.sessions and waiter.pending.owner == owner.id
