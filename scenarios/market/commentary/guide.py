@@ -45,8 +45,8 @@ def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
         title="Spoof the book",
         command=f"byzantine {sellers[0]} spoof",
         effect=(
-            f"{sellers[0]} placed a large fake bid to lure buyers into bidding more, and cancelled it. The market "
-            "maker cannot tell it from a real bid."
+            f"{sellers[0]} placed a large fake bid, and cancelled it. Such bids lure buyers into bidding more, and "
+            "the market maker cannot tell them from real ones."
         ),
         causes="cancelled > {start.cancelled}",
     )
