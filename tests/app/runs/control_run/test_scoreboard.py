@@ -54,6 +54,13 @@ def test_a_row_shows_the_harm(name, seed, script, seconds, label, value):
     assert row_values(summary_at(name, seed, script, seconds))[label][0] == value
 
 
+def test_a_healed_partition_marks_its_reorg_and_compares_every_row():
+    summary = summary_at("pow", 26407, "at 52s partition miner-[1-4] | *; at 98.25s heal", 103.75)
+    (reorg,) = [row for row in summary.rows if row.labels[0].startswith("deepest reorg")]
+    assert (reorg.own, reorg.other, reorg.is_worse) == ("4", "1", True)
+    assert all(row.other for row in summary.rows)
+
+
 def test_the_chart_of_an_outage_rises_with_the_queues_of_the_clients_and_drains():
     history = history_of("pbft", 1, "at 5s crash r0,r1; at 20s restart r0,r1", 0)
     assert summarize(history, 20)[0].chart.own[-1][1] == 38
@@ -141,7 +148,7 @@ def test_a_fork_lasts_in_the_chart_as_long_as_in_the_run():
     ("name", "seed", "script", "seconds"),
     [
         ("scaling", 14128, "at 33s spike 10x for 8s", 45),
-        ("pow", 5907, "at 20s partition miner-[1-4] | *", 70),
+        ("pow", 5907, "at 20s duplicate 30%", 40),
     ],
 )
 def test_work_that_the_load_or_luck_decides_is_not_compared(name, seed, script, seconds):
