@@ -242,11 +242,8 @@ class Heal(_TwoSides):
             if kept and branches and branches[1 - self.loser].block_with(kept.id):
                 return StoryStop(f"{_name(sim, kept)} is in the branch that won, so it stands.")
             return StoryStop(REQUEUE_RULE)
-        assert self.reverted
-        chain = cluster.canonical_chain(sim)
-        blocks = chain.miner.tree.ancestors(chain.tip, chain.tip.height - self.reverted.base.height)
-        block = next((block for block in blocks if payment in block.body.transfers), None)
-        if block is None:
+        block = branches[1 - self.loser].block_with(payment.id) if branches else None
+        if block is None or len(competing_trees(sim)) > 1:  # a rival block could revert it again
             return None
         brief = f"{_name(sim, payment)} is mined again, in block #{block.height}"
         return StoryStop(f"{REQUEUE_RULE} {brief}, where its confirmations start from 1.", f"{brief}.")
@@ -256,9 +253,10 @@ class Heal(_TwoSides):
         assert self.reverted
         if self.agreed_at is None:
             return None
+        mining = format_span(found_at(sim, self.reverted.tip) - found_at(sim, self.reverted.base))
         stop = StoryStop(
             f"{name_running(sim)} followed one chain again {format_span(self.agreed_at - self.start)} after the heal. "
-            f"But no block is final: the reorg reverted {self.reverted.length}.",
+            f"But no block is final: the reorg reverted {self.reverted.length}, which wasted {mining} of mining.",
             f"One chain again, but no block is final: {self.reverted.length} reverted.",
             tone="good",
         )

@@ -83,7 +83,7 @@ class SlowNetwork(MiningStory):
             return self.pass_on(sim) if len(self.notes(notes.Mined)) >= COUNTED_BLOCKS else None
         mined, height = f"{sim.names[fork.agent]} mined a", fork.data.height
         return StoryStop(
-            f"{mined} block at height {height}, because a rival that was mined "
+            f"{mined} rival block at height {height}, because the block mined there "
             f"{format_span(self._age_of_rival(sim, fork))} earlier had not reached it. So the chain forks, and only "
             "one of the two blocks can stay.",
             f"{mined} block #{height} before a rival one arrived: a fork.",

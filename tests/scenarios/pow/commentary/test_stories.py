@@ -53,6 +53,14 @@ def test_the_two_payments_of_a_partition_have_different_amounts():
     assert first != second
 
 
+@pytest.mark.integration
+def test_a_payment_that_is_mined_again_is_still_in_the_picture_at_the_end():
+    driver = start_demo("pow", 5512, "at 14s partition miner-[1-4] | *; at 39.5s heal")
+    story = next(story for told, story, _ in play_through(driver, 120) if "no block is final" in told.stop.text)
+    marks = [mark for branch in story.followed_fork(driver.sim).branches for mark in branch.payments]
+    assert "mined again" in str(marks)
+
+
 def check_partition(sim, story, number, text):
     sides = [[sim.agents[agent] for agent in side] for side in story.sides]
     leaders = [max(side, key=lambda node: node.tree.tip.work).tree for side in sides]
