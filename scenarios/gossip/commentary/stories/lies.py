@@ -81,8 +81,10 @@ class Lie(SubjectStory):
         return self._ending(sim, self.update.version.key) if self.is_over and self.update else None
 
     def _ending(self, sim: GossipRun, key: str) -> StoryStop:
-        state = f"now hold a false text for update {key}"
-        return _violation(sim, holders_of_false_text(sim, key), state, "one-text-per-version")
+        misled, state = holders_of_false_text(sim, key), f"now hold a false text for update {key}"
+        if liars := misled - _honest(sim):  # the main view counts them too
+            state += f", as {'does' if len(liars) == 1 else 'do'} {who(sim, liars)}"
+        return _violation(sim, misled, state, "one-text-per-version")
 
 
 class Invention(SubjectStory):
@@ -143,7 +145,7 @@ class LieEnded(Spreading):
 
     def takeaway(self, sim: GossipRun) -> str:
         if others := [key for key in tally_of(sim).published if holders_of_false_text(sim, key)]:
-            return f"It replaced its false text, but without a new version, {list_names(others)} will stay false."
+            return f"It replaced the false text, but only a new version can correct {list_names(others)}."
         return "It replaced the false text, but the earlier violation stands."
 
 

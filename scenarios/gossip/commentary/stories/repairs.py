@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from engine.base.duration import format_span
-from engine.declarations.stories import Stage, Story, StoryStop, fitting_brief, stage
+from engine.declarations.stories import Stage, Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
 from scenarios.gossip.commentary.stories.faults import Loss
@@ -21,6 +21,7 @@ from scenarios.gossip.commentary.stories.wording import everyone, who
 from scenarios.gossip.protocol import precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.queries import cluster, reach
+from scenarios.gossip.queries.propagation import PERIODIC_KEY
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked
 
@@ -40,7 +41,7 @@ class Repair(Spreading):
         if update is None and any(agent.facts != first.facts for agent in others):
             return None
         story = cls(sim, update)
-        if isinstance(change.previous, Loss):
+        if isinstance(change.previous, Loss) and not story.has_other_key:
             story.conclusion = change.previous.takeaway(sim)
         return story
 
@@ -58,6 +59,9 @@ class Repair(Spreading):
         """Return a first stop that says how far the update has come at the `repair`."""
         count = f"{len(self.holders(sim))} of {cluster.live_count(sim)}"
         text = f"{repair}, and {self.describe_progress(sim)}. {rule}".rstrip()
+        if self.has_other_key and self.subject.version.key == PERIODIC_KEY and sim.params.update_interval:
+            period = f"{PERIODIC_KEY} gets a new version every {sim.params.update_interval:g} s"
+            text = fitting_text(f"{text} Update {period}, and this one has yet to reach the others.", text)
         return StoryStop(text, fitting_brief(f"{repair}; update {self.name} has reached {count}.", self.change.brief))
 
     def mark_receipt(self, sim: GossipRun, accepts: Callable[[int, int], bool]) -> tuple[str, str, str, str] | None:
@@ -99,7 +103,7 @@ class Heal(Repair):
     def open(self, sim: GossipRun) -> StoryStop:
         if not any(outage.end == sim.now for outage in sim.network.outages[-1:]):
             return self.open_with_progress(sim, self.change.cause, "No agent is told of the repair.")
-        self.cause, self.conclusion = "the heal", "No agent had to detect the partition or the heal."
+        self.cause, self.conclusion = "the heal", "No agent had to detect the heal."
         return self.open_with_progress(sim, "The partition is healed", "No agent is told of the heal.")
 
     def middle_stages(self) -> Sequence[Stage]:

@@ -12,7 +12,7 @@ from scenarios.gossip.commentary.stories.wording import who
 from scenarios.gossip.commentary.why.exchanges import SILENCE_RULE, SOURCE_RULE
 from scenarios.gossip.protocol import precedence
 from scenarios.gossip.protocol.notes import quote
-from scenarios.gossip.queries import cluster, counters, propagation, reach
+from scenarios.gossip.queries import cluster, counters, propagation, reach, spread
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.subject import SubjectStory, latest_story, live_ids
 from scenarios.gossip.queries.tally import Tracked, Version, tally_of
@@ -60,10 +60,7 @@ class Spreading(SubjectStory):
         self.is_first = previous is None
         self.is_newer = bool(update and earlier and update.version.newer_than(earlier.version))
         """Whether the update is a later version than the previous story's."""
-        times = sim.meters.distributions.get(counters.SPREAD_TIME.name)
-        mean = round(times.total / times.count * SECOND) if times and times.count else 0
-        self.usual_time: int = mean if previous is None else getattr(previous, "usual_time", 0)
-        """The mean time (µs) in which the updates before the first of these faults reached all agents."""
+        self.has_other_key = bool(update and earlier and update.version.key != earlier.version.key)
         self.overwritten: dict[int, str] = {}
         """The text of each agent that has held another publisher's version with the same number, which loses."""
         self.follow(sim)
@@ -189,9 +186,11 @@ class Spreading(SubjectStory):
         published = propagation.publication_time(update.receipts)
         total = format_span(max([update.receipts[agent].received_at for agent in holders]) - published)
         timed = f"{result}, and {total} after its publication" if published < self.start else result
-        timed += f" (usually {format_span(self.usual_time)})." if self.usual_time else "."
         main = skip if skip and self.change.is_repair else takeaway
-        forms = [(timed, skip, takeaway), (timed, main), (f"{result}.", main), (f"{result}.",)]
+        behind = None if warning else spread.least_spread(sim)
+        other = f"Another update, {behind[0].name}, had yet to reach {behind[1]}." if behind else ""
+        timed, result = f"{timed}.", f"{result}."
+        forms = [(timed, skip, takeaway, other), (timed, main, other), (result, main, other), (result, main), (result,)]
         return StoryStop(
             fitting_text(*[" ".join(filter(None, (*form, warning))) for form in forms]),
             fitting_brief(f"All {len(holders)} had {outcome}.", f"All {len(holders)} had {self.name}."),

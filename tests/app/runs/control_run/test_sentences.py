@@ -248,7 +248,7 @@ def test_replicas_that_have_all_updates_after_the_heal_stay_recovered(seed, scri
 
 def test_gossip_is_not_slower_during_a_partition():
     run = Run("gossip", 8200, "at 10s partition a-0[1-8] | *; at 40s heal")
-    assert run.sentence(35) == f"Backlog: {work_of(run.sim).waiting} agents out of date"
+    assert run.sentence(35) == f"Backlog: {work_of(run.sim).waiting} agents missing an update"
     assert run.sentence(50).startswith("Recovered after")
 
 

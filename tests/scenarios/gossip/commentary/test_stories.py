@@ -104,6 +104,8 @@ def check_stop(sim, told, story):
         claims.append(len(fooled) == int(found[1]))
     if found := re.search(r"Only (a-\d+) has (f\d+) v(\d+)", text):
         claims.append({sim.names[note.agent] for note in receipts(sim, found[2], found[3])} == {found[1]})
+    if found := re.search(r"Another update, (f\d+) v(\d+), had yet to reach (\d+)", text):
+        claims.append(len(live(sim)) - len(holders(sim, found[1], found[2])) == int(found[3]))
     if "nothing-from-nowhere" in text:
         claims.append("nothing-from-nowhere" in sim.invariant_checker.broken)
     elif "violat" in text:
@@ -166,6 +168,13 @@ def test_stacked_faults_get_true_stops_with_other_parameters_too(seeds):
 @pytest.mark.parametrize("seed", range(3))
 def test_a_story_is_the_same_after_rewinds_and_in_a_replay(seed):
     check_rewinds_and_replay("gossip", seed, COMMANDS)
+
+
+def test_an_ending_names_the_update_that_still_spreads_and_the_repair_introduces_it():
+    texts = [told.stop.text for told, _, _ in press_through(start_demo("gossip", 48213))]
+    ending = next(index for index, text in enumerate(texts) if text.startswith("All 16 agents had update f3"))
+    assert texts[ending].endswith("Another update, f1 v9, had yet to reach 15.")
+    assert "f1 v9. Update f1 gets a new version every 6 s" in texts[ending + 1]
 
 
 def test_the_cost_of_a_heal_names_its_version_and_leaves_out_the_partition():
