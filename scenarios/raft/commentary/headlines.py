@@ -84,7 +84,7 @@ def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
 def _waiting_client_headline(sim: RaftRun, leader: Server) -> Iterator[ExplainedHeadline]:
     """Yield a headline if a client waits for a stopped or cut-off server, although `leader` can commit."""
     if cut_off := cut_off_clients(sim, leader):
-        agent, harm = cut_off[0].id if len(cut_off) == 1 else None, f"{cut_off[0].name} gets no answer"
+        agent, harm = cut_off[0].id if len(cut_off) == 1 else None, f"{cut_off[0].name} can get no answer"
         texts = describe_cut_off(sim, cut_off, leader), harm
         reasons = partial(clients.cut_off, client=cut_off[0], leader=leader)
         yield ExplainedHeadline(Obstacle(texts, "warn", CUT_OFF_CLIENT_RANK, agent=agent, consequence=harm), reasons)

@@ -38,7 +38,8 @@ def cut_off_clients(sim: RaftRun, leader: Server) -> list[Client]:
 
 
 def describe_cut_off(sim: RaftRun, clients: list[Client], leader: Server) -> str:
-    """Return a clause on the `clients` that get no answer from `leader`."""
+    """Return a clause on the `clients` that are cut off from `leader`. An idle client has missed no answer yet."""
     verb = "hear" if any(sim.network.is_open(client.id, leader.id) for client in clients) else "reach"
     names, gets = list_names([client.name for client in clients]), "gets" if len(clients) == 1 else "get"
-    return f"{names} cannot {verb} the leader {leader.name}, and {gets} no answer"
+    harm = f", and {gets} no answer" if all(client.command for client in clients) else ""
+    return f"{names} cannot {verb} the leader {leader.name}{harm}"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import ClassVar
 
 from engine.base.duration import format_span
-from engine.base.plural import list_names, plural
+from engine.base.plural import plural
 from engine.declarations.notes import Note
 from engine.declarations.stories import Effect, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.events import MESSAGE
@@ -23,6 +23,7 @@ from scenarios.raft.commentary.stories.subject import (
     describe_ack_limit,
     describe_span,
     describe_timeouts,
+    describe_wait,
     last_commit_time,
     server_of,
 )
@@ -152,7 +153,12 @@ class Election(RaftStory):
         self.server, self.term = elected.agent, won.term
         brief = f"{sim.names[elected.agent]} wins term {won.term:,} with {won.votes:,} of {plural(won.voters, 'vote')}"
         rule = f"A server votes once per term, and only for a candidate whose log is {LOG_AT_LEAST} its own."
-        return StoryStop(f"{rivalry}{brief}. {rule}", f"{brief}, a {QUORUM}.", elected)
+        for old in running_voters(sim):
+            if old.raft_state == "leader" and old.term < won.term:
+                rule = f"{old.name} still leads the old term {old.term:,}, so two servers act as leaders."
+                rule += " No term has two, because a server votes once per term."
+        text = fitting_text(f"{rivalry}{brief}. {rule}", f"{brief}. {rule}")
+        return StoryStop(text, f"{brief}, a {QUORUM}.", elected)
 
     @stage("Wait for a commit", "The new leader committed nothing")
     def commit(self, sim: RaftRun) -> StoryStop | None:
@@ -180,10 +186,10 @@ class Election(RaftStory):
         if not answers:
             delay = describe_span(commit.time - last_commit_time(sim, commit.index))
             return self.conclude(sim, reason, f"Commits resumed after {delay}.")
-        clients = sorted({sim.names[note.agent] for note in answers})
-        outage = f"an outage of {describe_span(answers[0].time - self.paused_since)}"
-        cost = f"{list_names(clients)} {'gets' if len(clients) == 1 else 'get'} answers again, after {outage}."
-        return self.conclude(sim, reason, cost, f"Recovered after {outage}.")
+        outage = describe_span(answers[0].time - self.paused_since)
+        slowest = max(answers, key=lambda note: note.data.waited)
+        cost = f"The outage lasted {outage}, and {describe_wait(sim, slowest)}."
+        return self.conclude(sim, reason, cost, f"Recovered after an outage of {outage}.")
 
     def _give_up(self, sim: RaftRun, reason: str) -> StoryStop | None:
         """Return the conclusion if the elections keep failing."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from engine.base.plural import plural
-from engine.declarations.stories import StoryStop, fitting_brief, stage, violation_stop
+from engine.declarations.stories import StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
 from scenarios.common.silence import describe_absence
@@ -16,6 +16,7 @@ from scenarios.raft.commentary.stories.subject import (
     RaftStory,
     count_copies,
     describe_span,
+    describe_wait,
     server_of,
 )
 from scenarios.raft.commentary.why.attacks import RESTART_MODES
@@ -105,11 +106,7 @@ class Rejoin(RaftStory):
             return None
         reachable = cluster.reachable_members(sim, leader)
         back = [one for one in reachable if one is not leader and change.reconnects(leader.id, one.id)]
-        if not back:
-            return None
-        story = cls(sim, leader, back)
-        is_about_server = story.server in change.agents or story.missing or "step_down" in story.plan
-        return story if is_about_server else None
+        return cls(sim, leader, back) if back else None
 
     def follow(self, sim: RaftRun) -> None:
         """Mark a conflicting entry, which an outdated leader can still accept after the heal."""
@@ -144,7 +141,15 @@ class Rejoin(RaftStory):
         brief = fitting_brief(text, f"{self.name} is back, and {lacks}.")
         if server.term > leader.term:
             text += f" Its failed elections have raised its term to {server.term:,}."
+        elif not self.missing:
+            lead = f"{self._describe_leader(sim)}."
+            text = fitting_text(f"{self.change.cause}. {lead} Its heartbeats reset the election timers again.", text)
+            brief = fitting_brief(f"{self.change.cause}. {lead}", lead)
         return StoryStop(text, brief)
+
+    def _describe_leader(self, sim: RaftRun) -> str:
+        leader = server_of(sim, self.leader)
+        return f"{leader.name} still leads term {leader.term:,}, and reaches {describe_reach(sim, leader)}"
 
     @stage("Wait for the step-down", "No leader stepped down")
     def step_down(self, sim: RaftRun) -> StoryStop | None:
@@ -210,9 +215,11 @@ class Rejoin(RaftStory):
         elif not self.missing:
             has_deposed = self.is_ahead and self.notes(notes.StepsDown)
             cost = brief = "Its return cost an election." if has_deposed else "No repair was needed."
+            if not self.notes(notes.NewTerm) and self.server not in self.change.agents:
+                reason = self._describe_leader(sim)
         slowest = max(self.notes(Answered), key=lambda note: note.data.waited, default=None)
         if slowest and slowest.data.waited > sim.params.request_timeout:
-            cost += f" {sim.names[slowest.agent]} got its answer after {describe_span(slowest.data.waited)}."
+            cost += f" {describe_wait(sim, slowest)}."
         return self.conclude(sim, reason, cost, brief)
 
 

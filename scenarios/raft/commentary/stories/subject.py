@@ -129,5 +129,9 @@ def describe_span(duration: int) -> str:
     return format_span(duration) if duration >= SHORTEST_SPAN_US else f"under {format_span(SHORTEST_SPAN_US)}"
 
 
+def describe_wait(sim: RaftRun, answer: Noted[Answered]) -> str:
+    return f"{sim.names[answer.agent]} got its answer after {describe_span(answer.data.waited)}"
+
+
 def describe_timeouts(server: Server) -> str:
     return f"{format_span(server.min_election_timeout)} to {format_span(server.max_election_timeout)}"

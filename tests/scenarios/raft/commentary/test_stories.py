@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from engine.base.duration import SECOND
+from engine.base.duration import SECOND, format_span
 from engine.declarations.responses import MAX_STOPS
 from engine.views.framing import Framer
 from scenarios.common.silence import can_exchange
@@ -98,13 +98,16 @@ def check_claims(sim, text):
         commits = [note for note in sim.trace.notes if isinstance(note.data, notes.Committed)]
         earlier = max([note.data.last for note in commits if note.time < since], default=0)
         assert all(note.data.last <= earlier for note in commits)
-    if found := claim(r"\. (c-\d.*) gets? answers again"):
+    if found := claim(r"The outage lasted .*, and (c-\d) got its answer after (.+)\."):
         leader = cluster.current_leader(sim)
         elected = max(times_of(sim, notes.Elected)) * SECOND
-        answered = {note.agent for note in sim.trace.notes if isinstance(note.data, Answered) and note.time > elected}
-        assert {sim.ids[name] for name in re.findall(r"c-\d", found[1])} >= answered != set()
+        answers = [note for note in sim.trace.notes if isinstance(note.data, Answered) and note.time > elected]
+        slowest = max(answers, key=lambda note: note.data.waited)
+        assert found.groups() == (sim.names[slowest.agent], format_span(slowest.data.waited))
         waiting = [one for one in sim.alive(Client) if one.command and one.issued_at < elected]
         assert sim.now > elected + 1.8 * SECOND or not any(can_exchange(sim, one.id, leader.id) for one in waiting)
+    if found := claim(r"(s\d+) still leads (?:the old )?term (\d+)"):
+        assert (server(found[1]).raft_state, server(found[1]).term) == ("leader", int(found[2]))
     if claim("No committed entry was lost"):
         assert all(one["holds"] is not False for one in sim.invariants() if one["kind"] == "safety")
     return sum(map(bool, claims))
@@ -188,7 +191,7 @@ def test_the_first_crash_waits_for_served_clients_and_ends_when_they_are_answere
     assert len(times_of(driver.sim, Answered)) >= 4
     last = next(one.told for one in arrivals if one.told.is_last)
     resumed = min(time for time in times_of(driver.sim, Answered) if time > max(times_of(driver.sim, notes.Elected)))
-    assert 0.15 < float(re.search(r"an outage of ([\d.]+) s", last.stop.text)[1]) <= resumed - crash + 0.005
+    assert 0.15 < float(re.search(r"The outage lasted ([\d.]+) s", last.stop.text)[1]) <= resumed - crash + 0.005
     control = start_demo("raft", seed)
     control.go_to_time(last.time)
     assert max(times_of(control.sim, notes.Elected)) < crash
@@ -206,6 +209,23 @@ def test_the_diagram_labels_the_entries_that_a_follower_is_sent_again(fault, lab
         assert any(other.sent == one.sent for other in earlier) == one.label.endswith("duplicated")
 
 
+def test_the_vote_names_the_cut_off_leader_and_only_a_waiting_client_gets_no_answer():
+    driver, votes = start_demo("raft", 60482), []
+    for told, story, _ in press_through(driver, start_s=0):
+        line = Framer(driver.sim).headline().texts[0]
+        for name in re.findall(r"(c-\d) cannot reach the leader s\d, and gets no answer", line):
+            assert driver.sim.agents[driver.sim.ids[name]].command
+        if type(story) is LeaderCutOff and " wins " in told.stop.text:
+            votes.append(line)
+    assert len(votes) == 1 and "so two servers act as leaders" in votes[0]
+
+
+def test_a_heal_before_any_timeout_says_who_still_leads():
+    _, story, lines = shown(59127, "at 0.28s partition leader,s1 | *; at 0.29s heal", 1)
+    assert story is Rejoin and "s3 still leads term 1, and reaches 5 of 5 servers" in lines[1].texts[0]
+    assert "No repair was needed." in lines[-1].texts[0]
+
+
 def test_a_leader_whose_heartbeats_still_arrive_prevents_an_election():
     sim, _, (first, last) = shown(3, "at 0.6s partition * > leader", 1.5)
     assert "cannot commit: it reaches 5/5 voters, but hears from none" in first.texts[0]
@@ -220,21 +240,23 @@ def test_with_check_quorum_that_leader_steps_down_and_is_replaced():
 
 
 def test_the_heal_of_that_leader_blames_no_follower():
-    sim, story, lines = shown(3, "at 0.6s partition * > leader; at 1.5s heal", 2.5)
-    assert story is not Rejoin and f"{cluster.current_leader(sim).name} leads term" in lines[-1].texts[0]
+    sim, _, lines = shown(3, "at 0.6s partition * > leader; at 1.5s heal", 2.5)
+    for line in lines[-2:]:
+        assert re.findall(r"\bs\d.*? term", line.texts[0]) == [f"{cluster.current_leader(sim).name} still leads term"]
 
 
 def test_a_majority_that_no_client_reaches_is_no_good_news():
     sim, story, lines = shown(101, "at 0.8s partition s1,s2,s3 | *", 2)
     assert story is FollowerLoss and max(times_of(sim, Answered)) < 0.85
     for line in lines:
-        assert line.tone == "warn" and "c-1 and c-2 cannot reach the leader s3, and get no answer" in line.texts[0]
+        assert line.tone == "warn" and "c-1 and c-2 cannot reach the leader s3" in line.texts[0]
+    assert "and get no answer" in lines[-1].texts[0]
 
 
 @pytest.mark.parametrize(("cut", "verb"), [("c-1 | *", "reach"), ("c-1 > *", "reach"), ("* > c-1", "hear")])
 def test_a_cut_off_client_is_named_until_the_heal(cut, verb):
     sim, _, lines = shown(101, f"at 0.8s partition {cut}; at 2s heal", 3)
-    assert lines[0].tone == lines[1].tone == "warn" and lines[0].texts[0].endswith(" c-1 gets no answer.")
+    assert lines[0].tone == lines[1].tone == "warn" and lines[0].texts[0].endswith(" c-1 can get no answer.")
     assert f"c-1 cannot {verb} the leader s3" in lines[1].texts[0]
     assert lines[-1].tone == "good" and "c-1 gets answers" in lines[-1].texts[0]
     answers = [note for note in sim.trace.notes if isinstance(note.data, Answered) and note.agent == sim.ids["c-1"]]
@@ -268,9 +290,7 @@ def test_safety_depends_on_timing_with_lease_reads(reads):
     assert ("lease reads" in lines[-1].texts[0]) == (reads == "lease")
 
 
-@pytest.mark.parametrize(
-    ("loss", "ending"), [("60% leader - *", "answers again, after an outage of"), ("95%", "Raft keeps trying")]
-)
+@pytest.mark.parametrize(("loss", "ending"), [("60% leader - *", "The outage lasted"), ("95%", "Raft keeps trying")])
 def test_lost_heartbeats_start_an_election_that_may_fail(loss, ending):
     _, story, lines = shown(101, f"at 0.6s loss {loss}", 4)
     assert story is Election and "heard from no leader within its election timeout" in lines[1].texts[0]
@@ -299,7 +319,7 @@ def test_the_outage_of_two_elections_in_a_row_counts_from_the_first():
     elected = times_of(first, notes.Elected)[-1]
     sim, _, lines = shown(101, f"at 0.6s crash leader; at {elected + 0.001:.6f}s crash leader", 2.5)
     outage = min(time for time in times_of(sim, Answered) if time > elected) - 0.6
-    stated = float(re.search(r"an outage of ([\d.]+) s", lines[-1].texts[0])[1])
+    stated = float(re.search(r"The outage lasted ([\d.]+) s", lines[-1].texts[0])[1])
     assert elected - 0.6 < stated <= outage + 0.005
 
 
