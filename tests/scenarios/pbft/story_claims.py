@@ -67,7 +67,10 @@ def check_result(sim, client, timestamp, waited, view):
     assert int(view) in [note.data.view for note in executions if sim.agents[note.agent].mode == "honest"]
 
 
-def check_empty_queues(sim, longest):
+def check_empty_queues(sim, pending, longest):
+    assert sim.network.cuts or int(pending or 0) == sum(
+        bool(one.pending) for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id)
+    )
     assert not any(one.backlog for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) and not sim.network.cuts)
     answers = noted(sim, notes.Answered)
     start = sim.fault_log.stories.latest.start
@@ -132,7 +135,7 @@ CLAIMS = {
     r"(\S+) resent the request to all": check_resent,
     r", and (r\d.*) voted for view (\d+)\..* made (\w+) the primary": check_new_view,
     r"(\S+) has the result of request (\d+) after ([\d.]+ s).*\. It committed in view (\d+)": check_result,
-    r"queues are empty .* Requests waited up to ([\d.]+ s)": check_empty_queues,
+    r"backlog is (?:cleared|down to (\d+)).* Requests waited up to ([\d.]+ s)": check_empty_queues,
     AGREEMENT: check_agreement,
     r"The log of (\w+)[a-z, ]* ends at seq (\d+), .* up to seq (\d+)": check_gap,
     r"(\w+) copied seq (?:\d+ to )?(\d+) from ([^.]*)\.": check_copied,

@@ -167,5 +167,7 @@ class RequestStory(Story):
             return None
         elapsed = f"{format_span(sim.now - self.start)} after the {'repair' if self.change.is_repair else 'fault'}"
         cost = f"Requests waited up to {format_span(self.longest_wait)}."
-        text = f"Service is back, and the clients' queues are empty {elapsed}. {cost}"
+        pending = sum([one.pending is not None for one in clients])
+        backlog = f"down to {plural(pending, 'request')} in progress" if pending else "cleared"
+        text = f"Service is back: {elapsed}, the backlog is {backlog}. {cost}"
         return group.with_guarantee(sim, text, f"Service is back. {cost}")
