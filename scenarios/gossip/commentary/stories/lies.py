@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from engine.base.duration import format_span
 from engine.base.plural import list_names, plural
-from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, stage
+from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.gossip.checks.faults import INVENTED_KEY, LIE_SEPARATOR, Fabricator, Falsifier, holders_of_false_text
@@ -81,10 +81,8 @@ class Lie(SubjectStory):
         return self._ending(sim, self.update.version.key) if self.is_over and self.update else None
 
     def _ending(self, sim: GossipRun, key: str) -> StoryStop:
-        misled, state = holders_of_false_text(sim, key), f"now hold a false text for update {key}"
-        if liars := misled - _honest(sim):  # the main view counts them too
-            state += f", as {'does' if len(liars) == 1 else 'do'} {who(sim, liars)}"
-        return _violation(sim, misled, state, "one-text-per-version")
+        state = f"now hold a false text for update {key}"
+        return _violation(sim, holders_of_false_text(sim, key), state, "one-text-per-version")
 
 
 class Invention(SubjectStory):
@@ -153,8 +151,9 @@ def _violation(sim: GossipRun, misled: set[int], state: str, invariant: str) -> 
     """Return the last stop of an attack that has left the `misled` agents in this `state`."""
     honest = _honest(sim)
     harm = f"{len(misled & honest)} of {plural(len(honest), 'honest agent')} {state}."
-    text = f"{harm} The attack has violated {invariant}: gossip does not tolerate a Byzantine agent."
-    return StoryStop(text, harm, tone="bad", invariant=invariant)
+    total = f"{harm.removesuffix('.')}, besides {who(sim, misled - honest)}." if misled - honest else harm
+    verdict = f"The attack has violated {invariant}: gossip does not tolerate a Byzantine agent."
+    return StoryStop(fitting_text(f"{total} {verdict}", f"{harm} {verdict}"), harm, tone="bad", invariant=invariant)
 
 
 def _attackers(sim: GossipRun, change: FaultOrRepair, mode: str) -> list[int]:

@@ -20,8 +20,7 @@ from scenarios.gossip.commentary.stories.spreading import (
 from scenarios.gossip.commentary.stories.wording import everyone, who
 from scenarios.gossip.protocol import precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
-from scenarios.gossip.queries import cluster, reach
-from scenarios.gossip.queries.propagation import PERIODIC_KEY
+from scenarios.gossip.queries import cluster, propagation, reach
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked
 
@@ -59,8 +58,8 @@ class Repair(Spreading):
         """Return a first stop that says how far the update has come at the `repair`."""
         count = f"{len(self.holders(sim))} of {cluster.live_count(sim)}"
         text = f"{repair}, and {self.describe_progress(sim)}. {rule}".rstrip()
-        if self.has_other_key and self.subject.version.key == PERIODIC_KEY and sim.params.update_interval:
-            period = f"{PERIODIC_KEY} gets a new version every {sim.params.update_interval:g} s"
+        if self.has_other_key and self.subject.version.key == propagation.PERIODIC_KEY and sim.params.update_interval:
+            period = f"{propagation.PERIODIC_KEY} gets a new version every {sim.params.update_interval:g} s"
             text = fitting_text(f"{text} Update {period}, and this one has yet to reach the others.", text)
         return StoryStop(text, fitting_brief(f"{repair}; update {self.name} has reached {count}.", self.change.brief))
 

@@ -185,11 +185,11 @@ class Spreading(SubjectStory):
             skip = f"{who(sim, skipped)} skipped v{update.version.version}, because a higher version replaces it."
         published = propagation.publication_time(update.receipts)
         total = format_span(max([update.receipts[agent].received_at for agent in holders]) - published)
-        timed = f"{result}, and {total} after its publication" if published < self.start else result
+        timed = f"{result}, and {total} after its publication." if published < self.start else f"{result}."
         main = skip if skip and self.change.is_repair else takeaway
         behind = None if warning else spread.least_spread(sim)
         other = f"Another update, {behind[0].name}, had yet to reach {behind[1]}." if behind else ""
-        timed, result = f"{timed}.", f"{result}."
+        result += "."
         forms = [(timed, skip, takeaway, other), (timed, main, other), (result, main, other), (result, main), (result,)]
         return StoryStop(
             fitting_text(*[" ".join(filter(None, (*form, warning))) for form in forms]),

@@ -157,8 +157,9 @@ class Election(RaftStory):
             if old.raft_state == "leader" and old.term < won.term:
                 rule = f"{old.name} still leads the old term {old.term:,}, so two servers act as leaders."
                 rule += " No term has two, because a server votes once per term."
-        text = fitting_text(f"{rivalry}{brief}. {rule}", f"{brief}. {rule}")
-        return StoryStop(text, f"{brief}, a {QUORUM}.", elected)
+        return StoryStop(
+            fitting_text(f"{rivalry}{brief}. {rule}", f"{brief}. {rule}"), f"{brief}, a {QUORUM}.", elected
+        )
 
     @stage("Wait for a commit", "The new leader committed nothing")
     def commit(self, sim: RaftRun) -> StoryStop | None:

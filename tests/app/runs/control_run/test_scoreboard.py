@@ -2,7 +2,9 @@
 
 import pytest
 
-from app.runs.control_run.scoreboard import format_latency
+from app.runs.control_run.controls import ControlRuns
+from app.runs.control_run.frames import heading_of, with_control
+from app.runs.control_run.scoreboard import format_latency, scoreboard_view
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.runtime.observers.work_trail import RECENT_READINGS, Latency
@@ -55,7 +57,13 @@ def test_a_row_shows_the_harm(name, seed, script, seconds, label, value):
 
 
 def test_a_healed_partition_marks_its_reorg_and_compares_every_row():
-    summary = summary_at("pow", 26407, "at 52s partition miner-[1-4] | *; at 98.25s heal", 103.75)
+    history = history_of("pow", 26407, "at 52s partition miner-[1-4] | *; at 98.25s heal", 103.75)
+    sim, controls = history.sim, ControlRuns(history)
+    while controls.has_work:
+        controls.work(1)
+    faults = controls.compared[-1]
+    metrics = with_control(sim.scenario.metric_views(sim), controls.current, heading_of(faults))
+    summary = scoreboard_view(sim, metrics, controls.snapshot(faults), controls.current.history.sim)
     (reorg,) = [row for row in summary.rows if row.labels[0].startswith("deepest reorg")]
     assert (reorg.own, reorg.other, reorg.is_worse) == ("4", "1", True)
     assert all(row.other for row in summary.rows)
