@@ -91,7 +91,8 @@ class Walkthrough:
         """The virtual time (µs) by which a stop may follow what it shows."""
         self.stops = BranchStops(driver.history)
         self._turns: list[StoryTurn] = []
-        self._remark, self._remark_position = "", (0, 0)
+        self._remarks: list[str] = []
+        self._remark_position = 0, 0
         self._endings: dict[Hashable, Ending] = {}
         self._faults: Sequence[FaultToTry] = ()
         self._faults_key: object = None  # finding the faults of a large run is too slow for every frame
@@ -114,12 +115,12 @@ class Walkthrough:
         return past[-1] if past and past[-1].inputs == self._inputs() else None
 
     @property
-    def remark(self) -> str:
-        """The part of the latest `advance` that its offer omits, such as skipped time, until the run moves on."""
+    def remarks(self) -> list[str]:
+        """Sentences on what the offer of the latest `advance` omitted, skipped time first, until the run moves on."""
         sim = self._driver.sim
         is_recent = 0 <= sim.now - self._remark_position[1] <= virtual_duration(self._kind, MAX_UNREPORTED_SKIP_S)
         is_shown = (sim.events, sim.now) == self._remark_position or (is_recent and not self._driver.paused)
-        return self._remark if is_shown else ""
+        return self._remarks if is_shown else []
 
     @property
     def effect(self) -> tuple[FaultToTry, Verdict] | None:
@@ -272,7 +273,7 @@ class Walkthrough:
         Raises CommandError if the run refuses a step. That fault is then skipped.
         """
         driver, skip = self._driver, self._next_skip()
-        self._remark = ""
+        self._remarks = []
         if stop := self._next_replayed(skip):
             driver.go_to_moment(stop.events, stop.now)
         elif skip and (driver.paused or driver.has_goal):
@@ -310,7 +311,7 @@ class Walkthrough:
                 side.take_checkpoint()  # so that a return to this stop replays little
             if not to_end:
                 break
-        self._set_remark(self._describe_skip(start))
+        self._set_remarks(self._describe_skip(start))
 
     def _mark_arrival(self, skip: _Skip) -> bool:
         """Return whether `skip` has arrived, and remember that stop unless a story has it."""
@@ -382,19 +383,19 @@ class Walkthrough:
             raise CommandError(f"Skipped “{step.title}”: {error.message}") from None
         is_told = self._stories.count > stops and self._stories.has_conclusion
         self._record(started, step, None if is_told else trial, target=target, report=report_faults(self._sims, before))
-        self._set_remark(
-            self._describe_skip(asked_at, goal), "Added work for the fault to affect" if has_added_work else ""
-        )
+        skipped = self._describe_skip(asked_at)
+        waited = f"The fault waited for {goal}" if skipped and goal else ""
+        self._set_remarks(skipped, waited, "Added work for the fault to affect" if has_added_work else "")
 
-    def _describe_skip(self, start: int, goal: str = "") -> str:
+    def _describe_skip(self, start: int) -> str:
         """Return a sentence about the time since `start` (µs), without a full stop. It is empty if that is short."""
         duration = self._driver.sim.now - start
         if duration <= virtual_duration(self._kind, MAX_UNREPORTED_SKIP_S):
             return ""
-        return f"Skipped {format_span(duration)}{goal and ' to '}{goal}"
+        return f"Skipped {format_span(duration if duration < 100 * SECOND else round(duration, -6))}"
 
-    def _set_remark(self, *sentences: str) -> None:
-        self._remark = " ".join([f"{sentence}." for sentence in sentences if sentence])
+    def _set_remarks(self, *sentences: str) -> None:
+        self._remarks = [f"{sentence}." for sentence in sentences if sentence]
         self._remark_position = self._driver.sim.events, self._driver.sim.now
 
     def _adds_work(self, command: str) -> bool:
