@@ -21,9 +21,9 @@ CALM_LEASES = 2  # without a spike, in which a crash is detected and its tasks a
 SPARE_WORKERS = 2  # that the pool may have left over from a spike
 MAX_AWAITED_SPIKES = 12
 MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
-BURST_FACTOR = 12
-BURST_S = 3
-BURST_STORY_S = {1: 21, SPARE_WORKERS: 19}  # in which a pool with so many spare workers works off the burst
+BURST_FACTOR = 6
+BURST_S = 5  # so that the autoscaler acts during the burst, and its new workers come too late
+BURST_STORY_S = {1: 17, SPARE_WORKERS: 15}  # in which a pool with so many spare workers works off the burst
 
 
 def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
@@ -88,7 +88,16 @@ def _is_calm(sim: ScalingRun) -> bool:
 
 
 def _suits_burst(sim: ScalingRun) -> bool:
-    """Return whether spare workers absorb the usual load, and a burst would be over before the next periodic spike."""
+    """Return whether spare workers absorb the usual load, and a burst would be over before the next periodic spike.
+
+    No scale-down may be due until the autoscaler has reports from the burst.
+    """
+    sizer = cluster.coordinator(sim).sizer
+    support = sizer.window.latest_support(sizer.desired)
+    informed_at = sim.now + sizer.interval + round(sim.params.heartbeat * SECOND)
+    is_held = support is not None and sizer.window.expiry_of(support[0]) > informed_at
+    if not is_held or len(cluster.workers(sim)) != sizer.desired:
+        return False
     spare = next((spare for spare in range(SPARE_WORKERS + 1) if _is_settled(sim, spare, 0)), 0)
     return spare > 0 and _is_settled(sim, spare, BURST_STORY_S[spare])
 

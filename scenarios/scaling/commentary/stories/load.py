@@ -95,7 +95,9 @@ class SpikeStory(PoolStory):
     def conclude_spike(self, sim: ScalingRun, event: str = "") -> StoryStop:
         wait, shed = format_span(self.longest_wait), plural(self.shed, "task")
         if self.shed:
-            cost = f"The {self.cause}'s tasks waited up to {wait}, and the full pool refused {shed} on arrival."
+            cost = (
+                f"The {self.cause}'s tasks waited up to {wait}. At its size limit, the pool refused {shed} on arrival."
+            )
             return self.conclude(sim, cost, f"{shed} refused.", event)
         if not self.longest_wait:
             return self.conclude(sim, f"No task of the {self.cause} had to wait.", "No task had to wait.", event)
@@ -114,7 +116,8 @@ class SpikeStory(PoolStory):
         return stop._replace(brief=backlog, tone="warn") if stop.tone == "good" else stop
 
     def tell_scale_up(self, sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
-        change = f"The autoscaler scales up from {grows.data.before:,} to {grows.data.wanted:,}"
+        subject = "The autoscaler" if grows.time < self.end else f"Only after the {self.cause}, the autoscaler"
+        change = f"{subject} scales up from {grows.data.before:,} to {grows.data.wanted:,}"
         formula = cluster.coordinator(sim).sizer.calculation[0].partition("; ")[0]
         wait = f" A new worker cannot help for {sim.params.startup:g} s." if cluster.starting_workers(sim) else ""
         return StoryStop(
@@ -202,24 +205,24 @@ class Burst(SpikeStory):
     def new_workers(self, sim: ScalingRun) -> StoryStop | None:
         if any(sim.lifecycle.joined.get(one.id, 0) <= self.since for one in cluster.starting_workers(sim)):
             return None
-        new, queued = len(cluster.ready_workers(sim)) - self.size_before, plural(cluster.count_queued(sim), "task")
-        added = f"{plural(new, 'new worker') if new > 0 else 'no new worker'} after {format_span(sim.now - self.start)}"
-        pool = f"With {describe_pool(sim)}, it can finish {format_rate(arrivals.capacity(sim))} tasks/s."
-        limit = " It is at its limit, so it refuses tasks of low priority." * cluster.coordinator(sim).sizing.degraded
-        brief = f"The pool has {added}, and {queued} queued."
-        return StoryStop(f"{brief} {pool}{limit}", brief)
+        ready, queued = len(cluster.ready_workers(sim)), plural(cluster.count_queued(sim), "task")
+        since, capacity = format_span(sim.now - self.start), format_rate(arrivals.capacity(sim))
+        size = f"has grown from {self.size_before:,} to" if ready > self.size_before else "has"
+        pool = f"pool {size} {plural(ready, 'ready worker')}"
+        text = f"After {since}, the {pool}, and can finish {capacity} tasks/s. The queue has {queued}."
+        limit = " At its size limit, the pool refuses low-priority tasks." * cluster.coordinator(sim).sizing.degraded
+        return StoryStop(fitting_text(text + limit, text), f"After {since}, the {pool}.")
 
     @stage("Follow the queue", "The queue did not drain")
     def drain(self, sim: ScalingRun) -> StoryStop | None:
         if cluster.count_queued(sim) or sim.now < self.end or cluster.coordinator(sim).sizing.degraded:
             return self.conclude_backlog(sim)
         self.since, sizer = sim.now, cluster.coordinator(sim).sizer
-        ready = plural(len(cluster.ready_workers(sim)), "worker")
-        brief = f"With {ready}, the queue has drained from a peak of {plural(self.longest_queue, 'task')}."
+        brief = f"The queue has drained from a peak of {plural(self.longest_queue, 'task')}."
         if self.has_met_periodic_spike(sim):
             return StoryStop(f"{brief} A periodic spike has added to the load.", brief)
         has_window = sizer.window.down_window and sizer.policy not in ("fixed", "budget")
-        rule = f" The autoscaler keeps {sizer.desired:,} {sizer.window.describe_wait()}: the stabilization window."
+        rule = f" The autoscaler keeps the added workers {sizer.window.describe_wait()}: the stabilization window."
         return StoryStop(brief + rule if has_window and sizer.desired > self.size_before else brief, brief)
 
     @stage("Check the outcome", "The burst's tasks did not end")

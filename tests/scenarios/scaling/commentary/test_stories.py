@@ -86,9 +86,11 @@ def check_claims(sim, text):
         assert int(found[1]) in sim.agents[sim.ids[found[2]]].finished
     if found := claim(r"Task (\d+) should take .* but (w-\d+) has not received it"):
         assert int(found[1]) not in sim.agents[sim.ids[found[2]]].held
-    if found := claim(r"new workers? after .* s, and (\d+) tasks? queued"):
-        assert int(found[1]) == cluster.count_queued(sim)
-    if claim("the queue has drained"):
+    if found := claim(r"(\d+) ready workers?, and can finish .* The queue has (\d+) task"):
+        assert (int(found[1]), int(found[2])) == (len(cluster.ready_workers(sim)), cluster.count_queued(sim))
+    if claim("autoscaler scales up"):
+        assert text.startswith("Only after") == (latest(sim, notes.Grows).time >= sim.fault_log.stories.latest.end)
+    if claim("The queue has drained"):
         assert not coordinator.dispatcher.waiting and sim.now >= cluster.clients(sim).load.boost_until
     if found := claim(r"pool shrinks from (\d+) to (\d+)"):
         assert latest(sim, notes.Shrinks, lambda note: (note.before, note.wanted) == (int(found[1]), int(found[2])))
@@ -296,7 +298,9 @@ def test_a_burst_ends_with_the_scale_down_if_no_periodic_spike_comes_first():
     assert "stabilization window ends, and the pool shrinks" in last
 
 
-@pytest.mark.parametrize("seed", [2, *[pytest.param(seed, marks=pytest.mark.slow) for seed in (19705, *range(3, 12))]])
+@pytest.mark.parametrize(
+    "seed", [2, *[pytest.param(seed, marks=pytest.mark.slow) for seed in (19705, 35726, 77, *range(3, 12))]]
+)
 def test_the_suggested_burst_is_what_makes_the_pool_grow(seed):
     driver = start_demo("scaling", seed)
     sim, stops = driver.sim, press_through(driver, "Send a burst of tasks")
@@ -304,6 +308,8 @@ def test_the_suggested_burst_is_what_makes_the_pool_grow(seed):
     totals, ready, queued = zip(*states, strict=True)
     story = sim.fault_log.stories.latest
     assert totals == (6,) * 6 and not story.has_met_periodic_spike(sim)
+    growth = story.first(notes.Grows)
+    assert growth.time < story.end and growth.data.before == ready[0] == ready[1] == ready[2]
     assert ready[3] > ready[0] and queued[3] > 2 * ready[3] and queued[4] == 0
     control, control_queue = launch("scaling", with_preset(find("scaling"), DEMO, {}), seed), 0
     for time in range(max(0, story.start - views.TIMELINE_WINDOW_US), sim.now, SECOND // 2):
