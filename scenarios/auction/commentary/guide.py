@@ -20,6 +20,7 @@ from scenarios.common.agent_names import names_of
 
 MAX_PERIODS = 20  # leases, gaps between tasks or deadlines that an effect may take
 MIN_WORK_US = SECOND // 2  # that the suggested crash interrupts
+MAX_IDLE_US = SECOND // 5  # of a rival before the lease expires; a longer wait lets a newer task take its slot
 
 
 def faults_to_try(sim: AuctionRun) -> Iterator[FaultToTry]:
@@ -43,7 +44,7 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
             causes="lease-lost about health:crashed",
             timeout=timeout,
             story=LostTask,
-            lead_in=LeadIn(_has_long_job, params.lease, "work in progress") if params.continuous else None,
+            lead_in=LeadIn(_has_successor, timeout, "a task that a rival can take") if params.continuous else None,
         )
     yield StoryStep(
         title="Crash the manager" if params.managers == 1 else "Crash the managers",
@@ -72,10 +73,13 @@ def _is_first_idle(sim: AuctionRun) -> bool:
     return not contractor.jobs and not contractor.valid_bids()
 
 
-def _has_long_job(sim: AuctionRun) -> bool:
-    """Return whether there are jobs and each has lasted a while, so that a crash interrupts some work."""
+def _has_successor(sim: AuctionRun) -> bool:
+    """Return whether the first job has lasted a while, and a rival will become free just as its lease expires."""
     jobs = [job for contractor in running(sim, Contractor) for job in contractor.jobs.values()]
-    return bool(jobs) and all(sim.now - job.started >= MIN_WORK_US for job in jobs)
+    if not jobs or jobs[0].unanswered or sim.now - jobs[0].started < MIN_WORK_US:
+        return False
+    latency = round(sim.params.latency * SECOND)  # the manager's lease ends later by that much
+    return any(-latency <= jobs[0].until - job.started - job.lasts <= MAX_IDLE_US for job in jobs[1:])
 
 
 def _trading_faults(traders: list[str], params: AuctionParams) -> Iterator[FaultToTry]:

@@ -96,7 +96,7 @@ class LostTask(TaskStory):
     def new_award(self, sim: AuctionRun) -> StoryStop | None:
         award, record = self.subject.latest(notes.Awarded), self.subject.record(sim)
         if award is None or record is None:
-            return self._early_ending(sim, "late, but before a new award")
+            return self._early_ending(sim, "late, but before a new award") or self._tell_wait(sim)
         if record.state not in ("awarded", "done") or self.subject.is_award_pending(sim):
             return sentences.failed_task(sim, self.subject)
         manager, winner = sim.names[award.agent], sim.names[record.winner]
@@ -106,6 +106,20 @@ class LostTask(TaskStory):
             f"{again}{', and the work starts over' * has_begun}. {sentences.how_won(sim, record)}",
             f"{again}. {winner} wins{', and starts it over' * has_begun}.",
             award,
+        )
+
+    def _tell_wait(self, sim: AuctionRun) -> StoryStop | None:
+        """Return an extra stop, once, if a new round has ended without a bid because the contractors are busy."""
+        record = self.subject.record(sim)
+        if record is None or record.state != "waiting" or record.bids or self.plan.count("new_award") > 1:
+            return None
+        if not record.refusals or not all(refusal.busy for refusal in record.refusals.values()):
+            return None
+        self.plan.insert(self.stops, "new_award")
+        return StoryStop(
+            f"Nobody bids for {self.task}: each contractor that replies has a task or an open bid. "
+            f"{self.subject.manager(sim).name} repeats the call after a pause, so newer tasks may be awarded first.",
+            f"Nobody is free to bid for {self.task}, so it waits for a later round.",
         )
 
     @stage("Let the winner finish", "No contractor completed {task}")

@@ -116,11 +116,13 @@ def _describe_expiry(sim: AuctionRun, followed: FollowedTask, manager: int) -> s
 
 def describe_backlog(sim: AuctionRun, manager: Manager, start: int, cause: str) -> tuple[str, Tone] | None:
     """Return a sentence once each open task has a contractor, or the wait is over. `cause` was at `start` (µs)."""
-    backlog = sum([record.state != "awarded" for record in manager.contract_net.open])
-    if backlog and sim.now - sim.fault_log.stories.stops[-1].time < screen_time(sim, BACKLOG_WAIT_S):
+    records = manager.contract_net.open
+    backlog = sum([record.state != "awarded" for record in records])
+    is_unsettled = backlog or not all(record.accepted for record in records)  # an award may be in flight
+    if is_unsettled and sim.now - sim.fault_log.stories.stops[-1].time < screen_time(sim, BACKLOG_WAIT_S):
         return None
-    tasks = f"{plural(backlog, 'task')} still without a contractor" if backlog else "no task left to award"
-    text = f"{manager.name} has {tasks}, {format_span(sim.now - start)} after the {cause}."
+    state = f"{manager.name} has {plural(backlog, 'task')} still without" if backlog else "Every unfinished task has"
+    text = f"{state} a contractor, {format_span(sim.now - start)} after the {cause}."
     return text, "warn" if backlog else "good"
 
 

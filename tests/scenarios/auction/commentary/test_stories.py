@@ -65,7 +65,10 @@ def stops_of(title, seed):
 
 def is_recovery_true(sim, text):
     unawarded = [record for record in leader(sim).tasks.values() if record.state in ("waiting", "bidding")]
-    return (f"has {len(unawarded)} task" if unawarded else "has no task left to award") in text
+    if unawarded:
+        return f"has {len(unawarded)} task" in text
+    begun = {task for one in cluster.workers(sim) for task in (*one.jobs, *one.delivered)}
+    return "Every unfinished task has" in text and {one.task.id for one in leader(sim).contract_net.open} <= begun
 
 
 def check_winner_crash(seed):
@@ -79,6 +82,8 @@ def check_winner_crash(seed):
     assert lost.data.holder == crashed.id and text.endswith(f"takes {task} back.")
 
     text = next(stops)
+    if text.startswith("Nobody bids"):
+        text = next(stops)
     if "is not done" in text:
         assert noted(sim, notes.Expired, task=task)
         return False
@@ -97,7 +102,7 @@ def check_winner_crash(seed):
     text = next(stops)
     assert f"{task} was done once, and paid once." in text and is_recovery_true(sim, text)
     assert len(noted(sim, notes.Delivered, task=task)) == len(noted(sim, notes.Paid, task=task)) == 1
-    return "no task left" in text
+    return "Every unfinished task has" in text
 
 
 def check_failover(seed):
@@ -222,6 +227,22 @@ def told(script, seconds, **params):
 def test_other_faults_and_early_repairs_have_their_own_endings(script, story, ending):
     last = told(script, 30)[-1]
     assert type(last.story) is story and last.told.is_last and ending in last.told.stop.text
+
+
+def test_a_story_says_once_why_a_lost_task_waits():
+    driver, texts = start_demo("auction", 73591, "at 10.6s crash c-03"), []
+    for arrival in play_through(driver, 45):
+        texts.append(arrival.told.stop.text)
+        if texts[-1].startswith("Nobody bids for t-09"):
+            record = leader(driver.sim).tasks["t-09"]
+            assert not record.bids and [one.busy for one in record.refusals.values()] == [True] * 5
+    assert [text.startswith("Nobody bids") for text in texts] == [False, False, True, False, False]
+
+
+@pytest.mark.slow
+def test_the_task_of_the_suggested_crash_rarely_waits():
+    stories = [" ".join(stops_of("Crash a busy contractor", seed)[1]) for seed in range(200, 220)]
+    assert sum("Nobody bids" in story for story in stories) <= 4
 
 
 def status(sim):
