@@ -21,9 +21,10 @@ CALM_LEASES = 2  # without a spike, in which a crash is detected and its tasks a
 SPARE_WORKERS = 2  # that the pool may have left over from a spike
 MAX_AWAITED_SPIKES = 12
 MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
-BURST_FACTOR = 6
-BURST_S = 5  # so that the autoscaler acts during the burst, and its new workers come too late
-BURST_STORY_S = {1: 17, SPARE_WORKERS: 15}  # in which a pool with so many spare workers works off the burst
+STEADY_US = SECOND  # from a change of the pool to a fault, so that the fault does not look like its cause
+BURST_FACTOR = 7
+BURST_S = 4  # so that the autoscaler acts during the burst, and its new workers come too late
+BURST_STORY_S = {1: 16, SPARE_WORKERS: 14}  # in which a pool with so many spare workers works off the burst
 
 
 def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
@@ -82,24 +83,26 @@ def _lead_in(params: ScalingParams, is_ready: Callable[[ScalingRun], bool]) -> L
 
 
 def _is_calm(sim: ScalingRun) -> bool:
-    """Return whether the pool is settled, and the stabilization window will keep it from shrinking for a while."""
-    params, sizer = sim.current_params, cluster.managers(sim)[0].sizer
-    return sizer.held_size < 0 and _is_settled(sim, SPARE_WORKERS, CALM_LEASES * _lease_s(params))
+    """Return whether the pool is settled, and will not shrink before a lease expires."""
+    lease = _lease_s(sim.current_params)
+    return _keeps_size(sim, lease) and _is_settled(sim, SPARE_WORKERS, CALM_LEASES * lease)
 
 
 def _suits_burst(sim: ScalingRun) -> bool:
-    """Return whether spare workers absorb the usual load, and a burst would be over before the next periodic spike.
-
-    No scale-down may be due until the autoscaler has reports from the burst.
-    """
-    sizer = cluster.coordinator(sim).sizer
-    support = sizer.window.latest_support(sizer.desired)
-    informed_at = sim.now + sizer.interval + round(sim.params.heartbeat * SECOND)
-    is_held = support is not None and sizer.window.expiry_of(support[0]) > informed_at
-    if not is_held or len(cluster.workers(sim)) != sizer.desired:
+    """Return whether spare workers absorb the usual load, and a burst would be over before the next periodic spike."""
+    if not _keeps_size(sim, sim.params.interval + sim.params.heartbeat):  # until the autoscaler sees the burst
         return False
     spare = next((spare for spare in range(SPARE_WORKERS + 1) if _is_settled(sim, spare, 0)), 0)
     return spare > 0 and _is_settled(sim, spare, BURST_STORY_S[spare])
+
+
+def _keeps_size(sim: ScalingRun, seconds: float) -> bool:
+    """Return whether the size has not just changed, and the stabilization window keeps it for `seconds`."""
+    sizer = cluster.managers(sim)[0].sizer
+    support = sizer.window.latest_support(sizer.desired)
+    end = sim.now + min(round(seconds * SECOND), sizer.window.down_window - sizer.interval)
+    is_held = sizer.policy == "fixed" or (support is not None and sizer.window.expiry_of(support[0]) >= end)
+    return is_held and all(sim.now - time >= STEADY_US for time, _ in sizer.scaler.limiter.changes)
 
 
 def _is_settled(sim: ScalingRun, spare_workers: int, seconds: float) -> bool:

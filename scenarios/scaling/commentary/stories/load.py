@@ -209,8 +209,8 @@ class Burst(SpikeStory):
         since, capacity = format_span(sim.now - self.start), format_rate(arrivals.capacity(sim))
         size = f"has grown from {self.size_before:,} to" if ready > self.size_before else "has"
         pool = f"pool {size} {plural(ready, 'ready worker')}"
-        text = f"After {since}, the {pool}, and can finish {capacity} tasks/s. The queue has {queued}."
-        limit = " At its size limit, the pool refuses low-priority tasks." * cluster.coordinator(sim).sizing.degraded
+        text = f"The {pool}, {since} after the burst began. It can finish {capacity} tasks/s, and has {queued} queued."
+        limit = " At its limit, it refuses low-priority tasks." * cluster.coordinator(sim).sizing.degraded
         return StoryStop(fitting_text(text + limit, text), f"After {since}, the {pool}.")
 
     @stage("Follow the queue", "The queue did not drain")
