@@ -117,9 +117,9 @@ class LostTask(TaskStory):
             return None
         self.plan.insert(self.stops, "new_award")
         return StoryStop(
-            f"Nobody bids for {self.task}: each contractor that replies has a task or an open bid. "
-            f"{self.subject.manager(sim).name} repeats the call after a pause, so newer tasks may be awarded first.",
-            f"Nobody is free to bid for {self.task}, so it waits for a later round.",
+            f"Nobody bid for {self.task}: each contractor that replied was working, or had bid for another task. "
+            f"{self.subject.manager(sim).name} repeats the call after a pause, so newer tasks may go first.",
+            f"Nobody was free to bid for {self.task}, so it waits for a later round.",
         )
 
     @stage("Let the winner finish", "No contractor completed {task}")

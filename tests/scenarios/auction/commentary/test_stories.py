@@ -82,7 +82,7 @@ def check_winner_crash(seed):
     assert lost.data.holder == crashed.id and text.endswith(f"takes {task} back.")
 
     text = next(stops)
-    if text.startswith("Nobody bids"):
+    if text.startswith("Nobody bid"):
         text = next(stops)
     if "is not done" in text:
         assert noted(sim, notes.Expired, task=task)
@@ -233,16 +233,16 @@ def test_a_story_says_once_why_a_lost_task_waits():
     driver, texts = start_demo("auction", 73591, "at 10.6s crash c-03"), []
     for arrival in play_through(driver, 45):
         texts.append(arrival.told.stop.text)
-        if texts[-1].startswith("Nobody bids for t-09"):
+        if texts[-1].startswith("Nobody bid for t-09"):
             record = leader(driver.sim).tasks["t-09"]
             assert not record.bids and [one.busy for one in record.refusals.values()] == [True] * 5
-    assert [text.startswith("Nobody bids") for text in texts] == [False, False, True, False, False]
+    assert [text.startswith("Nobody bid") for text in texts] == [False, False, True, False, False]
 
 
 @pytest.mark.slow
 def test_the_task_of_the_suggested_crash_rarely_waits():
     stories = [" ".join(stops_of("Crash a busy contractor", seed)[1]) for seed in range(200, 220)]
-    assert sum("Nobody bids" in story for story in stories) <= 4
+    assert sum("Nobody bid" in story for story in stories) <= 4
 
 
 def status(sim):
