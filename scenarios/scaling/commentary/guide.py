@@ -22,9 +22,9 @@ SPARE_WORKERS = 2  # that the pool may have left over from a spike
 MAX_AWAITED_SPIKES = 12
 MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
 STEADY_US = SECOND  # from a change of the pool to a fault, so that the fault does not look like its cause
-BURST_FACTOR = 7
+BURST_FACTOR = 8
 BURST_S = 4  # so that the autoscaler acts during the burst, and its new workers come too late
-BURST_STORY_S = {1: 16, SPARE_WORKERS: 14}  # in which a pool with so many spare workers works off the burst
+BURST_STORY_S = {1: 17, SPARE_WORKERS: 15}  # in which a pool with so many spare workers works off the burst
 
 
 def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:

@@ -363,7 +363,9 @@ def test_a_lasting_fault_gets_its_rule(fault, phrase, evidence):
 
 def test_a_cheat_wins_at_a_manager_that_has_not_seen_it_fail():
     driver = start_demo("auction", 1, managers=4)
-    stop = next(one.told.stop for one in press_through(driver) if "still trusts it" in one.told.stop.text)
+    stop = next(
+        one.told.stop for one in press_through(driver, "Add a cheat") if "still trusts it" in one.told.stop.text
+    )
     cheat, manager = driver.sim.ids["c-01"], driver.sim.agents[stop.note.agent]
     assert stop.note.data.to == cheat and manager.reputation.trust_in(cheat) == 1
 

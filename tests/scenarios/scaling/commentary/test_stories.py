@@ -309,7 +309,8 @@ def test_the_suggested_burst_is_what_makes_the_pool_grow(seed):
     story = sim.fault_log.stories.latest
     assert totals == (6,) * 6 and not story.has_met_periodic_spike(sim)
     growth = story.first(notes.Grows)
-    assert growth.time < story.end and growth.data.before == ready[0] == ready[1] == ready[2]
+    assert (growth.time >= story.end) == sim.fault_log.stories.stops[2].stop.text.startswith("Only after the burst")
+    assert growth.data.before == ready[0] == ready[1] == ready[2]
     assert ready[3] > ready[0] and queued[3] > 2 * ready[3] and queued[4] == 0
     control, control_queue = launch("scaling", with_preset(find("scaling"), DEMO, {}), seed), 0
     for time in range(max(0, story.start - views.TIMELINE_WINDOW_US), sim.now, SECOND // 2):
