@@ -21,9 +21,9 @@ from scenarios.raft.commentary.stories.subject import (
     awaits_acks,
     count_copies,
     describe_ack_limit,
+    describe_longest_wait,
     describe_span,
     describe_timeouts,
-    describe_wait,
     last_commit_time,
     server_of,
 )
@@ -157,9 +157,8 @@ class Election(RaftStory):
             if old.raft_state == "leader" and old.term < won.term:
                 rule = f"{old.name} still leads the old term {old.term:,}, so two servers act as leaders."
                 rule += " No term has two, because a server votes once per term."
-        return StoryStop(
-            fitting_text(f"{rivalry}{brief}. {rule}", f"{brief}. {rule}"), f"{brief}, a {QUORUM}.", elected
-        )
+        text = f"{brief}. {rule}"
+        return StoryStop(fitting_text(rivalry + text, text), f"{brief}, a {QUORUM}.", elected)
 
     @stage("Wait for a commit", "The new leader committed nothing")
     def commit(self, sim: RaftRun) -> StoryStop | None:
@@ -188,8 +187,7 @@ class Election(RaftStory):
             delay = describe_span(commit.time - last_commit_time(sim, commit.index))
             return self.conclude(sim, reason, f"Commits resumed after {delay}.")
         outage = describe_span(answers[0].time - self.paused_since)
-        slowest = max(answers, key=lambda note: note.data.waited)
-        cost = f"The outage lasted {outage}, and {describe_wait(sim, slowest)}."
+        cost = f"The outage lasted {outage}, and {describe_longest_wait(sim, answers)}."
         return self.conclude(sim, reason, cost, f"Recovered after an outage of {outage}.")
 
     def _give_up(self, sim: RaftRun, reason: str) -> StoryStop | None:

@@ -15,8 +15,8 @@ from scenarios.raft.commentary.stories.subject import (
     GUARANTEE,
     RaftStory,
     count_copies,
+    describe_longest_wait,
     describe_span,
-    describe_wait,
     server_of,
 )
 from scenarios.raft.commentary.why.attacks import RESTART_MODES
@@ -217,9 +217,8 @@ class Rejoin(RaftStory):
             cost = brief = "Its return cost an election." if has_deposed else "No repair was needed."
             if not self.notes(notes.NewTerm) and self.server not in self.change.agents:
                 reason = self._describe_leader(sim)
-        slowest = max(self.notes(Answered), key=lambda note: note.data.waited, default=None)
-        if slowest and slowest.data.waited > sim.params.request_timeout:
-            cost += f" {describe_wait(sim, slowest)}."
+        if late := [note for note in self.notes(Answered) if note.data.waited > sim.params.request_timeout]:
+            cost += f" {describe_longest_wait(sim, late)}."
         return self.conclude(sim, reason, cost, brief)
 
 

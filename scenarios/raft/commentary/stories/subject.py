@@ -129,7 +129,8 @@ def describe_span(duration: int) -> str:
     return format_span(duration) if duration >= SHORTEST_SPAN_US else f"under {format_span(SHORTEST_SPAN_US)}"
 
 
-def describe_wait(sim: RaftRun, answer: Noted[Answered]) -> str:
+def describe_longest_wait(sim: RaftRun, answers: list[Noted[Answered]]) -> str:
+    answer = max(answers, key=lambda note: note.data.waited)
     return f"{sim.names[answer.agent]} got its answer after {describe_span(answer.data.waited)}"
 
 
