@@ -147,6 +147,6 @@ class Lie(RequestStory):
             f"{heir} had to propose {self.kept} again, because {names} had prepared it.",
         )
 
-    @stage("Let the queues empty", "The clients' queues did not empty")
+    @stage("Let the backlog clear", "The clients' queues did not empty")
     def drain(self, sim: PbftRun) -> StoryStop | None:
         return self.find_empty_queues(sim)

@@ -143,7 +143,7 @@ class LostPrimary(RequestStory):
         had_primary = self.execution and self.execution.data.view == self.view
         return self.find_answer(sim, without="" if had_primary else group.list_replicas(sim, self.absent))
 
-    @stage("Let the queues empty", "The clients' queues did not empty")
+    @stage("Let the backlog clear", "The clients' queues did not empty")
     def drain(self, sim: PbftRun) -> StoryStop | None:
         return self.find_empty_queues(sim)
 

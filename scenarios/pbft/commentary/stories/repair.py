@@ -92,7 +92,7 @@ class Recovery(RequestStory):
     def commit(self, sim: PbftRun) -> StoryStop | None:
         return self.find_answer(sim)
 
-    @stage("Let the queues empty", "The clients' queues did not empty")
+    @stage("Let the backlog clear", "The clients' queues did not empty")
     def drain(self, sim: PbftRun) -> StoryStop | None:
         return self.find_empty_queues(sim)
 
