@@ -22,9 +22,9 @@ SPARE_WORKERS = 2  # that the pool may have left over from a spike
 MAX_AWAITED_SPIKES = 12
 MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
 STEADY_US = SECOND  # from a change of the pool to a fault, so that the fault does not look like its cause
-BURST_FACTOR = 8
+BURST_FACTOR = 9
 BURST_S = 4  # so that the autoscaler acts during the burst, and its new workers come too late
-BURST_STORY_S = {1: 17, SPARE_WORKERS: 15}  # in which a pool with so many spare workers works off the burst
+BURST_STORY_S = 17  # in which a pool with spare workers works off the burst
 
 
 def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
@@ -92,8 +92,7 @@ def _suits_burst(sim: ScalingRun) -> bool:
     """Return whether spare workers absorb the usual load, and a burst would be over before the next periodic spike."""
     if not _keeps_size(sim, sim.params.interval + sim.params.heartbeat):  # until the autoscaler sees the burst
         return False
-    spare = next((spare for spare in range(SPARE_WORKERS + 1) if _is_settled(sim, spare, 0)), 0)
-    return spare > 0 and _is_settled(sim, spare, BURST_STORY_S[spare])
+    return _is_settled(sim, SPARE_WORKERS, BURST_STORY_S) and not _is_settled(sim, 0, 0)
 
 
 def _keeps_size(sim: ScalingRun, seconds: float) -> bool:
@@ -111,7 +110,8 @@ def _is_settled(sim: ScalingRun, spare_workers: int, seconds: float) -> bool:
     formula, desired = cluster.coordinator(sim).sizer.formula, cluster.desired_size(sim)
     needed = max(params.min_workers, formula.estimate_size(params.arrival_rate / params.service_rate))
     has_shrunk = params.policy == "fixed" or len(cluster.ready_workers(sim)) == desired <= needed + spare_workers
-    if not has_shrunk or cluster.records_in_state(sim, "draining") or cluster.count_queued(sim):
+    is_shrinking = cluster.records_in_state(sim, "draining") or cluster.records_in_state(sim, "leaving")
+    if not has_shrunk or is_shrinking or cluster.count_queued(sim):
         return False
     return not arrivals.has_periodic_spike(sim, sim.now, sim.now + round(seconds * SECOND))
 
