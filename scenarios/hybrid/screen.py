@@ -38,7 +38,7 @@ MESSAGE_KINDS = (
 KEY_EVENTS = {**pow_views.KEY_EVENTS, "finalised": "finalized", "spurned": "branch ignored", "caught": "slashable"}
 
 
-def main_view(sim: Simulation) -> StageView:
+def main_view(sim: Simulation, selected: str = "") -> StageView:
     """Return the block tree, the signatures, and either the slashable validators or a chart of finality."""
     node = canonical_node(sim)
     assert isinstance(node, (GadgetNode, CommitteeNode))
@@ -55,7 +55,8 @@ def main_view(sim: Simulation) -> StageView:
         tuple([(f"{sim.names[agent]} {offence}", "bad") for agent, offence in proven_offences(sim).items()]),
     )
     parts = chain, signatures, offences if offences.lines else height_chart(sim)
-    return StageView("Block tree", parts, height=MAIN_VIEW_HEIGHT, warning=_byzantine_warning(sim, node))
+    view = StageView("Block tree", parts, height=MAIN_VIEW_HEIGHT, warning=_byzantine_warning(sim, node))
+    return pow_views.following_block(view, chain, selected)
 
 
 def _byzantine_warning(sim: Simulation, node: GadgetNode | CommitteeNode) -> tuple[str, ...]:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.viewdata.panes import Headline
 from engine.base.viewdata.story_lines import Obstacle
+from engine.declarations.stories import Stories, StoryStop, fitting_brief
 from engine.runtime.liveness.stalls import stall_of
 
 if TYPE_CHECKING:
@@ -27,3 +28,11 @@ def has_obstacle(sim: Simulation) -> bool:
 def has_stopped_work(sim: Simulation) -> bool:
     """Return whether the run is stalled, or its scenario reports an obstacle."""
     return stall_of(sim) is not None or has_obstacle(sim)
+
+
+def guarantee_stop(sim: Simulation, stories: Stories) -> StoryStop:
+    """Return a last stop with the guarantee. The status line adds any stopped work, but Events does not."""
+    if not has_stopped_work(sim):
+        return StoryStop(stories.guarantee, is_ending=True)
+    brief = fitting_brief(f"Work has stopped. {stories.guarantee}", "Work has stopped.")
+    return StoryStop(stories.guarantee, brief, tone="warn", is_ending=True)

@@ -19,7 +19,7 @@ from engine.declarations.stories import (
 )
 from engine.declarations.work import Work, work_of
 from engine.runtime.stories.change import FaultOrRepair
-from engine.runtime.stories.harm import has_stopped_work
+from engine.runtime.stories.harm import guarantee_stop, has_stopped_work
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -73,7 +73,7 @@ class Opening(Story):
         rule = self._rule(sim)
         if is_stopped:
             is_fitting = rule is not None and (rule.names_harm or rule.tone == "warn")  # others would reassure
-            return rule if is_fitting else StoryStop(stories.guarantee, tone="warn")
+            return rule if is_fitting else guarantee_stop(sim, stories)
         cost, is_harmful = self._describe_cost(sim, work, before) if work and before else ("", False)
         rule = rule or StoryStop(stories.guarantee)
         if stories.has_other_cause(sim, self.start):

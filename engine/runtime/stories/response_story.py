@@ -10,6 +10,7 @@ from engine.declarations.items import item_names
 from engine.declarations.responses import Response, StopAt
 from engine.declarations.stories import Stage, Stories, Story, StoryStop, stories_of, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
+from engine.runtime.stories.harm import guarantee_stop
 from engine.runtime.trace.trace import Noted
 
 if TYPE_CHECKING:
@@ -54,7 +55,7 @@ class ResponseStory(Story):
                     return self._reach(sim, number, note)
         if sim.now < self._latest.time + self.stage_timeout(sim) - sim.fault_log.stories.interval:
             return None
-        return violation_stop(sim) or StoryStop(_stories(sim).guarantee, is_ending=True)
+        return violation_stop(sim) or guarantee_stop(sim, _stories(sim))
 
     def _reach(self, sim: Simulation, number: int, note: Noted[Any]) -> StoryStop:
         stops = self.response(sim).stops

@@ -161,7 +161,12 @@ def main_view(sim: PowRun, selected: str = "") -> StageView:
     tree = block_tree(sim)
     parts = _with_followed_fork(sim, tree), hash_power(sim), chart
     view = StageView(f"Block tree{suffix}", parts, height=MAIN_VIEW_HEIGHT, warning=_majority_warning(sim))
-    block = next((one for one in tree.blocks if one.id == selected), None)  # the tree keeps it in view
+    return following_block(view, tree, selected)
+
+
+def following_block(view: StageView, tree: Chain, selected: str) -> StageView:
+    """Return `view` with a title that names the `selected` block, which the `tree` keeps in view."""
+    block = next((one for one in tree.blocks if one.id == selected), None)
     return view.following(f"block #{block.height}") if block else view
 
 

@@ -80,6 +80,7 @@ def test_a_stop_that_never_comes_gives_way_to_the_guarantee(monkeypatch):
     declare(monkeypatch, Response(StopAt(Retries, "It retries."), never))
     last = run("at 0.5s crash server-1", 70).fault_log.stories.stops[-1]
     assert (last.stop.text, last.is_last, last.time // SECOND) == ("No answer was wrong.", True, 62)
+    assert last.stop.brief == "Work has stopped. No answer was wrong."
 
 
 def test_an_authors_text_stays_text(monkeypatch):
