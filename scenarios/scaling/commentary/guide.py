@@ -92,7 +92,8 @@ def _suits_burst(sim: ScalingRun) -> bool:
     """Return whether spare workers absorb the usual load, and a burst would be over before the next periodic spike."""
     if not _keeps_size(sim, sim.params.interval + sim.params.heartbeat):  # until the autoscaler sees the burst
         return False
-    return _is_settled(sim, SPARE_WORKERS, BURST_STORY_S) and not _is_settled(sim, 0, 0)
+    is_late = sim.now > 2 * sim.params.spike_every * SECOND  # a larger pool is then better than a longer skip
+    return _is_settled(sim, SPARE_WORKERS + is_late, BURST_STORY_S) and not _is_settled(sim, 0, 0)
 
 
 def _keeps_size(sim: ScalingRun, seconds: float) -> bool:
