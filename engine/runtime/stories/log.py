@@ -12,12 +12,13 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.duration import NEVER, format_span
 from engine.declarations.exceptions import SCENARIO_ERRORS
+from engine.declarations.responses import MAX_STOPS
 from engine.declarations.stories import Effect, Stage, Stories, Story, StoryStop, screen_time, stories_of
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.stories.opening import Opening
-from engine.runtime.stories.response_story import ResponseListener, listeners_of
+from engine.runtime.stories.response_story import ResponseListener, ResponseStory, listeners_of
 from engine.runtime.trace.trace import Noted
 
 if TYPE_CHECKING:
@@ -72,7 +73,7 @@ class StoryLog:
         self._place = 0  # of the latest story among the responses; only those before it are listened for
         self._listens_until = 0  # µs
         self._cued: dict[int, Story] = {}  # the stories that wait for their first stop, by their place
-        self._unnumbered = 0  # 1 if the latest story has no first stop, so that it counts from its first stage
+        self._offset = 0  # of the latest story's numbers: -1 without a first stop, more if it continues another's
         self._changes = 0  # to the faults, as of the latest look at them
         self._noticed = 0  # the time (µs) of that look
         self._active: frozenset[int] = frozenset()  # the numbers of the faults that were active then
@@ -102,6 +103,12 @@ class StoryLog:
             return story
         is_recent = sim.now < self.stops[-1].time + screen_time(sim, story.display_time_s)
         return story if is_recent or story.lasts(sim) else None
+
+    @property
+    def told_notes(self) -> list[Noted[Any]]:
+        """The notes of the stops that the current story has numbered so far, if it tells a `Response`."""
+        stops = self.stops[-self.stops[-1].number :] if isinstance(self.current, ResponseStory) else []
+        return [told.stop.note for told in stops if told.stop.note]
 
     @property
     def next_stage(self) -> Stage | None:
@@ -167,7 +174,7 @@ class StoryLog:
         if story is None and is_asked_for and _has_sentence(change):
             story = Opening(sim, change, stories)
         self._serial = next((serial for serial, note in sim.trace.notes.newest() if note.index < sim.events), 0)
-        self.latest, self._unnumbered = story, 0
+        self.latest, self._offset = story, 0
         if story is not None:
             story.change = change._replace(previous=None)  # or each story would keep all earlier ones
             self._read_notes()
@@ -197,9 +204,13 @@ class StoryLog:
         sim = self._sim
         for place, story in sorted(self._cued.items()):
             story.follow(sim)
+            before = int(self.has_conclusion and self.stops[-1].is_opening)  # otherwise that has no number
+            if isinstance(story, ResponseStory) and isinstance(self.latest, ResponseStory) and not self.latest.is_over:
+                before = self.stops[-1].number  # it continues the numbers, or else waits for the ending
+                if before + len(story.response(sim).stops) > MAX_STOPS:
+                    continue
             if stop := story.stages()[0].find(story, sim):
-                follows_first_stop = self.has_conclusion and self.stops[-1].is_opening  # otherwise that has no number
-                self.latest, self._place, self._unnumbered = story, place, int(not follows_first_stop)
+                self.latest, self._place, self._offset = story, place, before - 1
                 self._cued = {other: cued for other, cued in self._cued.items() if other < place}
                 self._tell(story, stop, sim.now + 1)
                 return True
@@ -262,8 +273,8 @@ class StoryLog:
         story.stops += 1
         last = story.stops if stop.is_ending else max(story.stops, 1 + len(story.stages()))
         story.is_over = story.stops == last
-        total = 0 if isinstance(story, Opening) and not story.is_over else last - self._unnumbered
-        told = ToldStop(stop, time, sim.events, story.stops - self._unnumbered, total, is_missed, story.stops == 1)
+        total = 0 if isinstance(story, Opening) and not story.is_over else last + self._offset
+        told = ToldStop(stop, time, sim.events, story.stops + self._offset, total, is_missed, story.stops == 1)
         self.stops = [*self.stops, told][-MAX_KEPT_STOPS:]
         self.count += 1
 

@@ -25,7 +25,7 @@ class ResponseStory(Story):
         self.place = place
         stops = self.response(sim).stops
         self.hears = tuple({stop.note: None for stop in stops})  # type: ignore[misc]  # of this response
-        self.item = next(iter(_items_of(sim, cue)), "")
+        self.item = next(iter(items_of(sim, cue)), "")
         """The name of the item that the story is about, if its first note has one."""
         self.reached = -1
         """The number of the response's stop that was told last, from 0."""
@@ -39,7 +39,7 @@ class ResponseStory(Story):
 
     def follow(self, sim: Simulation) -> None:
         heard = sorted([note for kind in self.hears for note in self.take(kind)], key=attrgetter("serial"))
-        self._unread += [one for one in heard if one.serial > self._latest.serial and _is_about(sim, one, self.item)]
+        self._unread += [one for one in heard if one.serial > self._latest.serial and is_about(sim, one, self.item)]
 
     def _next_stop(self, sim: Simulation) -> StoryStop | None:
         if self.reached < 0:
@@ -97,7 +97,7 @@ class ResponseListener:
         told = previous.response(sim)
         has_sequel = any(isinstance(one, Response) and one.after is told for one in _stories(sim).responses)
         if has_sequel and not previous.has_ended_well:
-            return after is told and _is_about(sim, cue, previous.item)
+            return after is told and is_about(sim, cue, previous.item)
         return after is None and told is not self._response
 
 
@@ -119,12 +119,13 @@ def _stories(sim: Simulation) -> Stories:
     return stories
 
 
-def _items_of(sim: Simulation, note: Noted[Any]) -> tuple[str, ...]:
+def items_of(sim: Simulation, note: Noted[Any]) -> tuple[str, ...]:
+    """Return the names of the items that `note` is about."""
     names = item_names(note.data, sim.name_of(note.agent), sim.name_of)
     return *names.items, *names.aliases
 
 
-def _is_about(sim: Simulation, note: Noted[Any], item: str) -> bool:
+def is_about(sim: Simulation, note: Noted[Any], item: str) -> bool:
     """Return whether `note` may belong to a story about `item`. Either of them may have no name."""
-    items = _items_of(sim, note)
+    items = items_of(sim, note)
     return not (item and items) or item in items

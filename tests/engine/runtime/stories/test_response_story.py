@@ -121,3 +121,14 @@ class Unstored(Quiet):
 def test_a_wrong_declaration_says_what_to_write(declaration, message):
     with pytest.raises(ScenarioError, match=message):
         declaration()
+
+
+@pytest.mark.parametrize(
+    ("length", "numbers"), [(2, [(1, 0), (2, 3), (3, 4), (4, 4)]), (5, [(1, 0), (2, 3), (3, 3), (1, 5), (2, 5)])]
+)
+def test_a_response_that_interrupts_another_continues_its_numbers_or_waits(monkeypatch, length, numbers):
+    late = StopAt(Retries, "It retries late.", only_if=lambda sim, noted: noted.time > 8 * SECOND)
+    urgent = Response(StopAt(GivesUp, "It gives up."), *[StopAt(Retries, "It goes on.")] * (length - 1))
+    declare(monkeypatch, urgent, Response(StopAt(Retries, "It retries."), late))
+    stops = run("at 0.5s crash server-1", 12).fault_log.stories.stops
+    assert [(one.number, one.total) for one in stops][:5] == numbers
