@@ -13,6 +13,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Countdown
 from engine.base.viewdata.main_view.phase_diagram import LaneState, PhaseColumn
 from engine.declarations.describe import kind_of, kind_of_type
+from engine.declarations.items import about_of
 from engine.declarations.labels import fold_name, label_of
 from engine.declarations.notes import fill_placeholders
 from engine.runtime.events import CAUSE, NUMBER, SENT, TARGET
@@ -35,7 +36,9 @@ SHORT_TITLE_CELLS = 8
 class ItemProgress:
     """The messages of an item's latest round by their kind, and the latest mark of each agent in each column."""
 
-    def __init__(self, sim: Simulation, item: TracedItem, index: ItemIndex, marks: Mapping[Any, Any]) -> None:
+    def __init__(
+        self, sim: Simulation, item: TracedItem, index: ItemIndex, marks: Mapping[Any, Any], more: Sequence[Noted[Any]]
+    ) -> None:
         self.sent: dict[str, list[Sent]] = {}
         self.start = item.start
         messages = [one for copies in item.links.values() for one in copies]
@@ -47,11 +50,13 @@ class ItemProgress:
                 self.by_agent[agent].append((kind, one))
         self.marks: dict[tuple[str, int], tuple[str, Tone]] = {}
         self.latest: dict[int, LaneState] = {}
-        for noted in sorted(item.notes.values(), key=lambda one: one.serial):
-            if type(noted.data) in marks and noted.time >= self.start:
+        notes = [one for one in item.notes.values() if one.time >= self.start]
+        notes += [one for one in more if not (about_of(one.data) and self.by_agent[one.agent])]  # one item to a lane
+        for noted in sorted(notes, key=lambda one: one.serial):
+            if type(noted.data) in marks:
                 word, tone = _mark_of(sim, noted, marks[type(noted.data)])
                 if word:
-                    self.marks[self._column_of(noted), noted.agent] = word, tone
+                    self.marks[self._column_of(noted) or type(sim.scenario).phases[0], noted.agent] = word, tone
                     self.latest[noted.agent] = LaneState(noted.agent, word, word, tone)
 
     def _read(self, phases: Sequence[str], messages: Sequence[Sent]) -> None:
@@ -76,7 +81,8 @@ class ItemProgress:
             for kind, one in self.by_agent[noted.agent]
             if one.time <= noted.time
         ]
-        return max(ranks)[-1] if ranks else ""
+        begun = [kind for kind, sent in self.sent.items() if sent[0].time <= noted.time]
+        return max(ranks)[-1] if ranks else begun[-1] if begun else next(iter(self.sent), "")  # an agent without any
 
 
 def _mark_of(sim: Simulation, noted: Noted[Any], declared: Any) -> tuple[str, Tone]:

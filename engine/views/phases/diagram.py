@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any
 
-from engine.base.duration import brief_duration, format_moment
+from engine.base.duration import NEVER, brief_duration, format_moment
 from engine.base.errors import ScenarioError
 from engine.base.viewdata.main_view import MainViewPart, PhaseCell, PhaseGrid, PhaseRow, StageView
 from engine.base.viewdata.main_view.phase_diagram import DiagramSubject, GridWithDiagram, PhaseDiagram
 from engine.declarations.messages import Message
 from engine.declarations.notes import Note
-from engine.runtime.stories.response_story import ResponseStory
+from engine.runtime.stories.response_story import ResponseStory, items_of
 from engine.views.messages.traffic import spacetime
 from engine.views.phases.columns import ItemProgress, Mark, phase_columns
 from engine.views.phases.elements import diagram_lanes, followed_item
@@ -48,20 +48,24 @@ def phase_diagram(
     index.update(sim)
     _check(sim, index, needs=(needs, Message), rules=(rules, Message), marks=(marks, Note))
     spans = sorted([(name, one.start, one.end) for name, one in index.items.items() if name], key=lambda one: one[1])
-    story = sim.fault_log.stories.current
-    told = story.item if isinstance(story, ResponseStory) else ""
+    story, notes = sim.fault_log.stories.current, sim.fault_log.stories.told_notes
+    named = [name for note in reversed(notes) for name in items_of(sim, note)]
+    told = story.item or next(iter(named), "") if isinstance(story, ResponseStory) else ""
     wanted = [next(iter(index.aliases.get(one, ())), one) for one in (selected, told)]
     recent = followed_item(sim, lambda time: [one for one in spans if one[2] > time]) or (WHOLE_RUN,)
     name = next((one for one in wanted if one and one in index.items), recent[0])
     item = index.items.get(name, TracedItem(0))
     earlier = [index.items[other] for other, start, _ in spans if start < item.start][-EARLIER_ITEMS:]
-    progress = [ItemProgress(sim, one, index, marks) for one in (item, *earlier)]
-    roles = {one: sim.lifecycle.roles[one] for one in sim.present()}
-    lanes = diagram_lanes(sim, {one: "" if role.startswith(sim.names[one]) else role for one, role in roles.items()})
+    end = next((start for _, start, _ in spans if start > item.start and start >= item.end), NEVER)
+    unnamed = index.items[WHOLE_RUN].notes.values() if name and WHOLE_RUN in index.items else ()
+    others = [one for one in unnamed if item.start <= one.time < end]
+    others += [] if name and name == wanted[0] != wanted[1] else notes
+    progress = [ItemProgress(sim, one, index, marks, others if one is item else ()) for one in (item, *earlier)]
+    roles = {one: _lane_word(sim, one) for one in sim.present()}
     facts = f"began at {format_moment(progress[0].start)}" if progress[0].sent else "no message yet"
     columns = phase_columns(sim, progress, needs, rules)
     latest = tuple([state for agent, state in progress[0].latest.items() if agent in roles])
-    diagram = PhaseDiagram((_subject(sim, name),), (facts,), tuple(lanes), columns, latest=latest)
+    diagram = PhaseDiagram((_subject(sim, name),), (facts,), tuple(diagram_lanes(sim, roles)), columns, latest=latest)
     messages = spacetime(sim)
     parts = (GridWithDiagram.of(_matrix(name, diagram), diagram), messages)
     view = StageView(title, parts, zoomed_parts=(*zoomed_parts, messages), large_parts=parts)
@@ -81,11 +85,17 @@ def _check(sim: Simulation, index: ItemIndex, **arguments: tuple[Mapping[Any, An
                     f"a key of {argument} in phase_diagram must be a {base.__name__} class, not {key!r}"
                 )
     if (unnamed := index.items.get(WHOLE_RUN)) and len(index.items) > 1:
-        payloads = [copies[0].message for (kind, _, _), copies in unnamed.links.items() if kind in phases]
-        payloads += [one.data for one in unnamed.notes.values() if type(one.data) in arguments["marks"][0]]
-        if payloads:
-            kind = type(payloads[0]).__name__
-            raise ScenarioError(f"phase_diagram does not know the item of {kind}. Give its display an about")
+        for name in [type(one[0].message).__name__ for (kind, _, _), one in unnamed.links.items() if kind in phases]:
+            raise ScenarioError(f"phase_diagram does not know the item of {name}. Give its display an about")
+
+
+def _lane_word(sim: Simulation, agent: int) -> str:
+    """Return the title of `agent`, or else its state if that is short, or else its role. Its name may say enough."""
+    scenario, instance, role = sim.scenario, sim.agents[agent], sim.lifecycle.roles[agent]
+    row = scenario.agent_row(sim, instance)
+    state = row.state if row and len(row.state) <= max(len(role), len("crashed")) else ""
+    word = next((one.name for one in scenario.titles if one.holds(sim, instance)), state or role)
+    return "" if role.startswith(sim.names[agent]) else word.ljust(len(role))  # or the columns would move
 
 
 def _subject(sim: Simulation, name: str) -> DiagramSubject:

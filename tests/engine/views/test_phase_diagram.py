@@ -7,16 +7,23 @@ import pytest
 from engine.base.duration import SECOND
 from engine.runtime.events import TIME
 from engine.runtime.trace.ring import CAPACITY
+from scenarios.launch import launch
 from swarmscope import (
     Agent,
     Message,
+    MessageDisplay,
     NetworkParams,
     Note,
     NoteDisplay,
+    Response,
     Role,
     Scenario,
     ScenarioError,
+    StopAt,
+    Stories,
+    Title,
     phase_diagram,
+    row_of,
     simulate,
 )
 from tests.support.paths import ROOT
@@ -189,3 +196,50 @@ def test_a_phase_needs_an_about_if_anything_else_has_one(monkeypatch):
     monkeypatch.setattr(Proposer, "on_promise", lambda self, sender, promise: self.ctx.note(Named()))
     with pytest.raises(ScenarioError, match="the item of Ask"):
         phase_diagram(simulate(Rounds, until=0.5), "Rounds")
+
+
+def test_a_phase_that_is_only_awaited_is_not_lit():
+    sim = commit_at(0.7, CRASH)
+    inks = {text.strip(): ink for line in compose(sim.scenario.stage(sim).parts, *WIDE).lines for text, ink in line}
+    assert inks["DECISION"] == inks["DONE"] != inks["VOTE"]
+
+
+@pytest.mark.parametrize(("state", "word"), [("tail", "tail"), ("waits for a ballot", "acceptor")])
+def test_a_lane_has_its_agents_title_or_else_a_short_state(monkeypatch, state, word):
+    monkeypatch.setattr(Rounds, "titles", (Title("head", "the first", lambda sim, agent: agent.id == 1),))
+    monkeypatch.setattr(Rounds, "agent_row", lambda self, sim, agent: row_of(sim, agent, state))
+    lines = drawn(phase_diagram(simulate(Rounds, until=0.5), "Rounds"))
+    assert [lane(lines, name).split()[1] for name in ("a1", "a2")] == ["head", word]
+
+
+class Suspects(Note):
+    pass
+
+
+class Watcher(Agent):
+    def __init__(self, params):
+        pass
+
+    def on_start(self):
+        self.ctx.set_timer("look", SECOND * 3 // 2)
+
+    def on_timer(self, name):
+        self.ctx.note(Suspects())
+
+
+class Watched(Rounds):
+    """Ballots, and an agent that has no part in them."""
+
+    name = "watched"
+    roles = (*Rounds.roles, Role("watcher", Watcher, 1))
+    stories = Stories((Response(StopAt(Suspects, "It suspects."), StopAt(Named, "It knows.")),))
+
+
+@pytest.mark.parametrize(("about", "script"), [("", ""), ("", "at 1.2s crash a1"), ("a1", "at 1.2s crash a1")])
+def test_an_agent_without_messages_has_the_mark_of_its_note(monkeypatch, about, script):
+    for kind in (Ask, Promise):
+        monkeypatch.setattr(kind, "display", MessageDisplay(kind.__name__, about="ballot {ballot}"), raising=False)
+    monkeypatch.setattr(Suspects, "display", NoteDisplay(about=about), raising=False)
+    sim = launch(Watched, {}, 1, script, record=True)
+    sim.run(until=1.8)
+    assert "suspects" in lane(drawn(phase_diagram(sim, "Rounds", marks={Suspects: "suspects"})), "watcher")

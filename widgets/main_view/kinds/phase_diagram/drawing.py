@@ -109,7 +109,8 @@ class _Drawing:
     def _put_titles(self, phase: PhaseColumn, x: int, width: int) -> None:
         """Write the name of `phase`, its rule, and its time. Without a row of its own, the time replaces the rule."""
         sheet, rows = self.sheet, self.rows
-        ink = f"{phase.tone}!/reverse" if phase.arrows or phase.states else "dim/plain~3"
+        has_begun = phase.arrows or (phase.states and phase.tone != "dim")
+        ink = f"{phase.tone}!/reverse" if has_begun else "dim/plain~3"
         sheet.put(x, rows.titles, title_of(phase, self.columns.detail).center(width), ink)
         time = "" if phase.duration is None else brief_duration(phase.duration)
         if rows.times is not None and time:
