@@ -92,6 +92,9 @@ MISTAKES = {
     "sizes": ("self.heard += 1", "self.heard += 1 // (self.ctx.agents_so_far - 2)", "raises ZeroDivisionError"),
     "faults": ("    def say(", "    def on_restart(self):\n        self.lost\n\n    def say(", "raises AttributeError"),
     "safety": ("loud=False", "loud=world_of(self).lifecycle.is_down(0)", "the invariant calm is broken at"),
+    "responses": ("    def population", "    from swarmscope import Note, Response, StopAt, Stories\n"
+                  "    stories = Stories((Response(StopAt(Note, '{word}')),))\n\n    def population",
+                  "has the placeholder {word}, which the note lacks"),
     "invariants": ('on="said"', 'on="says"', "listens for 'says' notes, which never occur"),
 }  # fmt: skip
 Write = Callable[[str, str], str]
@@ -290,3 +293,12 @@ def test_an_item_with_the_number_of_an_agent_is_a_warning(path, item_warnings):
 )
 def test_an_item_with_one_name_is_not_a_warning(template, declaration, fields, item_warnings):
     assert item_warnings(template, declaration, fields) == []
+
+
+@pytest.mark.integration
+def test_an_error_in_a_view_under_faults_fails_only_the_check_of_views(write: Write) -> None:
+    view = "    def agent_row(self, sim, agent):\n        1 / (not sim.lifecycle.is_down(agent.id))\n\n"
+    file = write("view.py", SOUND.replace("    def too_loud", f"{view}    def too_loud"))
+    chosen = [one for one in CHECKS if one.name in ("looking", "faults", "safety", "invariants")]
+    results = check.run_checks(Subject(file, find(file), {}), chosen)
+    assert [one.name for one, problem in results if problem] == ["looking"]
