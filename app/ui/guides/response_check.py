@@ -21,7 +21,7 @@ from engine.declarations.params import specs
 from engine.declarations.responses import RUN_PLACEHOLDERS, Response, StopAt, rule_of
 from engine.declarations.scenario import Scenario
 from engine.declarations.stories import MAX_BRIEF_CELLS, MAX_TEXT_CELLS, StoryStop, stories_of
-from engine.runtime.stories.response_story import ResponseStory
+from engine.runtime.stories.response_story import ResponseStory, is_about
 from engine.simulation import Simulation
 from engine.views.headline import is_warning
 from scenarios.guides import declared_faults, demo_runs
@@ -56,14 +56,20 @@ def response_mistakes(kind: type[Scenario], seed: int) -> Iterator[ResponseMista
     for stop in unreached:
         yield from [_mistake(kind, stop, problem) for problem in _placeholder_problems(kind, stop)]
     yield from _routine_cues(kind, responses, demo_runs(kind, seed)[-1])
+    matches: set[tuple[int, bool]] = set()  # the id of a stop, and whether a note of it was about its story's item
     for number in range(SEEDS):
         for commands in _fault_sequences(kind, demo_runs(kind, seed)[-1]):
             sim = demo_runs(kind, seed + number, record=True)[-1]
-            for stop, told in _told_stops(kind, sim, commands, WARM_UP_S + number / SEEDS):
+            awaited: dict[tuple[int, str], type] = {}  # the note of each stop, by its id and its story's item
+            for story, told in _told_stops(kind, sim, commands, WARM_UP_S + number / SEEDS):
+                stop = story.response(sim).stops[story.reached]
+                awaited |= {(id(one), story.item): one.note for one in story.response(sim).stops}
                 unreached = [one for one in unreached if one is not stop]
                 yield from [_mistake(kind, stop, problem, sim) for problem in _length_problems(told)]
             for note in sim.trace.notes:
                 rule_of(sim, note)  # its exception names the line
+                noted = type(note.data)
+                matches |= {(at, is_about(sim, note, item)) for (at, item), one in awaited.items() if one is noted}
             if error := sim.sample_error:
                 raised = f"{format_error(error)}{error_location(error, only_users=True)}"
                 yield ResponseMistake(f"the scenario's code raises {raised}", sim)
@@ -71,6 +77,8 @@ def response_mistakes(kind: type[Scenario], seed: int) -> Iterator[ResponseMista
             return
     for stop in unreached:
         advice = "check its note and `only_if`, or add a fault to the guide that provokes it"
+        if (id(stop), False) in matches and (id(stop), True) not in matches:
+            advice = "its note is about another item than the response's first note. Give both the same `about`"
         yield _mistake(kind, stop, f"is reached by no fault that was tried; {advice}")
 
 
@@ -141,13 +149,13 @@ def _fault_sequences(kind: type[Scenario], sim: Simulation) -> Iterator[list[str
 
 def _told_stops(
     kind: type[Scenario], sim: Simulation, commands: Sequence[str], start_s: float
-) -> Iterator[tuple[StopAt, StoryStop]]:
-    """Yield each declared stop that is told under the `commands`, and its sentence."""
+) -> Iterator[tuple[ResponseStory, StoryStop]]:
+    """Yield the story and the sentence of each declared stop that is told under the `commands`."""
     log = sim.fault_log.stories
     count = log.count
     for _ in _under_faults(kind, sim, commands, start_s):
         if log.count > count and isinstance(log.latest, ResponseStory) and log.stops[-1].stop.note:
-            yield log.latest.response(sim).stops[log.latest.reached], log.stops[-1].stop
+            yield log.latest, log.stops[-1].stop
         count = log.count
 
 

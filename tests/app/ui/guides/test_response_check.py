@@ -7,7 +7,9 @@ import pytest
 from app.ui.guides.response_check import long_headline, response_mistakes
 from engine.declarations.exceptions import format_error
 from scenarios.registry import find
-from swarmscope import ScenarioError, StageView
+from swarmscope import NoteDisplay, Response, ScenarioError, StageView, StopAt, Stories
+from tests.engine.runtime.stories.support import GivesUp, Requests, Retries
+from tests.support.commentary import set_stories
 from tests.support.examples import COMMIT
 
 EXAMPLE = COMMIT.read_text(encoding="utf-8")
@@ -76,3 +78,15 @@ def test_the_error_of_a_view_that_is_copied_like_a_dataclass_names_the_right_fun
     with pytest.raises(TypeError) as raised:
         dataclasses.replace(StageView("Votes", ()), title="Logs")
     assert "msgspec.structs.replace" in format_error(raised.value)
+
+
+def test_a_stop_whose_note_is_about_another_item_is_reported_with_that_cause(monkeypatch):
+    monkeypatch.setattr("app.ui.guides.response_check.SEEDS", 1)
+    monkeypatch.setattr(Retries, "display", NoteDisplay(about="the request"), raising=False)
+    monkeypatch.setattr(GivesUp, "display", NoteDisplay(about="the session"), raising=False)
+    monkeypatch.setattr("app.ui.guides.response_check._fault_sequences", lambda kind, sim: [["crash server-1"]])
+    set_stories(
+        monkeypatch, Requests, Stories((Response(StopAt(Retries, "It retries."), StopAt(GivesUp, "It ends.")),))
+    )
+    description = next(response_mistakes(Requests, 0)).description
+    assert "is about another item" in description and "only_if" not in description
