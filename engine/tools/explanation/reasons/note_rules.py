@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from itertools import islice
 from typing import Any
 
 from engine.base.duration import format_moment
@@ -12,11 +14,23 @@ from engine.tools.explanation.reasons.statements import by_rule
 from engine.tools.explanation.shared.trace_queries import line_of
 
 
+def rules_of_story(evidence: RunEvidence) -> Points:
+    """Yield the rules of the latest two stops that have one, newest first, and then the story's fault or repair."""
+    log = evidence.sim.fault_log.stories
+    yield from _latest_rules(evidence, reversed(log.told_notes), 2)
+    if log.change:
+        yield f"{log.change.brief.removesuffix('.')} ({format_moment(log.change.time)})."
+
+
 def _latest_rule(evidence: RunEvidence, agent: Any) -> Points:
+    return _latest_rules(evidence, (one for one in reversed(evidence.sim.trace.notes) if one.agent == agent.id), 1)
+
+
+def _latest_rules(evidence: RunEvidence, notes: Iterable[Any], count: int) -> Points:
     sim = evidence.sim
-    if note := next((one for one in reversed(sim.trace.notes) if one.agent == agent.id and rule_of(sim, one)), None):
+    for note in islice((one for one in notes if rule_of(sim, one)), count):
         line = line_of(sim, note)
-        event = line.text.removesuffix(".") if line else f"{agent.name} applied this rule"
+        event = line.text.removesuffix(".") if line else f"{sim.name_of(note.agent)} applied this rule"
         yield by_rule(rule_of(sim, note), f"{event} ({format_moment(note.time)}).")
 
 

@@ -83,3 +83,11 @@ async def test_a_mistake_in_a_stop_is_shown_with_its_line(tmp_path, text):
 def test_a_rule_is_a_text_or_a_function():
     with pytest.raises(ScenarioError, match=r"NoteDisplay\.rule must be a string"):
         NoteDisplay(rule=["Vote."])
+
+
+async def test_a_stop_has_its_time_the_rule_of_the_previous_stop_and_the_fault():
+    async with commit_at(1.1) as (_, pilot):
+        await press(pilot, "W")
+        text = await answer(pilot)
+        parts = [BLOCKED, "(t=", "After 0.25 s in doubt", "coordinator crashed"]
+        assert all(part in text for part in parts), text
