@@ -15,7 +15,6 @@ from app.ui.guides.repairs import Repair
 from engine.base.viewdata.guide import FaultToTry
 from engine.runtime.observers.fault_kinds import CLOCK_KINDS, DOWN_KINDS, LINK_COMMANDS, FaultKind
 from engine.simulation import Simulation
-from scenarios.registry import names
 
 
 class Wording(NamedTuple):
@@ -102,7 +101,7 @@ KEYWORDS = {
     "export": "download file",
     "over": "restart start over again simulation",
     "new-seed": "random another different",
-    "menu": " ".join(["scenario demo protocol another other tutorial open switch", *names()]),
+    "menu": "scenario demo protocol another other tutorial open",
     "help": "keys shortcuts legend symbols explain",
     "quit": "exit close",
 }

@@ -16,6 +16,7 @@ from engine.base.commands.selection import example_names_hint
 from engine.base.commands.values import quote
 from engine.base.errors import abbreviate
 from engine.declarations.params import NetworkParams
+from scenarios.registry import names
 
 _ASSIGNMENT = re.compile(r"\s*(\w+)\s*=")
 _NUMBER = "|".join(["[0-9]+", *[word for word in NUMBER_WORDS if word not in ("both", "half")]])
@@ -24,6 +25,14 @@ _COUNT = re.compile(
     rf"(?:(?P<name>[a-z]\w*)(?:\s+to|:)?\s+(?P<count>{_NUMBER})|(?P<count_first>{_NUMBER})\s+(?P<name_last>[a-z]\w*))"
 )
 _WHAT_IF = re.compile(r"\s*what(?:\s+happens)?[\s-]*if\b\s*", re.IGNORECASE)
+_PHRASES = {
+    r"stop": "pause",  # and not a stop of a story
+    r"why( (did|does|is|was) (that|this|it)( happen\w*)?)?": "explain",
+    r"what(?: is|'s) an? [\w -]+|what does [\w -]+ mean": "help",
+    r"what does (\S+) (?:know|think|have)": r"inspect \1",
+    rf"(?:switch|change) to (?:{'|'.join(names())})": "menu",
+}
+"""The searches that stand for whole phrases, whose single words would find another action."""
 
 
 class ActionSearch:
@@ -74,7 +83,7 @@ class ActionSearch:
         """
         question = _WHAT_IF.match(text)
         if question is None:
-            return self._find("pause" if has_same_words("stop", text) else text)  # and not a stop of a story
+            return self._find(_in_usual_words(text))
         change = text[question.end() :].rstrip("? ")
         found = self._find(change) if has_search_words(change) else []
         vary = [entry for entry in self.entries if entry.action == BY_ID["same"]]
@@ -196,3 +205,11 @@ def _usable(entries: Sequence[ActionEntry], query: Query) -> list[ActionEntry]:
 
 def _is_word_of(entry: ActionEntry, word: str) -> bool:
     return re.search(rf"(?<![\w-]){re.escape(word)}(?![\w-])", f"{entry.title} {entry.help}", re.IGNORECASE) is not None
+
+
+def _in_usual_words(text: str) -> str:
+    """Return the search that `text` stands for, if it is one of the `_PHRASES`."""
+    for phrase, search_text in _PHRASES.items():
+        if match := re.fullmatch(phrase, text.strip("?!. "), re.IGNORECASE):
+            return match.expand(search_text)
+    return text
