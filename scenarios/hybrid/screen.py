@@ -1,5 +1,7 @@
 """The main view of a hybrid run: the block tree with its checkpoints, the votes, and slashable validators."""
 
+from collections import Counter
+
 from msgspec.structs import replace
 
 from engine.base.duration import SECOND
@@ -93,12 +95,16 @@ def _marked_name(sim: Simulation, voter: int) -> str:
 def _checkpoint_votes(sim: Simulation, node: GadgetNode) -> Polls:
     votes = node.statements.from_epoch(node.epoch_of(node.tree.tip) - SHOWN_ROUNDS)
     voters = tuple(node.weights)
+    counts = Counter([vote.link for vote in votes if vote.target in node.tree.records])
+    passed = [link for link in counts if is_supermajority(counts[link], len(voters)) and link not in node.tally.waiting]
+    finalized = {node.final.id, *[link.source for link in passed if link.finalizes_source]}
     polls = []
-    for link in dict.fromkeys([vote.link for vote in votes if vote.target in node.tree.records]):
+    for link in counts:
         signers = [vote.signer for vote in votes if vote.link == link]
         target = node.tree.records[link.target]
-        has_quorum = is_supermajority(len(signers), len(voters)) and link not in node.tally.waiting
-        status = "◆ finalized" if node.tree.descends_from(node.final, target) else "◈ justified"
+        has_quorum = link in passed
+        final = "◆ finalized" if target.id in finalized else f"◆ final via {node.final.height}"
+        status = final if node.tree.descends_from(node.final, target) else "◈ justified"
         span = link.format_heights(sim.params.checkpoint_every)
         summary = f"{len(signers)}/{len(voters)} {status if has_quorum else 'no quorum'}"
         polls.append(

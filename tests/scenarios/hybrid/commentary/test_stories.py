@@ -44,6 +44,14 @@ def test_the_chain_grows_while_finality_stalls_and_then_resumes(seed, start_s):
 
 
 @pytest.mark.integration
+def test_a_checkpoint_without_a_link_to_the_next_is_final_only_through_a_later_one():
+    sim = start_demo("hybrid", 38164, "at 51s byzantine v1,v2 silent; at 112s byzantine v1,v2 honest").sim
+    sim.run_to(138_000_000)
+    words = [poll.words for poll in main_view(sim).parts[1].polls if "◆" in poll.words]
+    assert [one.partition("◆ ")[2] for one in words[-3:]] == ["final via 24", "final via 24", "finalized"]
+
+
+@pytest.mark.integration
 def test_an_early_repair_finalizes_with_the_first_link():
     driver = start_demo("hybrid", 1, "at 50s byzantine v1,v2 silent; at 51s byzantine v1,v2 honest")
     stops = [arrival.told for arrival in play_through(driver, 100)]
