@@ -26,6 +26,7 @@ from scenarios.market.queries.equilibrium import schedules_of
 from scenarios.market.queries.run import MarketRun
 
 OUTAGE_SHOWN_S = 8  # on the screen; long enough for a busy market to trade
+SETTLEMENT_TIMEOUT_S = 8  # on the screen; a trader that is cut off never hears of its trade
 BUSY_BOOK_ORDERS = 3  # on each side
 
 
@@ -47,6 +48,12 @@ def _is_halted(sim: MarketRun) -> bool:
     """Return whether the market maker has stopped, or no running trader can reach it."""
     traders = running(sim, Trader)
     return not sim.lifecycle.is_up(HOST) or (bool(traders) and all(is_silent(sim, one.id, HOST) for one in traders))
+
+
+def _is_settled(sim: MarketRun) -> bool:
+    """Return whether each running trader that has traded has the same account as the market maker keeps for it."""
+    accounts = maker_of(sim).period.accounts
+    return all(one.account == accounts[one.id] for one in running(sim, Trader) if one.id in accounts)
 
 
 class Halt(Story):
@@ -151,7 +158,10 @@ class Resumption(Story):
         )
 
     @stage("Check the accounts", "The accounts were not checked")
-    def verdict(self, sim: MarketRun) -> StoryStop:
+    def verdict(self, sim: MarketRun) -> StoryStop | None:
+        traded = self.first(notes.Traded)
+        if traded and sim.now - traded.time < screen_time(sim, SETTLEMENT_TIMEOUT_S) and not _is_settled(sim):
+            return None
         accounts, outage = maker_of(sim).period.accounts.values(), format_span(self.outage)
         paid, received = (sum([max(0, sign * account.cash) for account in accounts]) for sign in (-1, 1))
         bought, sold = (sum([max(0, sign * account.goods) for account in accounts]) for sign in (1, -1))

@@ -13,7 +13,7 @@ def orders(sim):
     return [*book.bids.orders, *book.asks.orders]
 
 
-@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("seed", [*SEEDS, pytest.param(35762, marks=pytest.mark.integration)])
 def test_the_book_survives_the_crash(seed):
     sim, stops = first_story("market", seed)
     stop = next(stops)
@@ -45,6 +45,8 @@ def test_the_book_survives_the_crash(seed):
     prices = [note.data.price for note in notes_of(sim, "traded", notes_of(sim, "opened")[-1].time)]
     assert f"paid {sum(prices)} for {len(prices)} unit" in stop.text
     assert f"received {sum(prices)} for {len(prices)}." in stop.text
+    cash = [trader.account.cash for trader in sim.agents[1:]]
+    assert (sum(cash), sum(map(abs, cash))) == (0, 2 * sum(prices))
     assert f"for {outage:.1f}".removesuffix(".0") in stop.brief and stop.tone == "good"
     assert not list(stops)
 
