@@ -92,7 +92,7 @@ class Forgery(AttackStory):
     @stage("Check the guarantee", "The attack was not checked")
     def guarantee(self, sim: SecurityRun) -> StoryStop | None:
         decided = [case for case in evidence_of(sim).cases if case.event > self.start_event]  # none is in transit
-        attempts = sum([case.interference == "forged" for case in decided])
+        attempts = sum([case.interference in ("forged", "intercepted") for case in decided])
         if attempts < MIN_ATTEMPTS and sim.now - self.start < self.stage_timeout(sim) // 4:
             return None
         cost = "Each rejection costs one certificate check and one audit log entry."

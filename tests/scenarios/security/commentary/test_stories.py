@@ -33,8 +33,7 @@ def test_a_forgery_fails_the_signature_check_and_a_copy_the_replay_check(seed, s
 
     last = next(stops).told
     assert last.is_last and last.stop.tone == "good" and not sim.meters.value("forged accepted")
-    by_workers = [note.data for note in notes_of(sim, "denied", start) if sim.names[note.agent].startswith("w-")]
-    attempts = len([denial for denial in by_workers if denial.reason == "bad certificate"])
+    attempts = len([note for note in notes_of(sim, "denied", start) if note.data.reason == "bad certificate"])
     answered = len(notes_of(sim, "answered", start))
     assert f"In {attempts} attempts, no forgery" in last.stop.text and f"answered {answered} real" in last.stop.text
     start = next(stops).told.time
