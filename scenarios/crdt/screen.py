@@ -71,7 +71,7 @@ def main_view(sim: CrdtRun, selected: str = "") -> StageView:
         for replica in replicas
     ]
     merges = list(history_of(sim).merges.values())[-MAX_MERGES:]
-    merges.sort(key=lambda merge: (merge.time, _is_followed(merge, followed)))  # one message can resolve many conflicts
+    merges.sort(key=lambda merge: (_is_followed(merge, told or ()), merge.time))  # the story's merge stays in view
     part = Convergence(
         f"{sim.params.type}, {_SYNC_NAMES[sim.params.sync]}",
         tuple(sim.names),

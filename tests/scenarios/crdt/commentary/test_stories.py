@@ -45,6 +45,7 @@ def test_opposite_updates_diverge_and_then_merge_to_one_value(seed, start_s):
     last = next(stops).told
     (value,) = {replica.value for replica in sim.agents}
     assert last.is_last and last.stop.tone == "good" and f"the same set, {value}." in last.stop.text
+    assert main_view(sim).parts[0].merges[0].key == merge.key
     assert f"accepted {accepted} updates while split" in last.stop.text and not list(stops)
 
 
