@@ -5,6 +5,7 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.base.plural import plural
+from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
     Effect,
     Stories,
@@ -194,6 +195,9 @@ class StaleReplica(Story):
         self.repair_time, event = repaired.time, sim.trace.ring.at(repaired.index)
         if repaired.data.source != "read repair" or event is None:
             return StoryStop(f"{self.name} got a newer {self.label} by {repaired.data.source}.", note=repaired)
+        get = one_of(Client, sim, event[SOURCE]).operation if sim.lifecycle.is_up(event[SOURCE]) else None
+        if get and get.number == event[MESSAGE].request[0]:
+            return None  # the get returns only after the replica's ack
         client, old = sim.names[event[SOURCE]], _describe(self.held)
         new = _describe(event[MESSAGE].versions, "deletion")
         return StoryStop(

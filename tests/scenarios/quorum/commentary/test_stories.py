@@ -49,14 +49,13 @@ def test_a_get_meets_a_stale_replica_returns_the_new_value_and_repairs_it(seed, 
     answers = [one for one in events if (one[KIND], one[SOURCE], one[TARGET]) == (Kind.DELIVER, node, reader)]
     assert [one[MESSAGE].versions for one in answers if isinstance(one[MESSAGE], ReadReply)][-1] == old
     assert sim.agents[node].data[key] == new
+    gets = [one for one in sim.trace.notes if isinstance(one.data, notes.Got) and one.time >= restart.time]
+    assert [one.data.versions for one in gets if one.agent == reader][:1] == [new]
     assert f"get of {key} with {describe(old)}," in text and f"the newer {format_versions(new, 'deletion')}." in text
 
     last = next(stops).told
     assert last.is_last and last.stop.tone == "good" and not sim.meters.value("stale-read")
     assert last.stop.text.endswith("and 0 operations timed out.") and not list(stops)
-    driver.go_to_time(sim.now + 200_000)
-    gets = [one for one in sim.trace.notes if isinstance(one.data, notes.Got) and one.time >= restart.time]
-    assert next(one for one in gets if one.agent == reader).data.versions == new
 
 
 @pytest.mark.integration
