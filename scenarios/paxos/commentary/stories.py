@@ -203,7 +203,7 @@ class Adoption(ProposerStory):
         self.own_slot, delay = learned.data.slot, format_span(learned.time - self.start)
         fact = f"“{self.own}” is chosen in slot {self.own_slot}"
         return violation_stop(sim) or StoryStop(
-            f"{self.name} tried again, and {fact}. In all, {self.name} needed {delay} to catch up. "
+            f"{self.name} tried again, and {fact}. In all, {self.name} needed {delay} to get it chosen. "
             "The fault delayed its value, but did not lose it.",
             fitting_brief(f"{fact}, after {delay}.", f"The value of {self.name} is chosen."),
             tone="good",
