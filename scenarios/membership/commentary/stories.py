@@ -72,7 +72,7 @@ def _describe_suspects(sim: MembershipRun) -> str:
     """Return a sentence about the `running_suspects` after a space, or an empty string if there are none."""
     suspects = running_suspects(sim)
     verb = "is" if len(suspects) == 1 else "are"
-    return f" {list_names(suspects)} {verb} up, but under suspicion after lost or late acks." if suspects else ""
+    return f" {list_names(suspects)} {verb} up, but under suspicion after missed acks." if suspects else ""
 
 
 class Detection(Story):
@@ -188,9 +188,10 @@ class Detection(Story):
             fact = f"{self.name} is running, but dead in {count:,} of {len(_running(sim)):,} views"
             rule = f"No refutation arrived within {timeout}"
             return StoryStop(f"{rule}. {fact}: SWIM cannot tell silence from a crash.", f"{fact}.", tone="warn")
-        fault = "its crash" if sim.lifecycle.is_down(self.member) else "it stopped"
+        fault = "the crash" if sim.lifecycle.is_down(self.member) else f"{self.name} stopped"
         views = f"all {count:,} views" if count > 1 else "the only view"
-        text = f"{self.name} sent no refutation within {timeout}, so it is dead in {views}, {delay} after {fault}."
+        rule = f"{sim.names[death.agent]} heard no refutation in {timeout}, declared {self.name} dead and gossiped that"
+        text = f"{rule}. {f'{views.capitalize()} agree,' if count > 1 else 'That was'} {delay} after {fault}."
         return violation_stop(sim, f"The detection took {delay}.") or StoryStop(
             fitting_text(text + _describe_suspects(sim), text),
             f"No refutation: {self.name} is dead in {views} after {delay}.",

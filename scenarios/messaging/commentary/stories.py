@@ -148,8 +148,8 @@ class LostAck(Story):
         delivered, retries, duplicates = (self._count(sim, kind) for kind in ("delivered", "retried", "duplicate"))
         cost = (
             f"Since the {'repair' if self.change.is_repair else 'fault'}: {delivered:,} delivered, "
-            f"{plural(retries, 'retry')} and {plural(duplicates, 'duplicate')}"
-            f"{', including any from the usual loss' if sim.params.loss else ''}."
+            f"{plural(retries, 'retry')} and {plural(duplicates, 'duplicate')}."
+            + (f" Normal message loss is {100 * sim.params.loss:g}%." if sim.params.loss else "")
         )
         return violation_stop(sim, cost) or StoryStop(
             f"No message is silently lost: its sender retries or reports failure. {cost}",

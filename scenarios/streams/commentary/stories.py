@@ -150,7 +150,7 @@ class Takeover(Story):
         cost = f"The takeover took {pause}."
         return violation_stop(sim, cost) or StoryStop(
             f"The group committed the {records} that waited in {list_names(self.partitions)}, and skipped none. {cost}"
-            + (f" The lag there is now {plural(lag, 'newer record')}." if lag else ""),
+            + (f" Newer records cause the remaining lag of {lag:,}." if lag else ""),
             f"{records} committed, none skipped; takeover in {pause}.",
             tone="good",
         )

@@ -45,15 +45,16 @@ def test_a_crashed_member_is_probed_suspected_and_declared_dead(seed, start_s):
         for note in sim.trace.notes
         if isinstance(note.data, notes.DeclaredDead) and note.data.member == victim and note.time > crash.time
     )
-    assert death.time - suspicion.note.time == 9 * SECOND and "no refutation within 9 s" in last.stop.text
+    assert death.time - suspicion.note.time == 9 * SECOND
+    assert last.stop.text.startswith(f"{sim.names[death.agent]} heard no refutation in 9 s, declared m3 dead and")
     assert last.is_last and statuses() == {"dead"}
-    assert f"dead in all 7 views, {format_span(last.time - crash.time)} after its crash." in last.stop.text
+    assert f"All 7 views agree, {format_span(last.time - crash.time)} after the crash." in last.stop.text
     line = Framer(sim).headline().texts[0]
     suspects = {
         one for member in sim.alive(Member) for one, record in member.view.changes.items() if record.status == "suspect"
     }
     assert "failed request" not in line and ("under suspicion" in line) == bool(suspects)
-    assert not suspects or f" {sim.names[min(suspects)]}" in line.partition("after its crash.")[2]
+    assert not suspects or f" {sim.names[min(suspects)]}" in line.partition("after the crash.")[2]
 
     text = next(stops).told.stop.text
     assert f"announces incarnation {sim.agents[victim].incarnation}." in text
@@ -83,9 +84,9 @@ def test_an_early_restart_ends_the_story():
 def test_any_fault_that_silences_a_member_leads_to_its_death(fault, repair):
     sim, stops = responses_to("membership", f"at 0.5s {fault}; at 25s {repair}", 45)
     victim = sim.ids["m3"]
-    text = stop_with(stops, " dead in ").text
+    text = stop_with(stops, "All 7 views agree" if "freeze" in fault else " dead in ").text
     assert {one.view[victim].status for one in sim.alive(Member) if one.id != victim} == {"dead"}
-    assert ("is running" in text) == sim.lifecycle.is_up(victim) and "its crash" not in text
+    assert ("is running" in text) == sim.lifecycle.is_up(victim) and "the crash" not in text
     stop_with(stops, "m3 is alive in all 8 views")
     assert {one.view[victim].status for one in sim.alive(Member)} == {"alive"}
 

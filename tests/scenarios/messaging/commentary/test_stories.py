@@ -34,7 +34,7 @@ def test_a_lost_ack_causes_a_duplicate(seed):
 
     stop = next(stops)
     delivered, retries, duplicates = (len(notes_of(sim, kind, start)) for kind in ("delivered", "retried", "duplicate"))
-    assert f"{delivered} delivered, {retries} retries and {duplicates} duplicates, including any from" in stop.text
+    assert f"{delivered} delivered, {retries} retries and {duplicates} duplicates. Normal message loss is" in stop.text
     assert stop.tone == "good"
     assert [stop.text for stop in stops] == ["The message loss is back to 10%."]
 
