@@ -101,8 +101,7 @@ def _checkpoint_votes(sim: Simulation, node: GadgetNode) -> Polls:
     polls = []
     for link in counts:
         signers = [vote.signer for vote in votes if vote.link == link]
-        target = node.tree.records[link.target]
-        has_quorum = link in passed
+        target, has_quorum = node.tree.records[link.target], link in passed
         final = "◆ finalized" if target.id in finalized else f"◆ final via {node.final.height}"
         status = final if node.tree.descends_from(node.final, target) else "◈ justified"
         span = link.format_heights(sim.params.checkpoint_every)
