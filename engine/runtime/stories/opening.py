@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
+from engine.declarations.latency import mean_with_open
 from engine.declarations.responses import Response
 from engine.declarations.stories import (
     Effect,
@@ -17,7 +18,7 @@ from engine.declarations.stories import (
     stories_of,
     violation_stop,
 )
-from engine.declarations.work import Work, work_of
+from engine.declarations.work import Work, delay_names, work_of
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import guarantee_stop, has_stopped_work
 
@@ -114,8 +115,13 @@ class Opening(Story):
         (old_total, old_count), (total, count) = self._delays, _delays(sim, work)
         if not self.change.is_repair and min(old_count, count - old_count) >= MIN_NOTABLE_UNITS:
             usual, present = old_total // old_count, (total - old_total) // (count - old_count)
+            arrivals = work.open_arrivals(sim) if work.open_arrivals else ()
+            present = round((mean_with_open(sim, present / SECOND, count - old_count, arrivals) or 0) * SECOND)
             if present >= NOTABLE_GROWTH * usual and format_span(present) != format_span(usual):
-                return f"The mean latency rose from {format_span(usual)} to {format_span(present)}.", True
+                return (
+                    f"The mean {delay_names(work)[0]} rose from {format_span(usual)} to {format_span(present)}.",
+                    True,
+                )
         return f"{work.describe(work.done - before.done)} {since}.", False
 
 

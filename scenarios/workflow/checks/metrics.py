@@ -61,7 +61,7 @@ class WorkflowMetrics(Scenario):
     compensated = counter(
         notes.Compensated,
         "executions that ran a Task that only a Catch leads to, and did not succeed on the normal path",
-        row=Row("executions compensated", place=5, short_label="compensated"),
+        row=Row("compensated", place=5),
     )
     recoveries = counter(
         notes.Recovered,

@@ -252,7 +252,10 @@ def test_engine_notes_have_event_lines(command: str, event_text: str, tone: str)
     framer = Framer(sim)
     before = len(framer.event_lines())
     sim.apply(command)
-    line = NarrationLine(0, event_text, tone, sim.events, note=sim.trace.notes[-1].serial)  # type: ignore[arg-type]
+    note = sim.trace.notes[-1]
+    line = NarrationLine(
+        0, event_text, tone, sim.events, note=note.serial, kind=note.kind, agent=sim.name_of(note.agent)
+    )
     assert framer.event_lines()[before:] == (line,)
 
 

@@ -44,7 +44,7 @@ def test_the_thresholds_are_those_of_the_paper():
 
 def test_the_formula_of_the_primary_gives_the_primary():
     for view in range(9):
-        assert eval(rules.describe_primary(view, 4).replace("mod", "%")) == rules.primary_of(view, 4)
+        assert eval(rules.PRIMARY.replace("mod", "%"), {"v": view, "n": 4}) == rules.primary_of(view, 4)
     assert [rules.primary_of(view, 4) for view in range(5)] == [0, 1, 2, 3, 0], rules.PRIMARY_RULE
 
 
@@ -115,7 +115,7 @@ def test_no_other_file_computes_or_words_a_rule():
 @pytest.mark.parametrize(
     ("declaration", "words"),
     [
-        (Pbft.view, f"replica ({rules.describe_primary('view')})"),
+        (Pbft.view, f"replica ({rules.PRIMARY.replace('v', 'view')})"),
         (Pbft.height, f"executed on {rules.ROUNDS} replicas"),
         (Colluder, f"{rules.JOIN} colluders break"),
         (m.Commit, f"and {rules.PREPARE_MESSAGES} matching prepares"),
