@@ -58,13 +58,6 @@ def publication_times(sim: GossipRun) -> list[int]:
     return [one.published_at for one in _open_versions(sim)]
 
 
-def least_spread(sim: GossipRun) -> tuple[Version, int] | None:
-    """Return the spreading version that most live agents lack, and their number; None if no version spreads."""
-    absent, live = tally_of(sim).absent, cluster.live_count(sim)
-    lacking = [(one.version, live - len(one.holders - absent)) for one in reversed(_open_versions(sim))]
-    return max(lacking, key=lambda pair: pair[1], default=None)
-
-
 def count_out_of_date(sim: GossipRun) -> int:
     """Return how many live agents lack a version that is still spreading.
 

@@ -122,7 +122,8 @@ class Spreading(SubjectStory):
         elif self.is_newer:
             full = f"{text} {self.describe_progress(sim)}."
         brief = brief or f"{fault}. Agents try {wording.brief_rule(sim)}."
-        return StoryStop(fitting_text(full, text, f"{fault}."), fitting_brief(brief, self.change.brief))
+        stop = StoryStop(fitting_text(full, text, f"{fault}."), fitting_brief(brief, self.change.brief))
+        return stop._replace(names_harm=self.awaits_update and self.update is not None)  # the next stop does, at once
 
     def holders(self, sim: GossipRun) -> set[int]:
         """Return the live agents that have the update."""
@@ -187,8 +188,10 @@ class Spreading(SubjectStory):
         total = format_span(max([update.receipts[agent].received_at for agent in holders]) - published)
         timed = f"{result}, and {total} after its publication." if published < self.start else f"{result}."
         main = skip if skip and self.change.is_repair else takeaway
-        behind = None if warning else spread.least_spread(sim)
-        other = f"Another update, {behind[0].name}, had yet to reach {behind[1]}." if behind else ""
+        other = ""
+        if not warning and (times := spread.publication_times(sim)):
+            is_newer = max(times) > published
+            other = "A newer update has since begun to spread." if is_newer else "Another update is still spreading."
         result += "."
         forms = [(timed, skip, takeaway, other), (timed, main, other), (result, main, other), (result, main), (result,)]
         return StoryStop(
@@ -226,6 +229,9 @@ class Spreading(SubjectStory):
             barrier = wording.describe_barrier(sim, receipts, others)
             name = self.contested_name(sim) or f"Update {self.name}"
             text = f"{name} reached {reached} and stopped, because {barrier}. {rest}"
+            if (more := spread.count_out_of_date(sim) - len(live_ids(sim) - receipts.keys())) > 0:
+                also = f"{more} more {'lacks' if more == 1 else 'lack'} another update"
+                text = fitting_text(f"{text.removesuffix('.')}, and {also}.", text)
             brief = f"{_barrier_name(sim)} stopped {version.name} at {reached}; {len(others)} {state}."
         else:
             brief = f"Only {who(sim, receipts)} {'has' if len(receipts) == 1 else 'have'} update {version.name}."

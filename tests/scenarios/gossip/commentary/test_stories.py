@@ -104,8 +104,15 @@ def check_stop(sim, told, story):
         claims.append(len(fooled) == int(found[1]))
     if found := re.search(r"Only (a-\d+) has (f\d+) v(\d+)", text):
         claims.append({sim.names[note.agent] for note in receipts(sim, found[2], found[3])} == {found[1]})
-    if found := re.search(r"Another update, (f\d+) v(\d+), had yet to reach (\d+)", text):
-        claims.append(len(live(sim)) - len(holders(sim, found[1], found[2])) == int(found[3]))
+    if "begun to spread" in text or "is still spreading" in text:
+        claims.append(any(agent.facts != live(sim)[0].facts for agent in live(sim)))
+    if found := re.search(r"(\d+) more lacks? another update", text):
+        behind = [
+            one
+            for one in holders(sim, *story.update.version[:2])
+            if any(one.facts.get(key) != fact for other in live(sim) for key, fact in other.facts.items())
+        ]
+        claims.append(0 < int(found[1]) <= len(behind))
     if "nothing-from-nowhere" in text:
         claims.append("nothing-from-nowhere" in sim.invariant_checker.broken)
     elif "violat" in text:
@@ -170,11 +177,19 @@ def test_a_story_is_the_same_after_rewinds_and_in_a_replay(seed):
     check_rewinds_and_replay("gossip", seed, COMMANDS)
 
 
-def test_an_ending_names_the_update_that_still_spreads_and_the_repair_introduces_it():
+def test_an_ending_says_that_a_newer_update_spreads_and_the_repair_introduces_it():
     texts = [told.stop.text for told, _, _ in press_through(start_demo("gossip", 48213))]
     ending = next(index for index, text in enumerate(texts) if text.startswith("All 16 agents had update f3"))
-    assert texts[ending].endswith("Another update, f1 v9, had yet to reach 15.")
+    assert texts[ending].endswith("A newer update has since begun to spread.")
     assert "f1 v9. Update f1 gets a new version every 6 s" in texts[ending + 1]
+
+
+def test_a_partition_names_an_update_only_after_its_publication_and_counts_all_who_lack_one():
+    driver = start_demo("gossip", 48217)
+    arrivals = press_through(driver)
+    opening, publication, ending = [next(arrivals) and Framer(driver.sim).headline().texts[0] for _ in range(3)]
+    assert "f2" not in opening and publication.endswith("8 agents cannot get it.")
+    assert ending.endswith("8 agents did not get it, and 8 more lack another update.")
 
 
 def test_the_cost_of_a_heal_names_its_version_and_leaves_out_the_partition():
