@@ -135,7 +135,7 @@ CLAIMS = {
     r"(\S+) resent the request to all": check_resent,
     r", and (r\d.*) voted for view (\d+)\..* made (\w+) the primary": check_new_view,
     r"(\S+) has the result of request (\d+) after ([\d.]+ s).*\. It committed in view (\d+)": check_result,
-    r"with (?:no backlog|only (\d+)).* Requests waited up to ([\d.]+ s)": check_empty_queues,
+    r"backlog ended .*? after the \w+(?:, with (\d+))?.* Requests waited up to ([\d.]+ s)": check_empty_queues,
     AGREEMENT: check_agreement,
     r"The log of (\w+)[a-z, ]* ends at seq (\d+), .* up to seq (\d+)": check_gap,
     r"(\w+) copied seq (?:\d+ to )?(\d+) from ([^.]*)\.": check_copied,
