@@ -458,10 +458,11 @@ def _pool_warnings(sim: ScalingRun) -> list[tuple[str, Tone]]:
 
 
 def _may_shed_soon(sim: ScalingRun) -> bool:
-    """Return whether the pool is at its limit, and the queue is over half of the length at which it sheds tasks."""
-    if sim.params.lead_count or not can_shed(sim) or cluster.pool_size(sim) < cluster.coordinator(sim).sizer.max_size:
+    """Return whether the autoscaler needs more than the full pool, and the queue nears the shedding threshold."""
+    sizer, threshold = cluster.coordinator(sim).sizer, shedding_threshold(sim)
+    if sim.params.lead_count or not can_shed(sim) or not sizer.is_capped or cluster.pool_size(sim) < sizer.max_size:
         return False
-    return sim.lifecycle.is_up(COORDINATOR) and 2 * cluster.count_queued(sim) > shedding_threshold(sim)
+    return sim.lifecycle.is_up(COORDINATOR) and threshold / 2 < cluster.count_queued(sim) <= threshold
 
 
 def _budget_note(sim: ScalingRun) -> tuple[str, Tone]:

@@ -94,16 +94,13 @@ class SpikeStory(PoolStory):
 
     def conclude_spike(self, sim: ScalingRun, event: str = "") -> StoryStop:
         wait, shed = format_span(self.longest_wait), plural(self.shed, "task")
+        waited = f"The {self.cause}'s tasks waited up to {wait} to start."
         if self.shed:
-            cost = (
-                f"The {self.cause}'s tasks waited up to {wait}. At its size limit, the pool refused {shed} on arrival."
-            )
+            cost = f"{waited} At its size limit, the pool refused {shed} on arrival."
             return self.conclude(sim, cost, f"{shed} refused.", event)
         if not self.longest_wait:
             return self.conclude(sim, f"No task of the {self.cause} had to wait.", "No task had to wait.", event)
-        return self.conclude(
-            sim, f"The {self.cause}'s tasks waited up to {wait}.", f"Tasks waited up to {wait}.", event
-        )
+        return self.conclude(sim, waited, f"Longest queue wait: {wait}.", event)
 
     def conclude_backlog(self, sim: ScalingRun) -> StoryStop | None:
         """Return the last stop if the stage times out with tasks still queued, as in a pool that stays busy."""

@@ -230,6 +230,16 @@ def test_only_a_full_pool_warns_that_it_will_shed_tasks():
     assert sizes == {driver.sim.params.max_workers}
 
 
+def test_a_full_pool_that_the_autoscaler_finds_large_enough_does_not_warn_of_shedding():
+    driver, queues = start_demo("scaling", 57126, "at 121s spike x9 for 4s"), []
+    for tenths in range(1210, 1280):
+        driver.go_to_time(tenths * SECOND // 10)
+        queues.append(cluster.count_queued(driver.sim))
+        if any("refuses some tasks" in text for text, _ in views.timelines(driver.sim).notes):
+            assert queues[-1] <= 16 and cluster.coordinator(driver.sim).sizer.is_capped
+    assert max(queues) > 16
+
+
 def test_the_tasks_sent_to_a_crashed_idle_worker_are_named():
     crash, suspicion, expiry, *_ = stops_of("at 4.088s crash w-1", 12, seed=78305)
     assert "while idle" in crash and "sent tasks 11, 13 and 15" in suspicion and "tasks 11, 13 and 15" in expiry
