@@ -187,7 +187,9 @@ class Election(RaftStory):
             delay = describe_span(commit.time - last_commit_time(sim, commit.index))
             return self.conclude(sim, reason, f"Commits resumed after {delay}.")
         outage = describe_span(answers[0].time - self.paused_since)
-        cost = f"The outage lasted {outage}, and {describe_longest_wait(sim, answers)}."
+        is_same = describe_span(max([answer.data.waited for answer in answers])) == outage
+        wait = "" if is_same else f", and {describe_longest_wait(sim, answers)}"
+        cost = f"The outage lasted {outage}{wait}."
         return self.conclude(sim, reason, cost, f"Recovered after an outage of {outage}.")
 
     def _give_up(self, sim: RaftRun, reason: str) -> StoryStop | None:

@@ -98,12 +98,13 @@ def check_claims(sim, text):
         commits = [note for note in sim.trace.notes if isinstance(note.data, notes.Committed)]
         earlier = max([note.data.last for note in commits if note.time < since], default=0)
         assert all(note.data.last <= earlier for note in commits)
-    if found := claim(r"The outage lasted .*, and (c-\d) got its answer after (.+)\."):
+    if found := claim(r"The outage lasted (.+? s)(?:, and (c-\d) got its answer after (.+))?\."):
         leader = cluster.current_leader(sim)
         elected = max(times_of(sim, notes.Elected)) * SECOND
         answers = [note for note in sim.trace.notes if isinstance(note.data, Answered) and note.time > elected]
         slowest = max(answers, key=lambda note: note.data.waited)
-        assert found.groups() == (sim.names[slowest.agent], format_span(slowest.data.waited))
+        wait = format_span(slowest.data.waited)
+        assert found.groups()[1:] == ((None, None) if wait == found[1] else (sim.names[slowest.agent], wait))
         waiting = [one for one in sim.alive(Client) if one.command and one.issued_at < elected]
         assert sim.now > elected + 1.8 * SECOND or not any(can_exchange(sim, one.id, leader.id) for one in waiting)
     if found := claim(r"(s\d+) still leads (?:the old )?term (\d+)"):
