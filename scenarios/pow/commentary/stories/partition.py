@@ -256,7 +256,7 @@ class Heal(_TwoSides):
         mining = format_span(found_at(sim, self.reverted.tip) - found_at(sim, self.reverted.base))
         stop = StoryStop(
             f"{name_running(sim)} followed one chain again {format_span(self.agreed_at - self.start)} after the heal. "
-            f"But no block is final: the reorg reverted {self.reverted.length}, which wasted {mining} of mining.",
+            f"But no block is final: the reorg reverted {self.reverted.length}, which had taken {mining} to mine.",
             f"One chain again, but no block is final: {self.reverted.length} reverted.",
             tone="good",
         )
