@@ -37,7 +37,6 @@ def test_the_result_states_what_was_covered(capsys):
         "Faults of one message: drop, duplicate, delay",
         "Faults of one agent: crash for 0s, 210ms or 460ms; isolate for 210ms or 460ms",
         "Liveness was not checked: the runs were stopped at 3s (--until)",
-        "No crash fell inside a handler; ctx.crash_point marks the places where one can",
         "Options: --seed 0 -p transactions=1 -p participants=2 --exhaustive 1 --until 3s",
     ]
 
