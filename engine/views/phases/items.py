@@ -87,5 +87,5 @@ class ItemIndex:
 
 @memoize(lambda sim: sim.restores)
 def item_index(sim: Simulation) -> ItemIndex:
-    """Return the index of the run, which starts anew after a rewind."""
+    """Return the index of the run, which starts again after a rewind."""
     return ItemIndex()

@@ -124,10 +124,10 @@ class LostPrimary(RequestStory):
         ):
             return None
         client, primary = sim.names[self.request.client], sim.names[self.primary]
-        patience = format_span(timers[0].duration)
+        timeout = format_span(timers[0].duration)
         return StoryStop(
             f"After {_timeout(sim)} without a result, {client} resent the request to all replicas. A backup forwards "
-            f"it to {primary}, and votes to replace {primary} if it is not executed in {patience}.",
+            f"it to {primary}, and votes to replace {primary} if it is not executed in {timeout}.",
             f"{client} resent request {self.request.timestamp} to all replicas, so the backups started timers.",
             self.resend,
         )
