@@ -453,7 +453,7 @@ def _pool_warnings(sim: ScalingRun) -> list[tuple[str, Tone]]:
     if cluster.clients(sim).closed:
         warnings.append((f"no more arrivals; {plural(len(coordinator.open), 'task')} left", "dim"))
     if coordinator.sizing.shed and not is_shedding:
-        warnings.append((f"{plural(coordinator.sizing.shed, 'task')} shed (never accepted)", "plain"))
+        warnings.append((f"{plural(coordinator.sizing.shed, 'task')} shed so far (never accepted)", "plain"))
     return warnings
 
 

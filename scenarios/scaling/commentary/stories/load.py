@@ -206,7 +206,8 @@ class Burst(SpikeStory):
         since, capacity = format_span(sim.now - self.start), format_rate(arrivals.capacity(sim))
         size = f"has grown from {self.size_before:,} to" if ready > self.size_before else "has"
         pool = f"pool {size} {plural(ready, 'ready worker')}"
-        text = f"The {pool}, {since} after the burst began. It can finish {capacity} tasks/s, and has {queued} queued."
+        backlog = f"The queue had {queued} then."
+        text = f"The {pool}, {since} after the burst began. It can finish {capacity} tasks/s. {backlog}"
         limit = " At its limit, it refuses low-priority tasks." * cluster.coordinator(sim).sizing.degraded
         return StoryStop(fitting_text(text + limit, text), f"After {since}, the {pool}.")
 

@@ -86,7 +86,7 @@ def check_claims(sim, text):
         assert int(found[1]) in sim.agents[sim.ids[found[2]]].finished
     if found := claim(r"Task (\d+) should take .* but (w-\d+) has not received it"):
         assert int(found[1]) not in sim.agents[sim.ids[found[2]]].held
-    if found := claim(r"(\d+) ready workers?, .* after the burst began.* has (\d+) tasks? queued"):
+    if found := claim(r"(\d+) ready workers?, .* after the burst began.* had (\d+) tasks? then"):
         assert (int(found[1]), int(found[2])) == (len(cluster.ready_workers(sim)), cluster.count_queued(sim))
     if claim("autoscaler scales up"):
         assert text.startswith("Only after") == (latest(sim, notes.Grows).time >= sim.fault_log.stories.latest.end)

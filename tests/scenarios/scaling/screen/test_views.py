@@ -636,7 +636,7 @@ def test_shed_tasks_are_reported_after_saturation_ends() -> None:
     sim = launch("scaling", {"max_workers": 3, "shed": 2}, 1, "at 0s spike x5 for 6s")
     sim.run(until=40)
     assert not cluster.coordinator(sim).sizing.degraded
-    assert (f"{sim.metrics()['shed']} tasks shed (never accepted)", "plain") in views.timelines(sim).notes
+    assert (f"{sim.metrics()['shed']} tasks shed so far (never accepted)", "plain") in views.timelines(sim).notes
 
 
 @pytest.mark.integration
