@@ -52,7 +52,7 @@ def assert_rows_give_the_award(sim: Simulation, round: Round) -> None:
     """Repeat the auction with only the numbers beside the rows."""
     manager, record = round
     is_sale = sim.params.is_sale
-    texts = {agent: note.text for agent, note in round_notes(sim, round).items()}
+    texts = {agent: note.text for agent, note in round_notes(sim, round, {}).items()}
     bids = {}
     for agent, text in texts.items():
         match = re.match(r"(?:bid|exits at) ([\d.]+)(?: . trust ([\d.]+)%)?", text)
