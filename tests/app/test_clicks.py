@@ -86,7 +86,7 @@ async def test_the_keys_and_the_answers_of_a_tutorial(size):
 async def test_the_key_of_the_status_line_acts_even_while_a_prompt_is_open():
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "p", "enter")
-        forward(screen, 200)
+        forward(screen, 500)
         await press(pilot, ":")
         assert position(pilot, r"h Heal$")[1] == 1
         await click(pilot, r"h Heal$")

@@ -67,5 +67,5 @@ async def test_a_crash_stands_out_in_the_lower_panes(scenario, agent, at, has_ke
         assert (len(hues) > 3) == has_key  # the selection, a warning and a fault have three
         assert not screen.panes.messages.network.colours_kinds
         if scenario == "pbft":  # whose zoomed pane has a sequence diagram
-            await press(pilot, "1", "z")
+            await press(pilot, "1", "z", "v")
             assert screen.panes.messages.network.colours_kinds

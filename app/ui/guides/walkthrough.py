@@ -385,7 +385,7 @@ class Walkthrough:
         self._record(started, step, None if is_told else trial, target=target, report=report_faults(self._sims, before))
         skipped = self._describe_skip(asked_at)
         waited = f"The fault waited for {goal}" if skipped and goal else ""
-        self._set_remarks(skipped, waited, "Added work for the fault to affect" if has_added_work else "")
+        self._set_remarks(skipped, waited, "Added work" if has_added_work else "")
 
     def _describe_skip(self, start: int) -> str:
         """Return a sentence about the time since `start` (µs), without a full stop. It is empty if that is short."""

@@ -170,7 +170,7 @@ class Election(RaftStory):
         self.server, self.leader, self.term = leader.id, leader.id, term
         self.mark_entry(index, f"first commit of term {term:,}")
         acks = f"{count_copies(sim, leader, index):,} of {plural(len(leader.members.voters), 'server')} acknowledged it"
-        text = f"{who} commits entry {index:,}: {acks}. An entry of its own term also commits all entries before it."
+        text = f"{who} commits entry {index:,}: {acks}. That also commits all entries before it."
         search = f"Clients find {leader.name} by retrying at random servers."
         brief = f"{leader.name} commits entry {index:,}: {acks}."
         return StoryStop(fitting_text(f"{text} {search}", text), brief, commit)

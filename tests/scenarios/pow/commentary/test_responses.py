@@ -117,7 +117,7 @@ def test_only_a_fork_that_a_healthy_network_would_have_avoided_is_told(seed):
             fork = sim.fault_log.stories.stops[-1].stop.note
             rival = next(one for one in notes_of(sim, notes.Mined) if one.data.block == fork.data.rival)
             ages.append((fork.time - rival.time) / SECOND)
-            assert number_in(r"mined ([\d.]+) s earlier", text) == pytest.approx(ages[0], abs=0.06)
+            assert number_in(r"mined there ([\d.]+) s earlier", text) == pytest.approx(ages[0], abs=0.06)
     assert ages[0] > 6 * 0.6
     assert "A healthy network wastes about 3" in text
 

@@ -61,7 +61,7 @@ async def test_key_peel() -> None:
     async with open_live_screen({}, scenario="pbft") as (screen, pilot):
         screen.sim.run(until=1)
         screen.draw(everything=True)
-        await press(pilot, "1", "z", "right", "w")
+        await press(pilot, "1", "z", "v", "right", "w")
         await write(pilot, "/r")
         await press(pilot, "enter")
         main_view = screen.panes.main_view

@@ -217,6 +217,7 @@ def test_the_title_of_each_entry_finds_it_first(scenario):
     _, dialog = demo_list(scenario)
     shared = set() if scenario == "gossip" else {(one.title, one.help) for one in demo_list("gossip")[1].entries}
     firsts = {one.title: dialog.find(one.title)[0] for one in dialog.entries if (one.title, one.help) not in shared}
+    firsts.pop("Why", None)  # as a question, that word is about the status line
     # A title that is also a command, as “Freeze r0” is, finds that command.
     assert [title for title, first in firsts.items() if first.ignores or first.title.lower() != title.lower()] == []
 

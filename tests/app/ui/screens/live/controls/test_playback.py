@@ -330,7 +330,7 @@ async def test_the_footer_explains_each_mark_while_the_timeline_has_the_focus() 
         keys = screen_text(screen.app).splitlines()[-1]
         await press(pilot, "t")
         footer = screen_text(screen.app).splitlines()[-1]
-        assert footer != keys and footer.index(" Back") == keys.index(" Back")
+        assert footer != keys and footer.index(" Prev") == keys.index(" Prev")
 
 
 @pytest.mark.integration

@@ -120,7 +120,7 @@ async def test_the_key_says_that_it_has_added_work(suggest):
         async with open_live_screen(size=size) as (screen, pilot):
             await press(pilot, "N")
             offer_row, footer = screen_text(screen.app).splitlines()[-2:]
-            assert "Added work for the fault to affect." in offer_row + footer and not toasts(screen.app)
+            assert "Added work." in offer_row + footer and not toasts(screen.app)
 
 
 async def test_a_scenario_without_a_guide_gets_the_default_faults_and_their_repairs(suggest):
