@@ -242,7 +242,10 @@ class Heal(_TwoSides):
             if kept and branches and branches[1 - self.loser].block_with(kept.id):
                 return StoryStop(f"{_name(sim, kept)} is in the branch that won, so it stands.")
             return StoryStop(REQUEUE_RULE)
-        block = branches[1 - self.loser].block_with(payment.id) if branches else None
+        assert self.reverted
+        chain = cluster.canonical_chain(sim)  # an attacker's branch may have replaced both of the heal
+        blocks = chain.miner.tree.ancestors(chain.tip, chain.tip.height - self.reverted.base.height)
+        block = next((block for block in blocks if payment in block.body.transfers), None)
         if block is None or len(competing_trees(sim)) > 1:  # a rival block could revert it again
             return None
         brief = f"{_name(sim, payment)} is mined again, in block #{block.height}"

@@ -71,7 +71,9 @@ def test_each_stop_of_a_heal_shows_both_payments_in_their_blocks(seed):
         for size in SIZES:
             lines, items = draw(sim, size)
             marked = [key for key in records if "$" in tile_of(key, lines, items)]
-            assert all(any(one in records[key].body.transfers for key in marked) for one in story.payments)
+            is_folded = told.number > 2 and size == SIZES[0]  # the payment that stands gives way to the one mined again
+            shown = [story.payments[story.loser]] if is_folded else story.payments
+            assert all(any(one in records[key].body.transfers for key in marked) for one in shown)
             assert all(any(one in records[key].body.transfers for one in story.payments) for key in marked)
             assert (": REVERTED" in "\n".join(lines)) == (told.number > 1)
             assert ("mined again" in "\n".join(lines)) or told.number < 3
