@@ -113,7 +113,7 @@ class StopAt(Struct, frozen=True):
 
 
 class Response:
-    """One way in which a protocol responds to faults, such as an election, as the `stops` of a story.
+    """A response of a protocol to faults, such as an election, told as the `stops` of a story.
 
         BLOCKING = Response(
             StopAt(Asked, "{who} has no decision on T{txn}, so it asks the others.", "Wait for the timeout"),

@@ -1,4 +1,4 @@
-"""What all phase diagrams have in common: the choice of an item, the lanes, the rules and the times."""
+"""Builds the common parts of all phase diagrams: the choice of an item, the lanes, the rules and the times."""
 
 from __future__ import annotations
 

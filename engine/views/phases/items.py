@@ -25,7 +25,7 @@ WHOLE_RUN = ""  # the item of the messages and notes that have no `about`
 
 @dataclass
 class TracedItem:
-    """What has happened to an item, from the time `start` to the time `end` (µs). A retry does not move its end."""
+    """The messages and notes of an item, from the time `start` to the time `end` (µs). A retry does not extend it."""
 
     start: int
     end: int = 0
