@@ -7,6 +7,7 @@ from engine.base.viewdata.guide import FaultToTry, Guide
 from scenarios.guides import DEFAULT_FAULTS, declared_faults, guide_of, suggested_faults
 from scenarios.launch import launch
 from scenarios.raft.scenario import Raft
+from scenarios.registry import find
 from tests.support.commentary import reasons_of
 
 
@@ -36,6 +37,13 @@ def test_one_line_keeps_the_commentary():
     assert declared_faults(Kept) == declared_faults(Raft) != ()
     assert reasons_of(Kept()) is reasons_of(Raft()) is not None
     assert stops_after_a_crash(Kept) == stops_after_a_crash(Raft) > 1
+
+
+@pytest.mark.parametrize("name", ["delegation", "finality"])
+def test_the_same_line_keeps_the_suggested_faults_of_a_comparison(name):
+    base = find(name)
+    kept, changed = type("Kept", (base,), {"stories": base.stories}), type("Changed", (base,), {})
+    assert declared_faults(kept) == declared_faults(base) != declared_faults(changed) == ()
 
 
 def test_a_subclass_inherits_the_guide_and_the_tutorials_but_describes_itself():
