@@ -21,7 +21,19 @@ def test_parts_that_add_to_the_picture_appear_at_once():
 def test_the_picture_of_a_wide_or_large_pane_is_the_one_that_is_enlarged():
     view = StageView("", (A,), zoomed_parts=(C,), wide_parts=(B,))
     shown = [view.enlarged(*size, is_switched=False).parts for size in ((80, 12), (120, 12), (200, 30))]
-    assert shown == [(A,), (B,), (C,)]
+    assert shown == [(A,), (B,), (A, C)]
+
+
+def test_a_large_pane_keeps_a_first_part_that_the_zoomed_parts_lack():
+    view = StageView("Small", (A, B), zoomed_parts=(B, C), zoomed_title="Zoomed")
+    large = view.for_pane(200, 30)
+    assert (large.title, large.parts) == ("Small", (A, B, C))
+    assert view.enlarged(200, 30, is_switched=True).parts == (B, C)
+
+
+def test_a_large_pane_shows_a_fuller_form_of_the_first_part_in_its_place():
+    full = Words("A", (("more", "plain"),))
+    assert StageView("", (A,), zoomed_parts=(B, full)).for_pane(200, 30).parts == (B, full)
 
 
 @pytest.mark.slow
