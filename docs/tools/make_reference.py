@@ -113,10 +113,7 @@ def network_reference() -> str:
     return table(DECLARATION_COLUMNS["Parameters"], map(parameter_row, specs(NetworkParams)))
 
 
-FAULT_ORDER = (
-    "Press {next-fault} to [follow](../reference/screen.md#suggested-faults) each fault to its recovery. "
-    "With other parameters, the faults and their agents can differ."
-)
+FAULT_ORDER = "Press {next-fault} to [follow](../reference/screen.md#suggested-faults) each fault to its recovery."
 
 
 def scenario_guide(name: str) -> dict[str, str]:
@@ -127,7 +124,8 @@ def scenario_guide(name: str) -> dict[str, str]:
         f"[{chart.title.lower()}](../reference/charts.md#{chart.title.lower().replace(' ', '-')})"
         for chart in guide.charts
     ]
-    shared = wrap(f"Shared charts: {', '.join(links)}.") if links else ""
+    symbols = markdown("In a run, {help} explains each symbol.")
+    shared = f" Shared charts: {', '.join(links)}." if links else ""
     runs = demo_runs(scenario, seed=0)
     faults = [
         (
@@ -139,7 +137,7 @@ def scenario_guide(name: str) -> dict[str, str]:
         for step in fault.steps()
     ]
     bodies = {
-        "Reading the main view": paragraphs(chart_text(guide.main_view, guide.symbols), shared),
+        "Reading the main view": paragraphs(wrap(markdown(guide.main_view)), wrap(symbols + shared)),
         "Faults to try": paragraphs(
             f"    swarmscope play {name}",
             wrap(markdown(FAULT_ORDER)),
