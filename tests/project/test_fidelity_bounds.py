@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.support.fidelity import Row, agree, mean, table
+from tests.support.fidelity import Line, Row, agree, markdown, mean, table
 
 
 def test_a_wrong_row_fails(request: pytest.FixtureRequest) -> None:
@@ -50,3 +50,24 @@ def test_a_bound_is_compared_with_the_expected_value_or_with_one(row: Row, weak:
 def test_the_table_includes_an_exempt_row() -> None:
     found = [("source", "set-up", "figure", 10.0, 10.0, 6.0, 40, "why")]
     assert table(found)[1].split()[-1] == "holds"
+
+
+def test_the_page_names_a_source_and_a_quantity_once_and_marks_a_value_that_differs() -> None:
+    lines = [
+        Line("Lamport 2006", "basic", "delays", "4", "4", "±0", "5", "holds"),
+        Line("Lamport 2006", "basic", "rounds", "2", "2", "±0", "5", "holds"),
+        Line("Lamport 2006", "fast", "delays", "2", "3", "±0", "5", "DIFFERS"),
+        Line("Lamport 2006", "two clients", "collisions", "0.5", "0.51", "±0.02", "900", "holds"),
+        Line("Lamport 2006", "two clients", "recoveries", "1", "1", "±0", "9", "holds"),
+    ]
+    page = markdown({"paxos": lines})
+    assert "| [paxos](#paxos) | 4 of 5 | Lamport 2006 |" in page
+    assert [line for line in page.partition("## paxos")[2].splitlines() if line and "---" not in line] == [
+        "### Lamport 2006",
+        "| setup | delays | rounds | trials |",
+        "| basic | 4 | 2 | 5 |",
+        "| fast | 3 (2 ±0) **DIFFERS** |  | 5 |",
+        "| setup | quantity | result | trials |",
+        "| two clients | collisions | 0.51 (0.5 ±0.02) | 900 |",
+        "|  | recoveries | 1 | 9 |",
+    ]

@@ -17,17 +17,21 @@ import math
 import re
 import statistics
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import astuple, dataclass
 from decimal import Decimal
+from itertools import groupby
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 import pytest
 
 STANDARD_ERRORS = 4.0
 TELLING = 0.25  # the largest allowed bound, as a share of the expected value
 PROPERTY = "fidelity"
+HOLDS, DIFFERS = "holds", "DIFFERS"
+NO_BOUND = "±0"
+MAX_QUANTITY_COLUMNS = 7
 _PRINTED = pytest.StashKey[bool]()
 
 
@@ -138,16 +142,38 @@ def pytest_terminal_summary(terminalreporter: Any) -> None:
         )
 
 
-HEADS = ("source", "setup", "quantity", "published", "measured", "bound", "trials", "verdict")
+class Line(NamedTuple):
+    """A comparison as it is printed."""
+
+    source: str
+    setup: str
+    quantity: str
+    published: str
+    measured: str
+    bound: str
+    trials: str
+    verdict: str
+
+    @property
+    def holds(self) -> bool:
+        """Whether the measured value is within the bound."""
+        return self.verdict == HOLDS
+
+    @property
+    def result(self) -> str:
+        """The comparison as the page shows it. An exact result is a single number."""
+        if self.holds and self.bound == NO_BOUND:
+            return self.measured
+        return f"{self.measured} ({self.published} {self.bound})" + ("" if self.holds else f" **{DIFFERS}**")
 
 
-def _lines(found: Sequence[Sequence[Any]]) -> list[tuple[str, ...]]:
+def _lines(found: Sequence[Sequence[Any]]) -> list[Line]:
     """Return the cells of each row, sorted by source and subject."""
     lines = []
     for source, subject, *figures in sorted(found, key=lambda value: (str(value[0]), _in_order(str(value[1])))):
         row = Row(*figures)
         numbers = (f"{row.expected:.5g}", f"{row.measured:.5g}", f"±{row.bound:.2g}", f"{row.trials:,}")
-        lines.append((source, subject, row.figure, *numbers, "holds" if row.holds else "DIFFERS"))
+        lines.append(Line(source, subject, row.figure, *numbers, HOLDS if row.holds else DIFFERS))
     return lines
 
 
@@ -158,7 +184,7 @@ def _in_order(text: str) -> list[tuple[int, str]]:
 
 def table(found: Sequence[Sequence[Any]]) -> list[str]:
     """Return one table line for each (source, subject, figure, expected, measured, bound, trials)."""
-    lines = [HEADS, *_lines(found)]
+    lines = [Line._fields, *_lines(found)]
     widths = [max(map(len, column)) for column in zip(*lines, strict=True)]
     return [
         "  ".join(
@@ -171,25 +197,74 @@ def table(found: Sequence[Sequence[Any]]) -> list[str]:
 PAGE = """\
 # Agreement with published results
 
-`make fidelity` runs every setup below and generates this page. *Published* is the value in the source, or the result of
-its formula. A measured mean agrees if it is within four standard errors of that value, plus half a unit of the source's
-last printed digit; a test that uses another bound says why. A row is inconclusive if its bound exceeds a quarter of
-the value, or if it observed no event.
+`make fidelity` runs every setup below and generates this page.
+
+A result such as 0.1766 (0.18 ±0.017) gives the measured value, and then the published value and the bound. The
+*published* value is the one in the source, or the result of its formula. A single number is an exact result: the
+measured value equals the published one. For a yes-or-no quantity, 1 means yes. An empty result was not compared, and a
+row without a setup continues the setup above it.
+
+A measured mean agrees if it is within four standard errors of the published value, plus half a unit of the source's
+last printed digit; a test that uses another bound says why. A result that disagrees is marked DIFFERS. A result is
+inconclusive if its bound exceeds a quarter of the value, or if it observed no event.
 
 The `finality` comparison and the committee mode of `hybrid` have no published values to compare with.
 
 """
 
 
-def markdown(lines_by_scenario: Mapping[str, Sequence[Sequence[str]]]) -> str:
-    """Return the text of docs/evidence/fidelity.md: a summary, and then the lines of each scenario."""
+def markdown(lines_by_scenario: Mapping[str, Sequence[Line]]) -> str:
+    """Return the text of docs/evidence/fidelity.md: a summary, and then the results of each scenario by source."""
     summary, sections = [], []
     for name, lines in sorted(lines_by_scenario.items()):
-        holding = sum(line[-1] == "holds" for line in lines)
-        sources = "; ".join(dict.fromkeys(line[0] for line in lines))
-        summary.append((f"[{name}](#{name})", f"{holding} of {len(lines)}", sources))
-        sections.append(f"## {name}\n\n" + _markdown_table(HEADS, "|---|---|---|---:|---:|---:|---:|---|", lines))
+        by_source = {source: list(group) for source, group in groupby(lines, key=lambda line: line.source)}
+        holding = sum(line.holds for line in lines)
+        summary.append((f"[{name}](#{name})", f"{holding} of {len(lines)}", "; ".join(by_source)))
+        sections.append(f"## {name}\n")
+        for source, results in by_source.items():
+            sections.append(f"### {source}\n")
+            sections.extend(_source_tables(results))
     return PAGE + "\n".join([_markdown_table(("scenario", "agree", "sources"), "|---|---:|---|", summary), *sections])
+
+
+def _source_tables(lines: Sequence[Line]) -> Iterator[str]:
+    """Yield a table for each set of quantities that several setups measure, and then one with all other results."""
+    setups: dict[tuple[str, str], dict[str, Line]] = {}
+    for line in lines:
+        setups.setdefault((line.setup, line.trials), {})[line.quantity] = line
+    by_columns: dict[tuple[str, ...], list[dict[str, Line]]] = {}
+    for results in setups.values():
+        columns = max([tuple(other) for other in setups.values() if results.keys() <= other.keys()], key=len)
+        by_columns.setdefault(columns, []).append(results)
+    others = list(lines)
+    for columns, rows in by_columns.items():
+        if len(rows) > 1 and len(columns) <= MAX_QUANTITY_COLUMNS:
+            yield _table_by_setup(columns, rows)
+            for results in rows:
+                for line in results.values():
+                    others.remove(line)
+    if others:
+        yield _table_by_quantity(others)
+
+
+def _table_by_setup(quantities: Sequence[str], setups: Sequence[Mapping[str, Line]]) -> str:
+    """Return a table with a column for each quantity, and a row for each setup."""
+    rows = []
+    for results in setups:
+        first = next(iter(results.values()))
+        cells = [results[quantity].result if quantity in results else "" for quantity in quantities]
+        rows.append((first.setup, *cells, first.trials))
+    return _markdown_table(("setup", *quantities, "trials"), "|---|" + "---|" * len(quantities) + "---:|", rows)
+
+
+def _table_by_quantity(lines: Sequence[Line]) -> str:
+    """Return a table with a row for each quantity. Only the first row of a setup names it."""
+    rows = [
+        ("" if number else setup, line.quantity, line.result, line.trials)
+        for setup, group in groupby(lines, key=lambda line: line.setup)
+        for number, line in enumerate(group)
+    ]
+    return _markdown_table(("setup", "quantity", "result", "trials"), "|---|---|---|---:|", rows)
 
 
 def _markdown_table(heads: Sequence[str], rule: str, lines: Sequence[Sequence[str]]) -> str:
