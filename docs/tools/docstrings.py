@@ -14,12 +14,13 @@ import inspect
 import re
 import sys
 import textwrap
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from functools import cache, cached_property
 from itertools import groupby, takewhile, zip_longest
 from typing import Any, NamedTuple
 
 from formatting import PARAMETER_COLUMNS, code, paragraphs, parameter_row, table
+from msgspec import Struct
 
 from engine.declarations.params import NetworkParams, specs
 
@@ -86,13 +87,13 @@ def to_markdown(docstring: str, without: str = "") -> str:
 def signature(name: str, function: Any) -> str:
     """Return a code block with the signature of `function`. Types and defaults are spelled as in the source.
 
-    A signature that does not fit on one line has a line for each parameter.
+    A signature that does not fit on one line has a line for each parameter. The result type None is left out.
     """
     definition = ast.parse(textwrap.dedent(inspect.getsource(function))).body[0]
     assert isinstance(definition, ast.FunctionDef), name
     parameters = list(_parameters(definition.args))
-    is_constructor = definition.name == "__init__"
-    result = "" if is_constructor or definition.returns is None else f" -> {ast.unparse(definition.returns)}"
+    returns = ast.unparse(definition.returns) if definition.returns else "None"
+    result = "" if returns == "None" else f" -> {returns}"
     text = f"{name}({', '.join(parameters)}){result}"
     if len(text) > MAX_SIGNATURE_WIDTH:
         text = "\n".join([f"{name}(", *[f"    {one}," for one in parameters], f"){result}"])
@@ -139,16 +140,51 @@ def function_reference(name: str, function: Any) -> str:
 def class_reference(name: str, kind: type, internal: Collection[str] = ()) -> str:
     """Return the docstring, the fields and the methods of a class, without the members named in `internal`."""
     constructor = vars(kind).get("__init__")
-    bases = [code(base.__name__) for base in kind.__bases__ if _is_public_base(base)]
-    methods = [paragraphs(f"### {name}.{member}", text) for member, text in _methods(kind) if member not in internal]
-    section = _field_section(kind)
     return paragraphs(
         signature(name, constructor) if _has_source(constructor) and "__init__" not in internal else "",
-        to_markdown(docstring_of(kind), without=section),
-        f"A subclass of {' and '.join(bases)}." if bases else "",
-        _field_table(kind, section, internal),
-        *methods,
+        _introduction(kind),
+        _parameter_table(kind) if issubclass(kind, NetworkParams) else field_table(fields_of(kind, internal)),
+        *_method_sections(name, kind, internal),
     )
+
+
+def struct_reference(name: str, kind: type[Struct], internal: Collection[str], common: Mapping[str, Field]) -> str:
+    """Return the reference of a struct. Its constructor gives the order and the defaults of the fields.
+
+    The table leaves out the fields that have the type and the description of those in `common`.
+    """
+    fields = fields_of(kind, internal)
+    arguments = {field: fields[field].default for field in kind.__struct_fields__ if field not in internal}
+    fields |= {field: fields[field]._replace(default="") for field in arguments}
+    own = {field: one for field, one in fields.items() if field not in arguments or one != common.get(field)}
+    return paragraphs(
+        _constructor_call(name, arguments),
+        _introduction(kind),
+        field_table(own),
+        *_method_sections(name, kind, internal),
+    )
+
+
+def _constructor_call(name: str, defaults: Mapping[str, str]) -> str:
+    """Return a code block that calls `name` with its parameters, given the default of each or ""."""
+    parameters = [f"{parameter}={default}" if default else parameter for parameter, default in defaults.items()]
+    lines = [f"{name}("]
+    for parameter in [*[f"{one}, " for one in parameters[:-1]], f"{parameters[-1]})"]:
+        if len(lines[-1] + parameter) > MAX_SIGNATURE_WIDTH:
+            lines.append(" " * len(f"{name}("))
+        lines[-1] += parameter
+    return "\n".join(["```text", *map(str.rstrip, lines), "```"])
+
+
+def _introduction(kind: type) -> str:
+    """Return the docstring of a class without its fields, and its public base classes."""
+    bases = [code(base.__name__) for base in kind.__bases__ if _is_public_base(base)]
+    text = to_markdown(docstring_of(kind), without=_field_section(kind))
+    return paragraphs(text, f"A subclass of {' and '.join(bases)}." if bases else "")
+
+
+def _method_sections(name: str, kind: type, internal: Collection[str]) -> list[str]:
+    return [paragraphs(f"### {name}.{member}", text) for member, text in _methods(kind) if member not in internal]
 
 
 def _is_public_base(base: type) -> bool:
@@ -186,25 +222,32 @@ def _field_section(kind: type) -> str:
     return "Keys" if keys and keys == set(inspect.get_annotations(kind)) else "Attributes"
 
 
-def _field_table(kind: type, section: str, internal: Collection[str]) -> str:
-    if issubclass(kind, NetworkParams):
-        own = [one for one in specs(kind) if one.name in inspect.get_annotations(kind)]
-        return table(PARAMETER_COLUMNS, map(parameter_row, own))
+def _parameter_table(kind: type[NetworkParams]) -> str:
+    own = [one for one in specs(kind) if one.name in inspect.get_annotations(kind)]
+    return table(PARAMETER_COLUMNS, map(parameter_row, own))
+
+
+def fields_of(kind: type, internal: Collection[str] = ()) -> dict[str, Field]:
+    """Return the attributes that a class declares or that its docstring describes, in the order of declaration."""
+    section = _field_section(kind)
     fields = {name: one for name, one in _declared_fields(kind).items() if name[0] != "_" and name not in internal}
-    entry_of = {}
     for names, text in section_entries(docstring_of(kind), section).items():
         for name in names.split(", "):
             if name not in fields and not hasattr(kind, name) and name not in _assigned_attributes(kind):
                 raise ValueError(f"{kind.__name__} has no attribute {name!r}; correct its `{section}:` section")
             fields[name] = fields.get(name, Field(_assigned_attributes(kind).get(name, "")))._replace(text=text)
-            entry_of[name] = names
-    groups = groupby(fields, key=lambda name: entry_of.get(name, name))
+    return fields
+
+
+def field_table(fields: Mapping[str, Field]) -> str:
+    """Return the table of `fields`, in which consecutive ones with the same description share a row."""
+    groups = groupby(fields, key=lambda name: fields[name].text or name)
     rows = [_field_row({name: fields[name] for name in group}) for _, group in groups]
     return table(("Attribute", "Type", "Default", "Meaning"), rows)
 
 
 def _field_row(fields: dict[str, Field]) -> tuple[str, str, str, str]:
-    """Return one row for consecutive fields that share an entry. A type or a default that all have appears once."""
+    """Return one row for fields that share a description. A type or a default that all have appears once."""
 
     def cell(values: tuple[str, ...]) -> str:
         return code(values[0]) if len(set(values)) == 1 else ", ".join(code(one) or "none" for one in values)

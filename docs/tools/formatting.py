@@ -22,11 +22,10 @@ def markdown(text: str) -> str:
 
 
 def table(headings: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
-    """Return a Markdown table, or an empty string if there are no rows."""
-    lines = ["| " + " | ".join(escape(cell) for cell in row) + " |" for row in rows]
-    if not lines:
-        return ""
-    return "\n".join(["| " + " | ".join(headings) + " |", "|" + "---|" * len(headings), *lines])
+    """Return a Markdown table without its empty columns, or an empty string if there are no rows."""
+    columns = [column for column in zip(headings, *rows, strict=True) if any(column[1:])]
+    lines = ["| " + " | ".join(escape(cell) for cell in row) + " |" for row in zip(*columns, strict=True)]
+    return "\n".join([lines[0], "|" + "---|" * len(columns), *lines[1:]]) if lines else ""
 
 
 def escape(cell: str) -> str:

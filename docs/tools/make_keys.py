@@ -23,6 +23,9 @@ WRITTEN = {
 }  # fmt: skip
 """The label of each key whose name in Textual differs from it."""
 
+LISTS = "In lists"
+"""The heading of the keys that other panes inherit."""
+
 
 def keys_page() -> str:
     """docs/reference/keys.md."""
@@ -42,8 +45,14 @@ def keys_page() -> str:
     ]
     for group in dict.fromkeys(action.group for action in LIVE):
         lines += _table(group, _rows([action for action in LIVE if action.group == group]))
+    list_rows = _bound(pane_bindings(PANES[LISTS]))
     for heading, pane in PANES.items():
-        lines += _table(heading, _bound(pane_bindings(pane)))
+        rows = _bound(pane_bindings(pane))
+        if heading != LISTS and set(list_rows) <= set(rows):
+            lines += _table(heading, [row for row in rows if row not in list_rows])
+            lines += ["", "The [keys of lists](#in-lists) work here too."]
+        else:
+            lines += _table(heading, rows)
     lines += _table("With the inspector open", _rows([*INSPECT, *INSPECT_FAULTS]))
     lines += _table("With an opened call", _rows(CALL))
     lines += _table("Two branches side by side", _rows(COMPARE_ONLY))

@@ -34,7 +34,7 @@ from app.entry.commandline.commands import cli
 from app.ui.guides.instructions import instruction
 from app.ui.guides.markup import with_parameters
 from engine.base.viewdata import chart_guides
-from engine.declarations.params import NetworkParams, specs
+from engine.declarations.params import NetworkParams, ParamSpec, specs
 from scenarios.guides import demo_runs, guide_of, suggested_faults
 from scenarios.registry import find, names
 
@@ -50,12 +50,12 @@ DECLARATION_COLUMNS = {
     "Metrics": ("Name", "Label", "Unit", "Meaning"),
     "Invariants": ("Name", "Kind", "Requirement"),
 }
-"""The columns of each table of a scenario's declarations, by its heading."""
+"""The columns of each table of a scenario's declarations, by its heading. Each kind of invariant gets a table."""
 
 SCREEN_ONLY = "(screen only)"
 
 SHARED_OPTIONS = "The [network parameters](../network.md) and [common options](../cli.md#common-options) also apply."
-BASE_SCENARIOS = {"hybrid": ("pow",), "finality": ("pow", "pbft", "hybrid")}
+BASE_SCENARIOS = {"hybrid": ("pow",), "finality": ("pow", "pbft", "hybrid"), "delegation": ("scheduling", "hierarchy")}
 """The scenarios that a scenario builds on. Its page links to theirs instead of repeating their rows."""
 
 COMMON_OPTION_USES = 3
@@ -88,7 +88,16 @@ def declaration_table(name: str, heading: str) -> str:
             items = [code(row[0].strip("`").split()[0]) for row in shared]  # an example may name agents of the base
             links.append(wrap(f"As in [{base}]({target}): {', '.join(items)}."))
             rows = [row for row in rows if row not in shared]
-    return paragraphs(table(DECLARATION_COLUMNS[heading], rows), *links)
+    own = invariant_tables(rows) if heading == "Invariants" else table(DECLARATION_COLUMNS[heading], rows)
+    return paragraphs(own, *links)
+
+
+def invariant_tables(rows: Iterable[Row]) -> str:
+    """Return a table for each kind of invariant among `rows`, beginning with safety."""
+    by_kind: dict[str, list[Row]] = {"safety": []}
+    for name, kind, requirement in rows:
+        by_kind.setdefault(kind, []).append((name, requirement))
+    return paragraphs(*[table((f"{kind.capitalize()} invariant", "Requirement"), by_kind[kind]) for kind in by_kind])
 
 
 def declaration_rows(name: str) -> dict[str, list[Row]]:
@@ -100,12 +109,21 @@ def declaration_rows(name: str) -> dict[str, list[Row]]:
     in_table = [one for one in scenario.live_metrics if one.in_table]
     metrics += [(SCREEN_ONLY, labels.get(one.row_name, ""), one.unit, one.help) for one in in_table]
     return {
-        "Parameters": [parameter_row(one) for one in specs(scenario.Params) if one not in network],
+        "Parameters": [scenario_parameter_row(one) for one in specs(scenario.Params) if one not in network],
         "Commands": [(code(one.example), one.help) for one in scenario.commands],
         "Byzantine modes": [(code(one.name), one.role, one.help) for one in scenario.misbehaviours],
         "Metrics": metrics,
         "Invariants": [(code(one.name), one.kind, one.help) for one in scenario.invariants],
     }
+
+
+def scenario_parameter_row(parameter: ParamSpec) -> Row:
+    """Return the row of a scenario's parameter. If it chooses among the network's values, it links to them."""
+    name, default, values, meaning = parameter_row(parameter)
+    network_choices = [(one.name, one.range_text) for one in specs(NetworkParams) if one.choices]
+    if (parameter.name, values) in network_choices:
+        values = f"[any {parameter.name}](../network.md)"
+    return name, default, values, meaning
 
 
 def network_reference() -> str:
