@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+from unittest.mock import Mock
+
 import pytest
 
-from tests.support.fidelity import Line, Row, agree, markdown, mean, table
+from tests.support.fidelity import PROPERTY, Line, Row, agree, markdown, mean, pytest_terminal_summary, table
 
 
 def test_a_wrong_row_fails(request: pytest.FixtureRequest) -> None:
@@ -71,3 +74,14 @@ def test_the_page_names_a_source_and_a_quantity_once_and_marks_a_value_that_diff
         "| two clients | collisions | 0.51 (0.5 ±0.02) | 900 |",
         "|  | recoveries | 1 | 9 |",
     ]
+
+
+def test_the_page_has_a_section_for_each_scenario_wherever_its_test_is(tmp_path: Path) -> None:
+    properties = [(PROPERTY, ("source", "set-up", "figure", 4.0, 4.0, 0.0, 1, ""))]
+    files = ["tests/scenarios/raft/checks/test_fidelity.py", "tests/scenarios/messaging/test_scenario.py"]
+    reporter = Mock(stats={"passed": [Mock(fspath=file, user_properties=properties) for file in files]})
+    reporter.config.stash = pytest.Stash()
+    reporter.config.getoption.return_value = page = tmp_path / "fidelity.md"
+    pytest_terminal_summary(reporter)
+    lines = page.read_text(encoding="utf-8").splitlines()
+    assert [line for line in lines if line.startswith("## ")] == ["## messaging", "## raft"]

@@ -127,7 +127,8 @@ def pytest_terminal_summary(terminalreporter: Any) -> None:
     by_scenario: dict[str, list[Any]] = {}
     for report in reports:
         if values := [value for name, value in report.user_properties if name == PROPERTY]:
-            by_scenario.setdefault(Path(report.fspath).parent.name, []).extend(values)
+            scenario = Path(report.fspath).relative_to("tests/scenarios").parts[0]
+            by_scenario.setdefault(scenario, []).extend(values)
     found = [value for values in by_scenario.values() for value in values]
     if not found or stash.get(_PRINTED, False):
         return
