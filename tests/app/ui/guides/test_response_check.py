@@ -5,6 +5,7 @@ import dataclasses
 import pytest
 
 from app.ui.guides.response_check import long_headline, response_mistakes
+from engine.declarations import items
 from engine.declarations.exceptions import format_error
 from scenarios.registry import find
 from swarmscope import NoteDisplay, Response, ScenarioError, StageView, StopAt, Stories
@@ -82,6 +83,7 @@ def test_the_error_of_a_view_that_is_copied_like_a_dataclass_names_the_right_fun
 
 def test_a_stop_whose_note_is_about_another_item_is_reported_with_that_cause(monkeypatch):
     monkeypatch.setattr("app.ui.guides.response_check.SEEDS", 1)
+    monkeypatch.setattr(items, "_declared_about", items._declared_about.__wrapped__)  # without its cache
     monkeypatch.setattr(Retries, "display", NoteDisplay(about="the request"), raising=False)
     monkeypatch.setattr(GivesUp, "display", NoteDisplay(about="the session"), raising=False)
     monkeypatch.setattr("app.ui.guides.response_check._fault_sequences", lambda kind, sim: [["crash server-1"]])
