@@ -32,6 +32,12 @@ install() {
   "$2/bin/python" -m pip --disable-pip-version-check install -qq --no-compile -c "${4:-$root/constraints.txt}" "$3"
 }
 
+# Like `install`, but installs the checkout itself with the extras $3. The tests import its packages by their names there.
+install_for_tests() {
+  "$1" -m venv "$2"
+  "$2/bin/python" -m pip --disable-pip-version-check install -qq --no-compile -c "${4:-$root/constraints.txt}" -e "$root[$3]"
+}
+
 # Builds the wheel in $work, and prints its path.
 build_wheel() {
   "$root/.venv/bin/python" -m build --wheel --outdir "$work/dist" "$root" >&2

@@ -8,13 +8,14 @@ import sys
 from contextlib import redirect_stdout
 from io import BytesIO, StringIO, TextIOWrapper
 
-from app.entry.commandline.cli import main
+from swarmscope import main
 
 for line in sys.stdin.read().splitlines():
     arguments, *script = line.split("\t")
     sys.stdin = TextIOWrapper(BytesIO("\n".join(script).encode()), encoding="utf-8")
+    sys.argv[1:] = ["run", *arguments.split(), *(["--script", "-"] if script else []), "--json"]
     with redirect_stdout(StringIO()) as output:
-        status = main(["run", *arguments.split(), *(["--script", "-"] if script else []), "--json"])
+        status = main()
     if status not in (0, 1):  # random parameters and faults may violate an invariant
         sys.exit(f"swarmscope run {line} exited with status {status}")
     result = json.loads(output.getvalue())

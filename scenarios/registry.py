@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from engine.base.errors import FileError, ScenarioError
+from engine.base.module_names import PREFIX
 from engine.declarations.authoring import SOURCE as SOURCE
 from scenarios.catalog import CATALOG
 from scenarios.inputs.access import check_runnable
@@ -23,20 +24,20 @@ if TYPE_CHECKING:
 
     from engine.declarations.scenario import Scenario
 
-SCENARIOS = {item.name: f"scenarios.{item.name}.scenario:{item.class_name}" for item in CATALOG}
+SCENARIOS = {item.name: f"{PREFIX}scenarios.{item.name}.scenario:{item.class_name}" for item in CATALOG}
 """The location of each built-in scenario, as `module:Class`. Modules are imported on demand."""
 
 WATCH_SCENARIOS: dict[str, str] = {
-    "watch-mcp": "scenarios.real_programs.proxy.scenario:McpRelay",
-    "watch-http": "scenarios.real_programs.proxy.scenario:HttpProxy",
-    "watch-redis": "scenarios.real_programs.redis_streams.scenario:WatchRedis",
-    "watch-otlp": "scenarios.real_programs.otlp.scenario:WatchOtlp",
+    "watch-mcp": f"{PREFIX}scenarios.real_programs.proxy.scenario:McpRelay",
+    "watch-http": f"{PREFIX}scenarios.real_programs.proxy.scenario:HttpProxy",
+    "watch-redis": f"{PREFIX}scenarios.real_programs.redis_streams.scenario:WatchRedis",
+    "watch-otlp": f"{PREFIX}scenarios.real_programs.otlp.scenario:WatchOtlp",
 }
 """The scenarios whose runs hold the user's real traffic. It is written only on request, and only to private files."""
 
 REAL_TIME_SCENARIOS: dict[str, str] = {
-    "node": "scenarios.real_programs.node.scenario:RealNodes",
-    "node-virtual-time": "scenarios.real_programs.node.virtual_time.scenario:VirtualTimeNodes",
+    "node": f"{PREFIX}scenarios.real_programs.node.scenario:RealNodes",
+    "node-virtual-time": f"{PREFIX}scenarios.real_programs.node.virtual_time.scenario:VirtualTimeNodes",
     **WATCH_SCENARIOS,
 }
 """The scenarios whose agents are real programs. Recordings use them, but menus and lists omit them.

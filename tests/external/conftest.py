@@ -1,25 +1,39 @@
-"""The static site and a browser."""
+"""The wheel, the static site that it builds, and a browser."""
 
 import subprocess
-import sys
-from pathlib import Path
 
 import pytest
 from filelock import FileLock
 
 from tests.support.browser import SITE_PATH, chromium, new_window, serve_folder
 from tests.support.paths import ROOT
+from tests.support.wheel import install_swarmscope
+
+
+@pytest.fixture(scope="session")
+def shared_folder(tmp_path_factory, worker_id):
+    """A temporary folder for what is built once for all of pytest's workers."""
+    base = tmp_path_factory.getbasetemp()
+    return base if worker_id == "master" else base.parent
+
+
+@pytest.fixture(scope="session")
+def wheel_programs(shared_folder):
+    """The folder with `python` and `swarmscope` of an environment that has the wheel."""
+    environment = shared_folder / "wheel"
+    with FileLock(f"{environment}.lock"):
+        if not environment.exists():
+            install_swarmscope(environment, ROOT)
+    return environment / "bin"
 
 
 @pytest.fixture(scope="module")
-def web_root(tmp_path_factory, worker_id):
-    """Build the site once for all of pytest's workers."""
-    base = tmp_path_factory.getbasetemp()
-    root = (base if worker_id == "master" else base.parent) / "web"
+def web_root(shared_folder, wheel_programs):
+    root = shared_folder / "web"
     with FileLock(f"{root}.lock"):
         if not (root / SITE_PATH).exists():
             arguments = ["site", root / SITE_PATH, "--scenario", ROOT / "docs" / "examples" / "election.py"]
-            subprocess.run([Path(sys.executable).with_name("swarmscope"), *arguments], check=True)
+            subprocess.run([wheel_programs / "swarmscope", *arguments], cwd=shared_folder, check=True)
     return root
 
 

@@ -46,12 +46,13 @@ class RunningServer(NamedTuple):
 
 
 @contextmanager
-def run_server(folder: Path, *arguments: str) -> Iterator[RunningServer]:
-    """Run `swarmscope serve` in `folder`, on a free port."""
+def run_server(folder: Path, *arguments: str, installed: Path | None = None) -> Iterator[RunningServer]:
+    """Run `swarmscope serve` in `folder`, on a free port. `installed` is a program to use instead of the checkout."""
     temporary = folder.resolve() / "visitors"
     temporary.mkdir()
-    command = [sys.executable, "-P", "-m", "app", "serve", "--port", "0", *arguments]
-    environment = {**os.environ, "PYTHONPATH": str(ROOT), "TMPDIR": str(temporary)}
+    program = [installed] if installed else [sys.executable, "-P", "-m", "app"]
+    command = [*program, "serve", "--port", "0", *arguments]
+    environment = {**os.environ, "PYTHONPATH": "" if installed else str(ROOT), "TMPDIR": str(temporary)}
     with subprocess.Popen(command, cwd=folder, env=environment, stdout=subprocess.PIPE, text=True) as process:
         try:
             link = re.search(r"http://\S+", process.stdout.readline())

@@ -8,8 +8,9 @@ from types import TracebackType
 from typing import NamedTuple
 
 from engine.base.errors import ScenarioError
+from engine.base.module_names import PACKAGES, ROOT
 
-ROOT = Path(__file__).resolve().parents[3]
+OWN_FOLDERS = tuple([str(ROOT / package) for package in PACKAGES])
 FRAMEWORK_FOLDERS = tuple([str(ROOT / folder) for folder in ("app", "engine", "widgets")])
 MAX_MESSAGE_CHARACTERS = 160
 MAX_ERRORS = 50
@@ -42,8 +43,8 @@ def _describe_location(trace: TracebackType | None) -> str:
     frames = traceback.extract_tb(trace)
     if not frames:
         return "location unknown"
-    outside_libraries = [frame for frame in frames if "site-packages" not in frame.filename]
-    in_swarmscope = [frame for frame in outside_libraries if str(ROOT) in frame.filename]
+    in_swarmscope = [frame for frame in frames if frame.filename.startswith(OWN_FOLDERS)]
+    outside_libraries = [frame for frame in frames if frame in in_swarmscope or "site-packages" not in frame.filename]
     in_scenario = [
         frame
         for frame in outside_libraries

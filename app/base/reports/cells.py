@@ -8,14 +8,12 @@ from __future__ import annotations
 
 import unicodedata
 from functools import cache, lru_cache
-from pathlib import Path
 
 from PIL import Image, ImageChops, ImageDraw, ImageFont
 
-import styles
+from styles import FONT
 
 WIDTH, HEIGHT = 9, 18  # pixels of a cell
-FONT = Path(styles.__file__).with_name("DejaVuSansMono.ttf")
 FONT_SIZE = 15  # At this size, a character is 9.03 pixels wide.
 BASELINE = 14
 MIDDLE = (WIDTH // 2, HEIGHT // 2)

@@ -43,6 +43,8 @@ def program_command() -> str:
     `make run` and `uvx` start the program from an environment that is not on the shell's path.
     """
     started = Path(sys.argv[0]).absolute()
+    if started.parts[-2:] == (PROGRAM, "__main__.py"):
+        return f"{quote_word(portable_path(sys.executable))} -m {PROGRAM}"
     if started.stem != PROGRAM:  # another program has imported this one
         return PROGRAM
     if started.suffix == ".py":

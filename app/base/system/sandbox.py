@@ -16,10 +16,10 @@ from pathlib import Path
 from typing import Any
 
 from app.program import VISITOR_VARIABLE
+from engine.base.module_names import API_FILE, PACKAGES, PREFIX, ROOT
 from scenarios.inputs.access import VisitorFiles, restrict_to
 
-ROOT = Path(__file__).resolve().parents[3]  # the directory of the application's packages
-OWN_CODE = ("app", "engine", "scenarios", "styles", "widgets", "swarmscope.py", "__pycache__")
+OWN_CODE = (*PACKAGES, API_FILE.name, "__pycache__")
 WRITE_FLAGS = os.O_WRONLY | os.O_RDWR | os.O_CREAT | os.O_TRUNC | os.O_APPEND
 
 CHANGES_ONE_PATH = (
@@ -117,7 +117,7 @@ class _Rules:
 
     def _check_program(self, program: Any, arguments: Sequence[Any], *_: object) -> None:
         """Allow only Swarmscope itself, which runs exports. It confines itself when it starts."""
-        if program != sys.executable or list(arguments[1:4]) != ["-P", "-m", "app"]:
+        if program != sys.executable or list(arguments[1:4]) != ["-P", "-m", f"{PREFIX}app"]:
             _refuse()
 
 

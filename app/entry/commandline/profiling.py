@@ -6,16 +6,15 @@ import gc
 import tracemalloc
 from collections.abc import Callable, Iterator
 from cProfile import Profile
-from pathlib import Path
 from types import FunctionType
 from typing import Any
 
-import engine
 from app.base.system.platforms import cpu_time
+from engine.base.module_names import ROOT
 from engine.declarations.agent import Agent
 from engine.simulation import Simulation
 
-ENGINE_PATH = str(Path(engine.__file__ or "").parent)
+ENGINE_PATH = str(ROOT / "engine")
 CodeLocation = tuple[str, int, str]
 """The file, line and name of a function, as cProfile reports them."""
 

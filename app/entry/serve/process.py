@@ -21,6 +21,7 @@ from app.base.storage.temporary import temporary_folder
 from app.base.system import sandbox
 from app.entry.serve.offer import DOWNLOADS_FOLDER, OFFER_FILE, Offer
 from app.program import VISITOR_VARIABLE
+from engine.base.module_names import IMPORT_ROOT, PREFIX
 from scenarios.inputs.access import VisitorFiles
 
 INHERITED_VARIABLES = ("DYLD_LIBRARY_PATH", "LD_LIBRARY_PATH", "PYTHONHOME", "PYTHONPYCACHEPREFIX", "TZ")
@@ -58,7 +59,7 @@ class VisitorProcess(AppService):
         """Start the application in the private folder, with a terminal of this size."""
         replace_file(self._folder / OFFER_FILE, pickle.dumps(self._offer))
         self._process = await asyncio.create_subprocess_exec(
-            *(sys.executable, "-m", "app.entry.serve.visitor", str(width), str(height)),
+            *(sys.executable, "-m", f"{PREFIX}app.entry.serve.visitor", str(width), str(height)),
             stdin=PIPE,
             stdout=PIPE,
             stderr=PIPE,
@@ -102,7 +103,7 @@ def visitor_environment(files: VisitorFiles) -> dict[str, str]:
         VISITOR_VARIABLE: sandbox.encode(files),
         "HOME": str(files.folder / ".home"),
         "TMPDIR": str(files.folder),
-        "PYTHONPATH": os.pathsep.join(map(str, [sandbox.ROOT, *import_path])),
+        "PYTHONPATH": os.pathsep.join(map(str, [IMPORT_ROOT, *import_path])),
         "PYTHONUSERBASE": site.getuserbase(),  # `pip install --user` depends on the real home directory
         "PYTHONSAFEPATH": "1",  # never import from the working directory, where a visitor chooses file names
         "PYTHONDONTWRITEBYTECODE": "1",

@@ -19,7 +19,6 @@ import textual_serve
 from aiohttp import WSCloseCode, WSMsgType, hdrs, web
 from aiohttp.typedefs import Handler
 
-import styles
 from app.base.reports.plaintext import print_error
 from app.base.storage.files import FileError
 from app.base.system.interrupts import handle_termination_signals
@@ -27,6 +26,7 @@ from app.entry.serve.offer import Offer
 from app.entry.serve.process import VisitorProcess
 from app.entry.serve.site import ServeError, Site
 from app.program import EXIT_SIGNAL_BASE
+from styles import FONT
 
 PAGE = Path(__file__).with_name("page")
 TERMINAL = Path(textual_serve.__file__).with_name("static")
@@ -35,7 +35,7 @@ STATIC_FILES = {
     "page.js": PAGE / "page.js",
     "textual.js": TERMINAL / "js" / "textual.js",
     "xterm.css": TERMINAL / "css" / "xterm.css",
-    "font.ttf": Path(styles.__file__).with_name("DejaVuSansMono.ttf"),
+    "font.ttf": FONT,
 }
 SECURITY_HEADERS = {
     "Content-Security-Policy": (

@@ -81,7 +81,7 @@ class VisitorApp(SwarmscopeApp):
 def main() -> None:
     """Run the application until the visitor quits."""
     if not is_visitor():
-        sys.exit("app.entry.serve.visitor is internal; use swarmscope serve")
+        sys.exit("this module is internal; use swarmscope serve")
     gc.set_threshold(*GC_THRESHOLDS)
     offer: Offer = pickle.loads(Path(OFFER_FILE).read_bytes())  # written by the server, before the visitor could type
     columns, rows = map(int, sys.argv[1:])

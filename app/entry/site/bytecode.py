@@ -21,6 +21,7 @@ from app.entry.site.sources import (
     module_name,
 )
 from app.entry.site.tools import SiteError, find_node_tool, run_tool
+from engine.base.module_names import as_in_checkout
 
 HERE = Path(__file__).parent
 MARSHAL_VERSION = 2  # Every Python reads it, and equal data gives equal bytes.
@@ -82,7 +83,7 @@ def _run_guest(request: bytes, scripts: Files, node_modules: Path) -> bytes:
         **{name: content for name, content in scripts.items() if name.startswith(("primitives", "noble/"))},
         "package.json": b'{"type": "module"}',
         "environment.json": json.dumps(ENVIRONMENT).encode(),
-        "guest.py": (HERE.with_name("browser") / "guest.py").read_bytes(),
+        "guest.py": as_in_checkout((HERE.with_name("browser") / "guest.py").read_bytes()),
         "request": request,
     }
     with temporary_folder() as folder:

@@ -14,10 +14,12 @@ from pathlib import Path
 from zipfile import ZipFile
 
 from app.entry.site.downloads import NPM_FILES
-from app.entry.site.sources import PYODIDE_LICENCE_WHEEL, ROOT, shipped_wheels
+from app.entry.site.sources import PYODIDE_LICENCE_WHEEL, shipped_wheels
 from app.entry.site.tools import SiteError
 from app.program import PROGRAM
 from app.version import __version__
+from engine.base.module_names import ROOT
+from styles import FONT_LICENCE
 
 _LICENCE_FILE = re.compile(r"\.dist-info/(licenses/.*[^/]|(LICEN[SC]E|COPYING|NOTICE)[^/]*)$")
 _PYODIDE_SOURCE = (
@@ -30,7 +32,7 @@ def licence_text(node_modules: Path, wheels: Mapping[str, Path]) -> bytes:
     """Return one text with the name, the version and the licence of each part. Raises SiteError."""
     sections = [
         (f"Swarmscope {__version__}", _own_licence()),
-        ("DejaVu Sans Mono", _read(ROOT / "styles" / "DejaVuSansMono-LICENSE.txt")),
+        ("DejaVu Sans Mono", _read(FONT_LICENCE)),
         ("Python", _wheel_licence(wheels["typing_extensions"])),
         *_npm_licences(node_modules, _PYODIDE_SOURCE + _wheel_licence(wheels[PYODIDE_LICENCE_WHEEL])),
         *[(" ".join(wheel.name.split("-")[:2]), _wheel_licence(wheel)) for wheel in shipped_wheels(wheels)],

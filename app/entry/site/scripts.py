@@ -6,10 +6,10 @@ import posixpath
 import re
 from pathlib import Path
 
-from app.entry.site.sources import ROOT, Files
+from app.entry.site.sources import Files
+from styles import FONT
 
 PAGE = Path(__file__).with_name("page")
-FONT = ROOT / "styles" / "DejaVuSansMono.ttf"
 
 _COPIED = {  # Some hosts do not know that `.mjs` is JavaScript.
     "pyodide/pyodide.js": "pyodide/pyodide.mjs",

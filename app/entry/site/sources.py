@@ -8,6 +8,7 @@ from pathlib import Path, PurePosixPath
 from zipfile import ZipFile
 
 from app.runs.recordings.source import STORED_HASH, built_in_source_hash
+from engine.base.module_names import API_FILE, PACKAGES, ROOT, as_in_checkout
 
 Files = dict[str, bytes]
 """Contents by path."""
@@ -29,9 +30,7 @@ ENVIRONMENT = {
     "LANG": "C.UTF-8",
 }
 
-ROOT = Path(__file__).resolve().parents[3]
 PYODIDE_LICENCE_WHEEL = "micropip"
-_PACKAGES = ("app", "engine", "scenarios", "styles", "widgets")
 _UNUSED_OWN = re.compile(
     r"^app/(entry/site|entry/serve/page|runs/real_programs/virtual/guest)/|^styles/DejaVu|/(\.|__pycache__/)"
 )
@@ -72,8 +71,11 @@ def _unzip(archive: Path, folder: str) -> Iterator[tuple[str, bytes]]:
 
 
 def _own_files() -> Iterator[tuple[str, bytes]]:
-    files = [ROOT / "swarmscope.py", *(file for package in _PACKAGES for file in sorted((ROOT / package).rglob("*")))]
-    for file in files:
-        name = file.relative_to(ROOT).as_posix()
-        if file.is_file() and not _UNUSED_OWN.search(name):
-            yield f"{SWARMSCOPE}/{name}", file.read_bytes()
+    """Yield Swarmscope's files as a checkout has them, because the page's scripts use those names."""
+    yield f"{SWARMSCOPE}/swarmscope.py", as_in_checkout(API_FILE.read_bytes())
+    for package in PACKAGES:
+        for file in sorted((ROOT / package).rglob("*")):
+            name = file.relative_to(ROOT).as_posix()
+            if file.is_file() and not _UNUSED_OWN.search(name):
+                content = file.read_bytes()
+                yield f"{SWARMSCOPE}/{name}", as_in_checkout(content) if file.suffix == ".py" else content

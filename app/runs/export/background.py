@@ -6,14 +6,13 @@ import asyncio
 import os
 import sys
 from collections.abc import Awaitable, Callable, Sequence
-from pathlib import Path
 from typing import NamedTuple, Protocol
 
 from app.base.storage.files import remove_unfinished
 from app.runs.export.request import ExportError
+from engine.base.module_names import IMPORT_ROOT, PREFIX
 from scenarios.inputs.access import is_visitor
 
-ROOT = Path(__file__).resolve().parents[3]  # the directory of the application's packages
 PROGRESS_PREFIX = "progress "
 """With `--report-progress`, the child prints lines with this prefix and the finished share, from 0 to 1."""
 
@@ -46,10 +45,10 @@ StartProcess = Callable[[Sequence[str]], Awaitable[ExportProcess]]
 
 async def start_process(arguments: Sequence[str]) -> ExportProcess:
     """Start Swarmscope in a child process. Raises ExportError."""
-    path = os.pathsep.join([str(ROOT), *filter(None, [os.environ.get("PYTHONPATH")])])
+    path = os.pathsep.join([str(IMPORT_ROOT), *filter(None, [os.environ.get("PYTHONPATH")])])
     try:
         return await asyncio.create_subprocess_exec(
-            *(sys.executable, "-P", "-m", "app", *arguments),
+            *(sys.executable, "-P", "-m", f"{PREFIX}app", *arguments),
             stdin=asyncio.subprocess.DEVNULL,
             stdout=asyncio.subprocess.PIPE,
             stderr=asyncio.subprocess.PIPE,

@@ -11,18 +11,16 @@ import sys
 from collections.abc import Iterable
 from functools import cache
 from hashlib import blake2b
-from pathlib import Path
 from typing import TYPE_CHECKING
 
-import engine
-import scenarios
-from scenarios.registry import SOURCE
+from engine.base.module_names import ROOT
+from engine.declarations.authoring import SOURCE
 
 if TYPE_CHECKING:
     from engine.declarations.scenario import Scenario
 
-STORED_HASH = Path(engine.__path__[0], "source-hash.txt")
-"""Exists only in a static site, which has bytecode instead of the source."""
+STORED_HASH = ROOT / "engine" / "source-hash.txt"
+"""Exists only in the wheel, whose imports differ from the checkout's, and in a static site, which has bytecode."""
 
 
 def hash_source(kind: type[Scenario]) -> str:
@@ -50,8 +48,7 @@ def built_in_source_hash() -> str:
     if STORED_HASH.is_file():
         return STORED_HASH.read_text(encoding="ascii")
     sources = []
-    for package in (engine, scenarios):
-        folder = Path(package.__path__[0])
+    for folder in (ROOT / "engine", ROOT / "scenarios"):
         sources += [(file.relative_to(folder).as_posix(), file.read_bytes()) for file in folder.rglob("*.py")]
     return _hash(sorted(sources))
 

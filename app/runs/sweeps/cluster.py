@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import CancelledError
 from contextlib import ExitStack, contextmanager, suppress
 from importlib import import_module
+from importlib.util import find_spec
 from itertools import islice
 from queue import Empty, SimpleQueue
 from threading import Thread
@@ -20,6 +21,7 @@ from app.base.system.worker_pool import BatchResult, WorkerError, next_batch_siz
 from app.runs.sweeps.fingerprint import Fingerprint, installation_fingerprint
 from engine.base.errors import ScenarioError
 from engine.base.install import missing_package
+from engine.base.module_names import PREFIX
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -30,6 +32,10 @@ CONNECT_TIMEOUT_S = 10
 REPLY_TIMEOUT_S = 60
 POLL_INTERVAL_S = 0.5  # between two counts of the workers
 DASK_LOGGERS = ("distributed", "distributed.client")
+OTHER_KIND_OF_INSTALLATION = (
+    "cannot work with this machine, because only one of them has an editable installation of Swarmscope or a release "
+    "before 2.0; run pip install . on both"
+)
 
 TaskReply = tuple[str, bytes | str]
 """The address of a worker, and its `remote.Reply`."""
@@ -182,6 +188,9 @@ def _make_task() -> Callable[[str, bytes, bytes], TaskReply]:
 
     def run_swarmscope_batch(session: str, setup: bytes, batch: bytes) -> TaskReply:
         address = import_module("distributed").get_worker().address
+        installed = find_spec("swarmscope")
+        if installed and bool(installed.submodule_search_locations) != bool(PREFIX):
+            return address, OTHER_KIND_OF_INSTALLATION
         try:
             from app.runs.sweeps.remote import run_in_subprocess
         except ImportError:

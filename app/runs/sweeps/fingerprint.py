@@ -11,9 +11,10 @@ from importlib.util import find_spec, resolve_name
 from pathlib import Path
 from types import FunctionType, ModuleType
 
-import app
 from app.runs.recordings.source import hash_of_file, hash_source
 from app.version import __version__
+from engine.base.module_names import ROOT, as_in_checkout
+from engine.declarations.authoring.members import is_built_in
 from engine.declarations.authoring.source import syntax_nodes
 from engine.declarations.scenario import Scenario
 from scenarios.inputs.text import MEGABYTE, FileType, read_bytes
@@ -24,16 +25,16 @@ Fingerprint = dict[str, str]
 
 INPUT_FILE = FileType("sweep input", 500 * MEGABYTE)
 VERSION = "Swarmscope version"
-OWN_PACKAGES = frozenset({"app", "engine", "scenarios", "swarmscope", "widgets"})
 
 
 def installation_fingerprint() -> Fingerprint:
     """Return the version of Swarmscope and the hashes of its source."""
-    app_files = sorted(Path(app.__path__[0]).rglob("*.py"), key=Path.as_posix)
+    app_files = sorted((ROOT / "app").rglob("*.py"), key=Path.as_posix)
+    app_source = as_in_checkout(b"\0".join(map(Path.read_bytes, app_files)))
     return {
         VERSION: __version__,
         "source code for Swarmscope's engine or scenarios": hash_source(Scenario),
-        "source code for the Swarmscope application": hash_of_file(b"\0".join(map(Path.read_bytes, app_files))),
+        "source code for the Swarmscope application": hash_of_file(app_source),
     }
 
 
@@ -90,7 +91,7 @@ def user_modules(scenario: type[Scenario]) -> list[str]:
 
 def _is_user_module(name: str, module: ModuleType, scenario_packages: set[str]) -> bool:
     package = name.partition(".")[0]
-    if package in OWN_PACKAGES or package in sys.stdlib_module_names:
+    if is_built_in(name) or package in sys.stdlib_module_names:
         return False
     folders = Path(getattr(module, "__file__", None) or "").parts
     return package in scenario_packages or not {"site-packages", "dist-packages"} & set(folders)

@@ -19,7 +19,7 @@ from typing import Any, cast
 from app.base.system.worker_pool import MAX_CONSECUTIVE_DEATHS, PROCESSES_DIED, run_batch
 
 IDLE_TIMEOUT_S = 15.0  # workers are not notified when a sweep ends
-_BOOTSTRAP = "import sys; sys.path[:] = sys.argv[1:]; from app.runs.sweeps.remote import serve; serve()"
+_BOOTSTRAP = f"import sys; sys.path[:] = sys.argv[1:]; from {__name__} import serve; serve()"
 
 Reply = bytes | str
 """A pickled `BatchResult`, or the reason for having none, worded to follow "the Dask worker ADDRESS"."""

@@ -26,9 +26,9 @@ from app.runs.real_programs.virtual.go_build import build_module
 from app.runs.real_programs.virtual.invocation import Invocation, Runtime
 from app.runs.real_programs.virtual.launchers import follow_launcher, shared_value_warnings
 from engine.base.install import missing_package
+from engine.base.module_names import IMPORT_ROOT
 
 GUEST = Path(__file__).with_name("guest")
-ROOT = GUEST.parents[4]
 MAX_WRAPPERS = 8  # `env` commands and #! lines that name each other
 COMMON_ENVIRONMENT = {"TZ": "UTC"}
 NODEJS_ENVIRONMENT = {
@@ -123,7 +123,7 @@ def _may_be_launcher(invocation: Invocation) -> bool:
 
 
 def _server_command(interpreter: Sequence[str], kind: str, **settings: Any) -> tuple[str, ...]:
-    return *interpreter, str(GUEST / "start.py"), kind, json.dumps({"root": str(ROOT), **settings})
+    return *interpreter, str(GUEST / "start.py"), kind, json.dumps({"root": str(IMPORT_ROOT), **settings})
 
 
 def _own_server_command(kind: str, **settings: Any) -> tuple[str, ...]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import lru_cache
 from importlib import import_module
 
+from engine.base.module_names import PREFIX
 from scenarios.real_programs.node.params import NodeParams, WorkloadName
 from scenarios.real_programs.node.workloads.workload import Workload
 
@@ -29,5 +30,6 @@ def workload_of(params: NodeParams) -> Workload:
     """Return the workload that `params` names. Raise ParameterError if its parameters are invalid."""
     module, _, name = WORKLOADS[params.workload].partition(":")
     package = "revision1" if params.revision == 1 and params.workload in _REPLACED_IN_REVISION_2 else "workloads"
-    workload: Workload = getattr(import_module(f"scenarios.real_programs.node.{package}.{module}"), name)(params)
+    source = import_module(f"{PREFIX}scenarios.real_programs.node.{package}.{module}")
+    workload: Workload = getattr(source, name)(params)
     return workload

@@ -17,12 +17,12 @@ def main():  # type: () -> None
     search_path = list(sys.path)
     sys.path[:] = settings.pop("search_path", search_path)
     sys.path.insert(0, settings.pop("root"))
-    import app  # noqa: F401 - only this package must come from Swarmscope's installation
+    from app.runs.real_programs.virtual import guest  # Only our own package may come from Swarmscope's installation.
 
     del sys.path[0]
     from app.runs.real_programs.virtual.guest.server import serve
 
-    serve(__import__("app.runs.real_programs.virtual.guest." + kind + ".main", fromlist=["prepare"]).prepare, settings)
+    serve(__import__(guest.__name__ + "." + kind + ".main", fromlist=["prepare"]).prepare, settings)
     os._exit(0)
 
 

@@ -14,12 +14,11 @@ import struct
 import subprocess
 import sys
 from contextlib import suppress
-from pathlib import Path
 from typing import NamedTuple
 
-import app
 from app.runs.real_programs.watch.bodies.body import as_text
 from app.runs.real_programs.watch.redaction import Redactor
+from engine.base.module_names import IMPORT_ROOT
 
 _LENGTH = struct.Struct("<Q")  # precedes each pickle
 _START = f"import sys; sys.path[0] = sys.argv[1]; from {__name__} import serve; serve()"
@@ -94,7 +93,7 @@ class RedactionWorker:
 
 async def _start() -> asyncio.subprocess.Process:
     return await asyncio.create_subprocess_exec(
-        *(sys.executable, "-c", _START, str(Path(app.__file__).parent.parent)),
+        *(sys.executable, "-c", _START, str(IMPORT_ROOT)),
         stdin=asyncio.subprocess.PIPE,
         stdout=asyncio.subprocess.PIPE,
         stderr=asyncio.subprocess.DEVNULL,  # a traceback could quote a body

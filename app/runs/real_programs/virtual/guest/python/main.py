@@ -45,7 +45,8 @@ def prepare(mode: str, target: str, arguments: list[str]) -> RunNode:
         importlib.import_module(name)
     _keep_order_of_awaitables()
     install_adapters()
-    _forget_modules(lambda name: name.partition(".")[0] == "app")  # The program may have a package of this name.
+    own_package = __name__.partition(".")[0]
+    _forget_modules(lambda name: name.partition(".")[0] == own_package)  # The program may have a package of this name.
     if not sys.flags.safe_path:
         sys.path[0] = _search_folder(mode, target)
         _forget_shadowed_modules(sys.path[0])
