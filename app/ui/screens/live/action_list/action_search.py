@@ -22,7 +22,8 @@ _ASSIGNMENT = re.compile(r"\s*(\w+)\s*=")
 _NUMBER = "|".join(["[0-9]+", *[word for word in NUMBER_WORDS if word not in ("both", "half")]])
 _COUNT = re.compile(
     r"(?:(?P<verb>set|change|use|run|with)\s+(?:with\s+|the\s+)?)?"
-    rf"(?:(?P<name>[a-z]\w*)(?:\s+to|:)?\s+(?P<count>{_NUMBER})|(?P<count_first>{_NUMBER})\s+(?P<name_last>[a-z]\w*))"
+    rf"(?:(?P<name>[a-z]\w*)(?:\s*=\s*|(?:\s+to|:)?\s+)(?P<count>{_NUMBER})"
+    rf"|(?P<count_first>{_NUMBER})\s+(?P<name_last>[a-z]\w*))"
 )
 _WHAT_IF = re.compile(r"\s*what(?:\s+happens)?[\s-]*if\b\s*", re.IGNORECASE)
 _PHRASES = {
