@@ -4,8 +4,8 @@
 2004) learns the distribution of heartbeat intervals: at φ = 1, one suspicion in ten is wrong, and at φ = 2, one in a
 hundred.
 
-Times are integer microseconds on the observer's clock. The arithmetic uses only + − × ÷, √ and
-`engine.base.portable_math`, so that every machine suspects at the same microsecond.
+Times are integer microseconds on the observer's clock. The arithmetic uses only + − × ÷, √ and the engine's portable
+functions, so that every machine suspects at the same microsecond.
 """
 
 from __future__ import annotations

@@ -97,10 +97,7 @@ def test_the_source_has_the_hashes_of_the_checkout(run):
 
 def test_the_screen_tells_the_same_story_as_in_the_checkout(run, run_cli, folder):
     (folder / "faults.txt").write_text("at 2s crash primary\n")
-    run(
-        "swarmscope",
-        *["run", "pbft", "--preset", "demo", "--until", "4", "--script", "faults.txt", "--record", "run.swarm"],
-    )
+    run("swarmscope", "run", "pbft", "--preset=demo", "--until=4", "--script=faults.txt", "--record=run.swarm")
     run("swarmscope", "export", "run.swarm", "--to", "svg", "-o", "wheel.svg")
     run_cli(f"export {folder}/run.swarm --to svg -o {folder}/checkout.svg")
     assert (folder / "wheel.svg").read_text(encoding="utf-8") == (folder / "checkout.svg").read_text(encoding="utf-8")
@@ -117,14 +114,14 @@ def test_every_import_that_the_manual_shows_works_and_has_types(run, folder, whe
     pages = [ROOT / "README.md", *(ROOT / "docs").rglob("*.md"), *EXAMPLES.glob("*.py")]
     statement = re.compile(r"(?m)^ *(from swarmscope[\w.]* import (?:\([^)]*\)|[\w, ]+)$|import swarmscope[\w.]*$)")
     imports = {line for page in pages for line in statement.findall(page.read_text(encoding="utf-8"))}
-    assert any("swarmscope.protocols" in line for line in imports)
+    assert len(imports) > 10
     exports = f"from swarmscope import {', '.join(dir(swarmscope))}"
     (folder / "mine.py").write_text("\n".join([*sorted(imports), exports, ""]), encoding="utf-8")
     run("python", "mine.py")
 
     with (folder / "mine.py").open("a", encoding="utf-8") as file:
-        file.write("from swarmscope import Agnet\nfrom swarmscope.protocols import quorums\n")
-        file.write("count: int = simulate('gossip').digest\nname: str = quorums.majority(5)\n")
+        file.write("from swarmscope import Agnet\nfrom swarmscope.protocols import ledger\n")
+        file.write("count: int = simulate('gossip').digest\nname: str = ledger.MAX_AMOUNT\n")
     mypy = [sys.executable, "-m", "mypy", "--strict", "--python-executable", wheel_programs / "python", "mine.py"]
     output = subprocess.run(mypy, cwd=folder, capture_output=True, text=True).stdout
     assert re.findall(r"error: .*\[([\w-]+)\]", output) == ["attr-defined", "assignment", "assignment"], output
