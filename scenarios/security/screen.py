@@ -60,6 +60,7 @@ MESSAGE_KINDS = (
     MessageKind("call", arrow="broker > worker party"),
     MessageKind("response", "■", "good", arrow="broker < worker party", priority=2),
     MessageKind("response", arrow="client party < broker", priority=1),
+    MessageKind("nack", "✕", "bad", arrow=False),
     MessageKind("revocation-list", "⊘", "warn", quiet=True, arrow=False),
     MessageKind("audit-request", "·", "dim", quiet=True, arrow=False),
     MessageKind("audit-reply", "·", "dim", quiet=True, arrow=False),

@@ -22,3 +22,6 @@ class Broker(Agent):
 
     def on_response(self, sender: int, packet: m.Response) -> None:
         self.relay(packet)
+
+    def on_nack(self, sender: int, packet: m.Nack) -> None:
+        self.relay(packet)

@@ -5,6 +5,9 @@ be lost and reordered, so each transport message carries its nonce (Noise, secti
 receiver to reject a nonce that it has already accepted. This channel omits that check, so that `replay_protection` is
 the only defence against a replay; the manual and the tutorial say so. As in DTLS, the initiator retransmits the third
 message of the handshake, and the responder answers each copy.
+
+A responder that cannot decrypt a request in an established session sends a nack, which is encrypted in that session.
+Without it, an altered request would look like a lost session: the initiator would back off and start a new handshake.
 """
 
 from __future__ import annotations
@@ -18,7 +21,7 @@ from engine.base.streams import Stream
 from scenarios.security.protocol.crypto.noise import CipherState, HandshakeState, NoiseError
 from scenarios.security.protocol.decisions import DeniedError
 from scenarios.security.protocol.identity import Credentials, random_key
-from scenarios.security.protocol.messages import Call, Certificate, Handshake, Packet, Response
+from scenarios.security.protocol.messages import Call, Certificate, Handshake, Nack, Packet, Response
 
 CONFIRMATION = 4  # the number of the empty transport message with which the responder ends the handshake
 MAX_UNANSWERED = 5  # packets after which the initiator assumes that the responder has lost the session
@@ -41,6 +44,7 @@ class Session:
         self.pending = b""  # the payload that waits for the handshake
         self.last_sent: Handshake | None = None  # for retransmission
         self.unanswered = 0
+        self.resent_after_nack: int | None = None  # the nonce of the request that the latest nack caused
 
     def decrypt(self, packet: Packet) -> bytes:
         """Return the payload of a transport message. Raise DeniedError if it is not authentic."""
@@ -62,7 +66,7 @@ class Endpoint:
 
     def session_of(self, packet: Packet) -> Session | None:
         """Return the session to which a received packet belongs, or None."""
-        if isinstance(packet, Response) or (isinstance(packet, Handshake) and packet.counter % 2 == 0):
+        if isinstance(packet, Response | Nack) or (isinstance(packet, Handshake) and packet.counter % 2 == 0):
             session = self.outbound.get(packet.source)
             return session if session is not None and session.number == packet.session else None
         sessions = self.inbound.get(packet.source)
@@ -101,6 +105,29 @@ class Endpoint:
             return None
         cipher = session.sending
         return Response(self.owner, request.source, session.number, cipher.n, cipher.encrypt_with_ad(b"", payload))
+
+    def nack(self, request: Call) -> Nack | None:
+        """Return the nack for a `request` that could not be decrypted; None unless its session is established."""
+        session = self.session_of(request)
+        if session is None or session.expected:
+            return None
+        cipher, payload = session.sending, msgpack.encode(request.counter)
+        return Nack(self.owner, request.source, session.number, cipher.n, cipher.encrypt_with_ad(b"", payload))
+
+    def accept_nack(self, nack: Nack) -> bool:
+        """Return whether to resend the latest request at once. Raise DeniedError if `nack` is not authentic.
+
+        A nack for a request that was itself resent after a nack has no effect, so the two sides cannot loop.
+        """
+        session = self.session_of(nack)
+        if session is None or session.expected:
+            return False
+        latest = session.sending.n - 1
+        if session.decrypt(nack) != msgpack.encode(latest) or latest == session.resent_after_nack:
+            return False
+        session.unanswered = 0
+        session.resent_after_nack = session.sending.n
+        return True
 
     def open(self, packet: Packet) -> bytes:
         """Return the payload of a request or response. Raise DeniedError if it cannot be decrypted."""

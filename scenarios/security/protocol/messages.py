@@ -182,8 +182,8 @@ class Call(Packet):
         "Request",
         *Packet.display.fields,
         rule="The broker forwards it. The receiver decrypts it and checks its signature, as far as those are on, "
-        "and logs a failure without responding. A worker then checks expiry, replay and permission, and "
-        "executes the task; a party stores the share.",
+        "and logs a failure. A worker then checks expiry, replay and permission, and executes the task; a party "
+        "stores the share.",
         name="request",
     )
 
@@ -197,6 +197,18 @@ class Response(Packet):
         rule="The broker forwards it. The receiver decrypts it and checks its signature, as far as those are on. "
         "If its nonce is that of the pending request, the request is complete.",
         name="response",
+    )
+
+
+class Nack(Packet):
+    """The responder's report that it has the session of a request, but could not decrypt the request."""
+
+    display = MessageDisplay(
+        "Nack",
+        *Packet.display.fields,
+        rule="The broker forwards it. If it decrypts and names the latest request, the receiver keeps its session "
+        "and resends the request at once. After a second nack in a row, it waits for its timeout.",
+        name=("negative ack", "nack"),
     )
 
 

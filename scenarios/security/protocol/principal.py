@@ -46,7 +46,7 @@ class Principal(Agent):
         self._endpoint: Endpoint | None = None
         self.serials: dict[int, int] = {}  # the revocation list: the lowest valid serial number, by agent
         self.calls: dict[int, m.Task | m.Share] = {}
-        self.timeouts: dict[int, int] = {}  # consecutive ones, by peer
+        self.timeouts: dict[int, int] = {}  # consecutive ones without any reply, by peer
 
     def on_timer(self, name: Any) -> None:
         match name:
@@ -118,6 +118,19 @@ class Principal(Agent):
             self.ctx.cancel_timer(("retry", peer))
             self.answered(peer, result)
 
+    def on_nack(self, sender: int, packet: m.Nack) -> None:
+        peer = packet.source
+        if peer not in self.calls:
+            return  # a late nack
+        try:
+            should_resend = self.endpoint.accept_nack(packet)
+        except DeniedError as denial:
+            self.deny(packet, denial)
+            return
+        if should_resend:
+            self.timeouts.pop(peer, None)
+            self.transmit(peer)
+
     def answered(self, peer: int, result: m.Result) -> None:
         """Handle the end of the call to `peer`."""
 
@@ -127,7 +140,9 @@ class Principal(Agent):
         try:
             body = self.unwrap(packet)
         except DeniedError as denial:
-            self.deny(packet, denial)  # without a response, because the claimed sender may not have sent it
+            self.deny(packet, denial)  # without a result, because the claimed sender may not have sent it
+            if denial.check == "encryption" and (nack := self.endpoint.nack(packet)):
+                self.ctx.send(m.BROKER, nack)
             return
         result = self.serve(packet, body)
         if result and (response := self.endpoint.respond(packet, self.payload_for(packet.source, result))):
@@ -140,6 +155,9 @@ class Principal(Agent):
     # Encryption and signatures
 
     def on_handshake(self, sender: int, packet: m.Handshake) -> None:
+        is_reply = packet.counter % 2 == 0 and packet.source in self.calls
+        if is_reply:  # even a forged one ends the backoff, or intercepting handshakes would lengthen each timeout
+            self.timeouts.pop(packet.source, None)
         check = self.check_certificate if self._params.signatures else None
         try:
             answer = self.endpoint.continue_handshake(packet, self.credentials, self.rng, check)
@@ -149,7 +167,7 @@ class Principal(Agent):
         if answer is None:
             return
         self.ctx.send(m.BROKER, answer)
-        if packet.counter % 2 == 0 and packet.source in self.calls:
+        if is_reply:
             self._restart_timeout(packet.source)
         if isinstance(answer, m.Call):
             self.ctx.note(notes.Connected(packet.source))

@@ -21,6 +21,8 @@ PROTOCOL = ProtocolSpec(
     Sends("broker", RESPONDERS, m.Call),
     Sends(RESPONDERS, "broker", m.Response),
     Sends("broker", CALLERS, m.Response),
+    Sends(RESPONDERS, "broker", m.Nack),
+    Sends("broker", CALLERS, m.Nack),
     # Revocation and audits
     Sends("authority", MEMBERS, m.RevocationList),
     Sends("auditor", f"authority {MEMBERS}", m.AuditRequest),
