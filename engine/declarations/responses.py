@@ -130,14 +130,23 @@ class Response:
         stops: The stops, in the order of their notes.
         after: Another response. This one is then told only for a repair that follows that one, and about its item,
             unless that story has ended with the tone `good`. Its notes may also occur without faults.
+        opening: A function `(sim, change)` that returns a sentence to add to the first stop, or an empty string. The
+            response is then told at once for each fault or repair that gets a sentence, and for no other. Its notes
+            may also occur without faults. `change` has `is_repair`, and the methods `separates` and `reconnects`,
+            which take the ids of two agents.
     """
 
-    def __init__(self, *stops: StopAt, after: Response | None = None) -> None:
+    def __init__(
+        self, *stops: StopAt, after: Response | None = None, opening: Callable[[Any, Any], str] | None = None
+    ) -> None:
         if not stops or not all(isinstance(one, StopAt) for one in stops):
             raise ScenarioError('Response takes one or more stops, as in Response(StopAt(Elected, "{who} leads."))')
         if len(stops) >= MAX_STOPS:
             raise ScenarioError(f"a Response has at most {MAX_STOPS - 1} stops, not {len(stops)}; merge some of them")
         if not isinstance(after, Response | None):
             raise ScenarioError("the argument `after` of a Response must be another Response")
+        if opening is not None and (after or not callable(opening)):
+            raise ScenarioError("the `opening` of a Response must be a function of (sim, change), and excludes `after`")
         self.stops = stops
         self.after = after
+        self.opening = opening

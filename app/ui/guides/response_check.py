@@ -62,9 +62,9 @@ def response_mistakes(kind: type[Scenario], seed: int) -> Iterator[ResponseMista
             sim = demo_runs(kind, seed + number, record=True)[-1]
             awaited: dict[tuple[int, str], type] = {}  # the note of each stop, by its id and its story's item
             for story, told in _told_stops(kind, sim, commands, WARM_UP_S + number / SEEDS):
-                stop = story.response(sim).stops[story.reached]
+                stop = story.response(sim).stops[max(0, story.reached)]  # an opening belongs to the first
                 awaited |= {(id(one), story.item): one.note for one in story.response(sim).stops}
-                unreached = [one for one in unreached if one is not stop]
+                unreached = [one for one in unreached if one is not stop or not told.note]
                 yield from [_mistake(kind, stop, problem, sim) for problem in _length_problems(told)]
             for note in sim.trace.notes:
                 rule_of(sim, note)  # its exception names the line
@@ -129,7 +129,7 @@ def _length_problems(told: StoryStop) -> Iterator[str]:
 
 def _routine_cues(kind: type[Scenario], responses: Sequence[Response], sim: Simulation) -> Iterator[ResponseMistake]:
     """Report each response that would begin without any fault, because a story would blame any fault for it."""
-    cues, serial = [response.stops[0] for response in responses if response.after is None], 0
+    cues, serial = [response.stops[0] for response in responses if not (response.after or response.opening)], 0
     for _ in _intervals(kind, sim, WARM_UP_S + STEP_S):
         notes, serial = list(sim.trace.notes.after_serial(serial, unless=lambda _: False)), sim.trace.notes.total
         for stop in [cue for cue in cues if any(cue.accepts(sim, note) for note in notes)]:
@@ -154,8 +154,9 @@ def _told_stops(
     log = sim.fault_log.stories
     count = log.count
     for _ in _under_faults(kind, sim, commands, start_s):
-        if log.count > count and isinstance(log.latest, ResponseStory) and log.stops[-1].stop.note:
-            yield log.latest, log.stops[-1].stop
+        told = log.stops[-1] if log.count > count else None
+        if told and isinstance(log.latest, ResponseStory) and (told.stop.note or told.is_opening):
+            yield log.latest, told.stop
         count = log.count
 
 

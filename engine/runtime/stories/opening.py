@@ -49,7 +49,7 @@ class Opening(Story):
         self._response_time = stories.response_time(sim)
         self._work = work_of(sim)
         self._delays = _delays(sim, self._work)
-        awaits_notes = any(isinstance(one, Response) for one in stories.responses)  # which no state foretells
+        awaits_notes = any(isinstance(one, Response) and not one.opening for one in stories.responses)
         if change.effect not in stories.rules and not awaits_notes:
             self.plan, self.display_time_s = [], FIRST_STOP_DISPLAY_TIME_S
 

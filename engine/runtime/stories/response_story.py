@@ -20,12 +20,13 @@ if TYPE_CHECKING:
 class ResponseStory(Story):
     """The story of the response at `place` in the scenario's list. A checkpoint cannot hold the response itself."""
 
-    def __init__(self, sim: Simulation, place: int, cue: Noted[Any]) -> None:
+    def __init__(self, sim: Simulation, place: int, cue: Noted[Any] | None = None, opening: str = "") -> None:
+        """Begin at the note `cue`, or else at a change, for which the response has given the sentence `opening`."""
         super().__init__(sim)
-        self.place = place
+        self.place, self.opening = place, opening
         stops = self.response(sim).stops
         self.hears = tuple({stop.note: None for stop in stops})  # type: ignore[misc]  # of this response
-        self.item = next(iter(items_of(sim, cue)), "")
+        self.item = next(iter(items_of(sim, cue)), "") if cue else ""
         """The name of the item that the story is about, if its first note has one."""
         self.reached = -1
         """The number of the response's stop that was told last, from 0."""
@@ -37,12 +38,21 @@ class ResponseStory(Story):
     def stages(self) -> Sequence[Stage]:
         return [Stage(offer, "", ResponseStory._next_stop) for offer in self._offers]
 
+    def open(self, sim: Simulation) -> StoryStop:
+        return StoryStop(f"{self.change.cause}. {self.opening}", self.change.brief)
+
+    def stage_timeout(self, sim: Simulation) -> int:
+        return max(super().stage_timeout(sim), _stories(sim).response_time(sim))
+
+    def _is_new(self, note: Noted[Any]) -> bool:
+        return self._latest is None or note.serial > self._latest.serial
+
     def follow(self, sim: Simulation) -> None:
         heard = sorted([note for kind in self.hears for note in self.take(kind)], key=attrgetter("serial"))
-        self._unread += [one for one in heard if one.serial > self._latest.serial and is_about(sim, one, self.item)]
+        self._unread += [one for one in heard if self._is_new(one) and is_about(sim, one, self.item)]
 
     def _next_stop(self, sim: Simulation) -> StoryStop | None:
-        if self.reached < 0:
+        if self.reached < 0 and self._latest:
             return self._reach(sim, 0, self._latest)
         if any(one.index >= self.change.event for one in sim.invariant_checker.broken.values()):
             return violation_stop(sim)
@@ -51,9 +61,10 @@ class ResponseStory(Story):
             note = self._unread.pop(0)
             for number, stop in later:
                 # The note of the previous stop counts again only for a stop that asks for more than its class.
-                if (stop.only_if or note.serial > self._latest.serial) and stop.accepts(sim, note):
+                if (stop.only_if or self._is_new(note)) and stop.accepts(sim, note):
                     return self._reach(sim, number, note)
-        if sim.now < self._latest.time + self.stage_timeout(sim) - sim.fault_log.stories.interval:
+        since = self._latest.time if self._latest else self.start
+        if sim.now < since + self.stage_timeout(sim) - sim.fault_log.stories.interval:
             return None
         return violation_stop(sim) or guarantee_stop(sim, _stories(sim))
 
@@ -63,7 +74,8 @@ class ResponseStory(Story):
         self._offers[self.stops :] = _offers_of(stops[number:])[1:]
         self.reached, self._latest, self.has_ended_well = number, note, stops[number].tone == "good"
         self._unread.insert(0, note)
-        return StoryStop(text, brief, note, stops[number].tone)
+        violation = violation_stop(sim) if self.has_ended_well else None
+        return violation or StoryStop(text, brief, note, stops[number].tone)
 
     def response(self, sim: Simulation) -> Response:
         """Return the response that it tells."""
@@ -78,11 +90,13 @@ class ResponseListener:
     def __init__(self, response: Response, place: int) -> None:
         self._response = response
         self._place = place
-        self.cues = (response.stops[0].note,)
+        self.cues = () if response.opening else (response.stops[0].note,)
         self.hears = tuple([stop.note for stop in response.stops])
 
-    def at_change(self, sim: Simulation, change: FaultOrRepair) -> None:
-        """Begin no story, because a response waits for its first note."""
+    def at_change(self, sim: Simulation, change: FaultOrRepair) -> Story | None:
+        """Return the story if the response has an opening for `change`."""
+        opening = self._response.opening and self._response.opening(sim, change)
+        return ResponseStory(sim, self._place, opening=" ".join(opening.split())) if opening else None
 
     def at_cue(self, sim: Simulation, change: FaultOrRepair, cue: Noted[Any]) -> Story | None:
         """Return the story if `cue` begins it."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
+from engine.declarations.responses import Response, StopAt
 from engine.declarations.stories import Stories, Story, StoryStop, fitting_text, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
@@ -30,15 +31,13 @@ def _present_votes(sim: VotingRun) -> int:
     return sum([weight for voter, weight in chair_of(sim).poll.roll.items() if can_exchange(sim, voter, CHAIR)])
 
 
-class PollStory(Story):
-    """Follows a poll, which may first have to open."""
-
-    def stage_timeout(self, sim: VotingRun) -> int:
-        polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
-        return max(super().stage_timeout(sim), polls)
+def _two_polls(sim: VotingRun) -> int:
+    """Return the time (µs) that a story may need to follow a poll, which may first have to open."""
+    polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
+    return polls
 
 
-class NoQuorum(PollStory):
+class NoQuorum(Story):
     """Follows the first poll in which none of the absent voters takes part, or one that has just lapsed."""
 
     cues = hears = (notes.Lapsed,)
@@ -68,6 +67,9 @@ class NoQuorum(PollStory):
         poll = chair_of(sim).poll
         is_short = poll.counted and poll.counted.weight_present < poll.quorum and len(poll.box) < len(poll.roll)
         return cls(sim, cue.data.poll) if is_short and not change.is_repair else None
+
+    def stage_timeout(self, sim: VotingRun) -> int:
+        return max(super().stage_timeout(sim), _two_polls(sim))
 
     def follow(self, sim: VotingRun) -> None:
         if chair_of(sim).poll.proposal.poll == self.poll:
@@ -123,31 +125,33 @@ class NoQuorum(PollStory):
         return poll.proposal.poll + (poll.counted is not None) > self.poll
 
 
-class NextDecision(PollStory):
-    """The chair has enough voters again, and decides a poll."""
-
-    hears = (notes.Decided,)
-
-    @classmethod
-    def at_change(cls, sim: VotingRun, change: FaultOrRepair) -> Story | None:
-        poll = chair_of(sim).poll
-        is_back = any(change.reconnects(CHAIR, voter) for voter in poll.roll) and sim.fault_log.periods
-        return cls(sim) if is_back and sim.params.poll_gap and _present_votes(sim) >= poll.quorum else None
-
-    def open(self, sim: VotingRun) -> StoryStop:
-        supply = f"A poll can get {plural(_present_votes(sim), 'vote')} again"
-        return StoryStop(f"{self.change.cause}. {supply}, and needs {chair_of(sim).poll.quorum:,}.", self.change.brief)
-
-    @stage("Wait for a decision", "No poll was decided")
-    def decision(self, sim: VotingRun) -> StoryStop | None:
-        if (decided := self.first(notes.Decided)) is None:
-            return None
-        fact, lapsed = f"Poll {decided.data.poll} reached its quorum", sim.fault_log.harm_since_fault()
-        delay = format_span(decided.time - sim.fault_log.periods[-1].start.time)
-        lost = f", and {plural(lapsed, 'poll')} in between decided nothing" if lapsed else ""
-        cost = f"This decision came {delay} after the fault{lost}."
-        text = fitting_text(f"{fact}, and “{decided.data.winner}” wins. {cost}", f"{fact}. {cost}")
-        return violation_stop(sim, cost) or StoryStop(text, f"{fact}, {delay} after the fault.", decided, "good")
+def _describe_supply(sim: VotingRun, change: FaultOrRepair) -> str:
+    """Say that the chair has enough voters again, if `change` has brought any back."""
+    poll = chair_of(sim).poll
+    is_back = any(change.reconnects(CHAIR, voter) for voter in poll.roll) and sim.fault_log.periods
+    if not (is_back and sim.params.poll_gap and _present_votes(sim) >= poll.quorum):
+        return ""
+    return f"A poll can get {plural(_present_votes(sim), 'vote')} again, and needs {poll.quorum:,}."
 
 
-STORIES = Stories(responses=(NoQuorum, NextDecision), role=lambda sim, agent: sim.agents[agent].role)
+def _time_since_fault(sim: VotingRun, decided: Noted[notes.Decided]) -> str:
+    return format_span(decided.time - sim.fault_log.periods[-1].start.time)
+
+
+def _describe_decision(sim: VotingRun, decided: Noted[notes.Decided]) -> str:
+    fact, lapsed = f"Poll {decided.data.poll} reached its quorum", sim.fault_log.harm_since_fault()
+    lost = f", and {plural(lapsed, 'poll')} in between decided nothing" if lapsed else ""
+    cost = f"This decision came {_time_since_fault(sim, decided)} after the fault{lost}."
+    return fitting_text(f"{fact}, and “{decided.data.winner}” wins. {cost}", f"{fact}. {cost}")
+
+
+def _summarize_decision(sim: VotingRun, decided: Noted[notes.Decided]) -> str:
+    return f"Poll {decided.data.poll} reached its quorum, {_time_since_fault(sim, decided)} after the fault."
+
+
+NEXT_DECISION = Response(
+    StopAt(notes.Decided, _describe_decision, "Wait for a decision", _summarize_decision, tone="good"),
+    opening=_describe_supply,
+)
+
+STORIES = Stories((NoQuorum, NEXT_DECISION), role=lambda sim, agent: sim.agents[agent].role, response_time=_two_polls)

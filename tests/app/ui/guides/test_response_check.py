@@ -51,6 +51,12 @@ def test_a_response_may_not_begin_with_a_note_of_a_healthy_run(tmp_path, monkeyp
     assert f"{location} begins a response, but also occurs without faults" in description
 
 
+def test_an_opening_must_fit(monkeypatch):
+    response = Response(StopAt(Retries, "It retries."), opening=lambda sim, change: "x" * 170)
+    set_stories(monkeypatch, Requests, Stories((response,)))
+    assert "Only 170 fit its text" in next(response_mistakes(Requests, 0)).description
+
+
 def test_the_response_that_another_follows_must_be_listed(tmp_path, monkeypatch):
     description, _ = first_mistake(tmp_path, monkeypatch, "(BLOCKING, RECOVERY,", "(RECOVERY,")
     assert "follows a response that `responses` does not list" in description

@@ -7,7 +7,7 @@ from engine.runtime.stories.response_story import ResponseStory
 from scenarios.launch import launch
 from scenarios.registry import find
 from swarmscope import Quiet, Response, ScenarioError, StopAt, Stories
-from tests.engine.runtime.stories.support import GivesUp, Requests, Retries, run, status, told
+from tests.engine.runtime.stories.support import CLIENT, SERVER, GivesUp, Requests, Retries, run, status, told
 from tests.support.commentary import set_stories
 from tests.support.examples import COMMIT
 
@@ -83,6 +83,18 @@ def test_a_stop_that_never_comes_gives_way_to_the_guarantee(monkeypatch):
     assert last.stop.brief == "Work has stopped. No answer was wrong."
 
 
+def test_an_opening_begins_the_response_at_each_change_that_gets_a_sentence_and_at_no_other(monkeypatch):
+    def opening(sim, change):
+        return "The client is not told." if change.separates(CLIENT, SERVER) else ""
+
+    declare(monkeypatch, Response(StopAt(Retries, "It retries after {took}."), opening=opening))
+    assert told(run("at 0.5s crash server-1", 5)) == [
+        "1/2 server-1 crashed. The client is not told.",
+        "2/2 It retries after 1.5 s.",
+    ]
+    assert told(run("at 0.5s loss 99%", 5)) == ["1/1 The network loses 99% of the messages."]
+
+
 def test_an_authors_text_stays_text(monkeypatch):
     text = "[bold]{{why}}[/] `x`\n  waits. More."
     declare(monkeypatch, Response(StopAt(Retries, text), StopAt(GivesUp, "It gives up.", "Wait for {it}")))
@@ -115,6 +127,7 @@ class Unstored(Quiet):
         (lambda: StopAt(Retries, "It retries.", only_if="blocked"), "only_if must be a function"),
         (lambda: Response([StopAt(Retries, "It retries.")]), "takes one or more stops"),
         (lambda: Response(*[StopAt(Retries, "It retries.")] * 6), "at most 5 stops, not 6"),
+        (lambda: Response(StopAt(Retries, "It retries."), opening="It waits."), "must be a function of"),
         (lambda: Stories(Response(StopAt(Retries, "It retries."))), "a single one needs a comma"),
     ],
 )

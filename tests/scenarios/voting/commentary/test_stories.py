@@ -51,6 +51,12 @@ def test_the_first_decision_after_a_repair_counts_only_the_polls_that_this_fault
 
 
 @pytest.mark.integration
+def test_a_rigged_decision_after_a_repair_is_reported_as_a_violation():
+    _, stops = responses_to("voting", "at 1s byzantine chair rigs; at 9s crash v-1; at 12s restart v-1", 20)
+    assert stop_with(stops, "violated the invariant right-winner").tone == "bad"
+
+
+@pytest.mark.integration
 def test_a_crash_after_the_ballots_is_marked_and_follows_the_next_poll():
     driver = start_demo("voting", 1, "at 5s crash v-1,v-2,v-3,v-4")
     assert "Poll 3 needs" in next(play_through(driver, 6)).told.stop.text
