@@ -64,10 +64,11 @@ class PowPruning(Scenario):
 
     @hears("join")
     def install_snapshot(self, sim: PowRun, noted: Noted) -> None:
-        """Start a new node from the root block and its ledger, if its peers no longer have the earlier blocks."""
-        peer = _present_nodes(sim)[0]
+        """Give a new node its chain at once: the genesis block or, after pruning, the root block and its ledger."""
+        node, peer = cluster.miner(sim, noted.agent), _present_nodes(sim)[0]
         if peer.tree.root.height:
-            cluster.miner(sim, noted.agent).start_from_snapshot(peer)
+            node.start_from_snapshot(peer)
+        node.init_chain()
 
 
 def _present_nodes(sim: PowRun) -> list[Miner]:

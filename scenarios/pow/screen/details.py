@@ -34,7 +34,7 @@ def detail(sim: PowRun, key: str) -> Words | None:
         return _miner_details(sim, cluster.miner(sim, sim.ids[key]))
     block_id = _resolve_block_id(sim, key)
     for node in cluster.miners(sim):
-        if block_id in node.tree.records and node.tree.tip.id:
+        if block_id in node.tree.records:
             record = node.tree.records[block_id]
             return _block_details(sim, block_id, record.body, record.height)
     for node in cluster.miners(sim):

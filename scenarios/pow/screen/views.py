@@ -111,7 +111,7 @@ def agent_row(sim: PowRun, agent: Agent) -> AgentRow:
     revenue = cluster.revenue_share(sim, [agent.id])
     cells = {
         "share": f"{100 * share:.3g}%",
-        "tip": f"#{tip.height} {short_id(tip.id)}" if tip.id else "genesis",
+        "tip": f"#{tip.height} {short_id(tip.id)}",
         "mined": cluster.mined_count(sim, agent),
         "revenue": f"{100 * revenue:.0f}%",
         "reorgs": len(agent.reorgs) or "",

@@ -6,6 +6,7 @@ import pytest
 
 from scenarios.pow.protocol.params import PowParams
 from scenarios.pow.queries.cluster import hash_power_shares, miners
+from scenarios.pow.queries.forks import fork_length
 from tests.scenarios.pow.support import mine_blocks, quiet_run
 
 
@@ -28,3 +29,12 @@ def test_a_run_ends_at_its_block_limit_if_the_network_prevents_agreement(fault: 
 def test_a_close_double_spend_race_warns_about_the_block_limit(share: float, blocks: int, warns: bool) -> None:
     warnings = PowParams(attacker="double-spend", attacker_share=share, blocks=blocks).input_warnings()
     assert any(f"may not end at blocks={blocks}" in warning for warning in warnings) == warns
+
+
+@pytest.mark.parametrize("blocks", [0, 2])
+def test_a_miner_that_has_just_joined_is_on_no_fork(blocks: int) -> None:
+    sim = quiet_run()
+    mine_blocks(sim, *[1] * blocks)
+    sim.apply("join")
+    assert [headline.texts[0] for headline in sim.scenario.headlines(sim)] == []
+    assert fork_length(sim) == 0
