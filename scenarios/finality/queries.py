@@ -100,6 +100,12 @@ def pbft_states(sim: Simulation) -> PaymentStates:
     return _with_majority(sim, payments, rows, 0)
 
 
+def was_payment_due(sim: Simulation, start: int, end: int) -> bool:
+    """Return whether a payment of the PBFT side fell due from `start` on, and at least a timeout before `end` (µs)."""
+    payments = payment_schedule(sim.seed, sim.params.rate, sim.params.replicas).recent_payments(end)
+    return any(start <= payment.time <= end - sim.params.timeout_us for payment in payments)
+
+
 def _with_majority(sim: Simulation, payments: Sequence[Payment], rows: Sequence[bytes], reverted: int) -> PaymentStates:
     running = [row for node, row in enumerate(rows) if sim.lifecycle.is_up(node)] or rows
     majority = [max(sorted(set(column), reverse=True), key=column.count) for column in zip(*running, strict=True)]

@@ -16,6 +16,7 @@ from engine.declarations.stories import LeadIn, StoryStep
 from engine.simulation import Simulation
 from scenarios.common.agent_names import names_of
 from scenarios.finality.queries import has_each_branch_settled, has_settled_payment
+from scenarios.pbft.protocol.rules import tolerated_faults
 
 LEAD_IN_BLOCKS = 60
 
@@ -26,7 +27,7 @@ def faults_to_try(sim: Simulation) -> Iterator[FaultToTry]:
     if len(nodes) < sim.params.miners:  # the effects assume that no node has left
         return
     first, last = nodes[0], nodes[-1]
-    tolerated, timeout = (len(nodes) - 1) // 3, LEAD_IN_BLOCKS * sim.params.interval
+    tolerated, timeout = tolerated_faults(len(nodes)), LEAD_IN_BLOCKS * sim.params.interval
     yield StoryStep(
         title="Split the nodes in half",
         command="partition",

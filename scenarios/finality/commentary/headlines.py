@@ -14,6 +14,7 @@ from engine.simulation import Simulation
 from engine.views.headline import COMMANDED, DISPLAY_TIME_S
 from scenarios.common.silence import side_of
 from scenarios.finality import queries
+from scenarios.pbft.queries.waiting import count_reachable
 from scenarios.pow.protocol.miner import Miner
 
 LAG_RANK = 0
@@ -39,15 +40,20 @@ def _rule_headline(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[Headli
     count = _count_connected(pow_sim, total)
     if count != _count_connected(pbft_sim, total):  # the fault differs between the sides
         return
+    if count >= quorum > count_reachable(pbft_sim):  # miners relay blocks, but replicas relay no votes
+        return
     fact = f"{count:,} of {total:,} nodes can reach each other"
-    if count == total:
+    rule = f"PBFT and the hybrid need a quorum of {quorum:,}; PoW needs none"
+    if count == total and any(span.end and span.end.event >= commands[-1].index for span in spans):
         text = f"All {total:,} nodes are connected again. PoW will keep the longest chain"
         texts = f"{text}, and drop any other branch. PBFT and the hybrid have a quorum.", f"{text}."
     elif count >= quorum:
         texts = f"{fact}: a quorum for PBFT and the hybrid. Proof of work needs none.", f"{fact}: a quorum for PBFT."
-    else:
-        rule = f"PBFT and the hybrid need a quorum of {quorum:,}; PoW needs none"
+    elif count > 1:
         texts = f"Only {fact}. {rule}.", f"Only {count:,} nodes are connected, and PBFT needs {quorum:,}."
+    else:
+        fact = f"No two of the {total:,} nodes can reach each other"
+        texts = f"{fact}. {rule}.", f"{fact}."
     yield Headline(texts, "plain", FAULT_RANK)
 
 
@@ -76,14 +82,15 @@ def _outcome_headline(pow_sim: Simulation, pbft_sim: Simulation, hybrid_sim: Sim
     reverted = queries.count_reverted_since(pow_sim, period.repaired)
     loss = f"reverted {plural(reverted, 'settled payment')}" if reverted else "reverted no settled payment"
     length = format_span(period.repaired - period.start.time)
-    response = f"settled {settled:,} in the {length} of the fault" if settled else f"waited for {length}"
+    has_waited = not settled and queries.was_payment_due(pbft_sim, period.start.time, period.repaired)
+    response = f"waited for {length}" if has_waited else f"settled {settled:,} in the {length} of the fault"
     voters = f"PBFT {response}. It and the hybrid reverted none"
-    if not settled and _work_during_fault(hybrid_sim) == 0:
+    if has_waited and _work_during_fault(hybrid_sim) == 0:
         voters = f"PBFT and the hybrid need a quorum: they {response}, and reverted none"
     texts = (
         f"PoW kept the longest chain and {loss}. {voters}.",
         f"PoW kept the longest chain and {loss}. PBFT {response}, and reverted none.",
-        f"PoW {loss}. PBFT {'continued' if settled else response}, and reverted none.",
+        f"PoW {loss}. PBFT {response if has_waited else 'continued'}, and reverted none.",
         f"PoW {loss}, PBFT none.",
     )
     yield Headline(texts, "warn" if reverted else "plain", FAULT_RANK)

@@ -61,6 +61,9 @@ def run_sides(script, until_s):
         ("at 10s partition node-4 | *", "3 of 4 nodes can reach each other: a quorum"),
         ("at 9s crash node-1; at 10s freeze node-2", "Only 2 of 4 nodes"),
         ("at 9s crash node-1,node-2; at 10s restart node-1", "3 of 4 nodes"),
+        ("at 10s crash node-1,node-2,node-3", "No two of the 4 nodes can reach each other. PBFT"),
+        ("at 10s crash node-*", "No two of the 4 nodes can reach each other. PBFT"),
+        ("at 10s partition node-1 | node-2", "4 of 4 nodes can reach each other: a quorum"),
         ("at 10s loss 20%", ""),
         ("at 9s crash node-1; at 10s pay node-2 node-3 1", ""),
     ],
@@ -91,3 +94,15 @@ def test_the_outcome_says_that_the_hybrid_waited_only_if_it_did():
         "PBFT waited for 75 s. It and the hybrid reverted none"
         in run_sides("at 10s crash c-1; at 85s restart c-1", 95)[1]
     )
+
+
+@pytest.mark.integration
+def test_nodes_that_are_connected_only_through_one_are_no_quorum():
+    text = run_sides("at 10s partition node-1 | node-2,node-3; at 10s partition node-2 | node-3", 10.5)[1]
+    assert "quorum" not in text and "connected" not in text
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("script", ["at 10s crash node-4; at 11s restart node-4", "at 11s loss 1%; at 12s loss 0%"])
+def test_pbft_has_not_waited_in_a_fault_without_a_payment(script):
+    assert "PBFT settled 0 in the 1 s of the fault. It and the hybrid reverted none" in run_sides(script, 14)[1]
