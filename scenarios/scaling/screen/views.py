@@ -121,15 +121,11 @@ def agent_row(sim: ScalingRun, agent: Agent) -> AgentRow:
     if not isinstance(agent, Manager):
         state = "finished" if cluster.all_arrived(sim) else "submitting"
         return replace(row_of(sim, agent, state, tone="accent"), is_first=True)
-    waiting = (
-        cluster.count_waiting(sim) if agent.id == COORDINATOR else agent.dispatcher.waiting
-    )  # a lead shows its team's
+    waiting = cluster.count_waiting(sim) if agent.id == COORDINATOR else agent.dispatcher.waiting
     queue = f"{waiting} queued" if waiting else "no queue"
     state = selector_state = "saturated" if agent.sizing.degraded else queue
-    if not (
-        agent.sizing.degraded or agent.dispatcher.has_central_queue
-    ):  # the rows of its workers or leads show their queues
-        waiting = agent.dispatcher.waiting
+    if not (agent.sizing.degraded or agent.dispatcher.has_central_queue):
+        waiting = agent.dispatcher.waiting  # the rows of its workers or leads show their queues
         state = f"{waiting} queued" if waiting else "routing"
     done = task_times.count_done(sim) if agent.id == COORDINATOR else 0
     tone: Tone = "warn" if agent.sizing.degraded else "accent"
@@ -440,10 +436,8 @@ def _pool_warnings(sim: ScalingRun) -> list[tuple[str, Tone]]:
             for number, name in enumerate(PRIORITY_NAMES)
         ]
         warnings.append((f"saturated; tasks shed by priority: {', '.join(shed)}", "bad"))
-    elif saturated := [
-        manager.name for manager in managers if manager.sizing.degraded
-    ]:  # only the coordinator sheds tasks
-        warnings.append((f"saturated: {abbreviate_list(saturated)}", "warn"))
+    elif saturated := [manager.name for manager in managers if manager.sizing.degraded]:
+        warnings.append((f"saturated: {abbreviate_list(saturated)}", "warn"))  # only the coordinator sheds tasks
     elif _may_shed_soon(sim):
         warnings.append((f"the pool is full, and refuses some tasks if over {shedding_threshold(sim):,} wait", "warn"))
     if cluster.count_stranded(sim):

@@ -102,10 +102,8 @@ class SecurityInvariants(Scenario):
         self, sim: SecurityRun, noted: Noted[notes.Allowed | notes.Denied | notes.Revoked], memory: dict[Any, Any]
     ) -> str:
         """An agent's audit log has one entry for each of its decisions."""
-        decisions, size = (
-            counters.DECISIONS_BY.per(noted.agent).value(sim),
-            one_of(Principal, sim, noted.agent).log.size,
-        )
+        decisions = counters.DECISIONS_BY.per(noted.agent).value(sim)
+        size = one_of(Principal, sim, noted.agent).log.size
         if size == decisions:
             return ""
         return f"{sim.names[noted.agent]} has made {plural(decisions, 'decision')}, but its log has {size}"

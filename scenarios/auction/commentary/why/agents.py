@@ -153,9 +153,7 @@ def _contractor(evidence: AuctionEvidence, contractor: Contractor) -> Points:
         yield from _running_job(evidence, contractor, job)
     for job in [one for one in contractor.unpaid.values() if one.unanswered > 1][:1]:
         yield from _unpaid_job(evidence, contractor, job)
-    is_barred = any(
-        one.ctx.steady < one.reputation.barred.get(contractor.id, 0) for one in cluster.acting_managers(evidence.sim)
-    )
+    is_barred = cluster.is_barred_anywhere(evidence.sim, contractor.id)
     idle = [] if contractor.jobs or contractor.valid_bids() or is_barred else list(_idle(evidence, contractor))
     if missed := [point for point in idle if isinstance(point, Fates) and is_disturbed(point)]:
         yield from missed if contractor.unpaid else idle  # its trust matters only for a bid that arrives
@@ -198,7 +196,7 @@ def _trust(evidence: AuctionEvidence, contractor: Contractor) -> Points:
     for manager in cluster.acting_managers(evidence.sim):
         failures = leases.latest_failures(evidence, manager.id, contractor.id)
         trust = cluster.next_trust(manager, contractor.id)
-        if manager.ctx.steady < manager.reputation.barred.get(contractor.id, 0):
+        if cluster.is_barred(manager, contractor.id):
             end = clock_moment(evidence, manager, manager.reputation.barred[contractor.id])
             yield by_rule(leases.bar_rule(manager), f"{manager.name} bars {contractor.name} until {end}.")
             yield from failures[-1:]

@@ -11,6 +11,7 @@ from scenarios.workflow.protocol.asl.model import Transition
 from scenarios.workflow.protocol.data import RunData, plan_of
 from scenarios.workflow.protocol.generation.plan import PlannedCase, tag_of
 from scenarios.workflow.protocol.generation.trials import Retried
+from scenarios.workflow.protocol.inputs.mocks import outcome_fields
 from scenarios.workflow.protocol.outcome import Outcome
 
 FIRST_CASE = "Default"
@@ -41,7 +42,9 @@ def mock_file_of(data: RunData, seed: int) -> MockFile:
                 invocations = range(len(planned.case.responses_of(task)))
                 response = _response([planned.case.outcome(task, number, tag) for number in invocations])
             else:
-                response = {_key(first, last): _outcome(outcome) for first, last, outcome in data.mocks.responses[task]}
+                response = {
+                    _key(first, last): outcome_fields(outcome) for first, last, outcome in data.mocks.responses[task]
+                }
             key = task, repr(response)
             if key not in response_names:
                 suffix = "" if name == FIRST_CASE else f"For{name}"
@@ -77,13 +80,9 @@ def _response(outcomes: list[Outcome]) -> dict[str, Any]:
     response = {}
     for run in runs:
         first, outcome = run[0]
-        response[_key(first, max(first, LAST_INVOCATION) if run is runs[-1] else run[-1][0])] = _outcome(outcome)
+        response[_key(first, max(first, LAST_INVOCATION) if run is runs[-1] else run[-1][0])] = outcome_fields(outcome)
     return response
 
 
 def _key(first: int, last: int) -> str:
     return str(first) if first == last else f"{first}-{last}"
-
-
-def _outcome(outcome: Outcome) -> dict[str, Any]:
-    return {"Throw": {"Error": outcome.error, "Cause": outcome.cause}} if outcome.error else {"Return": outcome.result}

@@ -66,13 +66,14 @@ def mocks_excerpt(source: str, machine: str, test_case: str) -> dict[str, Any]:
     return {
         "StateMachines": {case_at[1]: {"TestCases": {case_at[-1]: {state: state for state in responses}}}},
         "MockedResponses": {
-            state: {f"{one.first}-{one.last}": _outcome_fields(one.outcome) for one in responses[state]}
+            state: {f"{one.first}-{one.last}": outcome_fields(one.outcome) for one in responses[state]}
             for state in responses
         },
     }
 
 
-def _outcome_fields(outcome: Outcome) -> dict[str, Any]:
+def outcome_fields(outcome: Outcome) -> dict[str, Any]:
+    """Return `outcome` as a mock file states it."""
     return {"Throw": {"Error": outcome.error, "Cause": outcome.cause}} if outcome.error else {"Return": outcome.result}
 
 
