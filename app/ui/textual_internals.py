@@ -22,6 +22,7 @@ from textual.driver import Driver
 from textual.geometry import Offset
 from textual.keys import ASCII_KEY_NAMES, KEY_NAME_REPLACEMENTS
 from textual.message import Message
+from textual.messages import Prompt
 from textual.reactive import var
 from textual.screen import Screen
 from textual.selection import SelectState
@@ -225,6 +226,23 @@ def render_screen(screen: Screen[Any], without: Iterable[Widget] = ()) -> list[S
     finally:
         for widget in overlays:
             widget.display = True
+
+
+def needs_more_than_repaint(screen: Screen[Any]) -> bool:
+    """Return whether `render_screen` would miss a change, because a message, a callback or a layout is pending."""
+    widgets = screen.walk_children(Widget, with_self=True)
+    return bool(screen._callbacks) or _has_messages(screen.app) or any(map(_has_pending_work, widgets))
+
+
+def _has_pending_work(widget: Widget) -> bool:
+    return (
+        widget._layout_required or widget._scroll_required or widget._refresh_styles_required or _has_messages(widget)
+    )
+
+
+def _has_messages(node: DOMNode) -> bool:
+    """Return whether `node` has a message or a callback to handle. A `Prompt` only wakes it, as for a repaint."""
+    return bool(node._next_callbacks) or any(not isinstance(one, Prompt) for one in node._message_queue.values)
 
 
 def update_without_delay(screen: Screen[Any]) -> None:

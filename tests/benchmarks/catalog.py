@@ -37,6 +37,7 @@ BENCHMARKS = {
     "setup_time": "setting up a run with many agents",
     "seek": "seeking right after a million events at max speed",
     "stops": "going to the previous and the next stop of a story, in every demo",
+    "animation": "exporting a GIF of 20 s of each featured demo, with and without a fault",
     "travel": "seeking in runs of up to ten million events",
     "long_log": "Raft with 100,000 entries: state size and seek time",
     "real_nodes": "echo requests through `swarmscope node`",

@@ -15,6 +15,7 @@ from tests.benchmarks import (
     __main__ as command,
 )
 from tests.benchmarks import (
+    animation,
     call_list,
     checkpoints,
     demos,
@@ -256,6 +257,11 @@ def test_seek() -> None:
 @pytest.mark.slow
 def test_stops() -> None:
     assert_sound(stops.measure(["raft"], presses=3))
+
+
+@pytest.mark.slow
+def test_animation() -> None:
+    assert_sound(animation.measure(["gossip"], playing_s=1))
 
 
 @pytest.mark.integration

@@ -59,6 +59,19 @@ USES = {
             "GIF and asciicast exports need the cells of the screen, and Textual exports only SVG (test_images.py).",
         ),
         Use(
+            {
+                SCREEN: ["_callbacks"],
+                WIDGET: [
+                    "_layout_required",
+                    "_message_queue",
+                    "_next_callbacks",
+                    "_refresh_styles_required",
+                    "_scroll_required",
+                ],
+            },
+            "An exported animation would take a third longer, to wake every widget for each frame (test_images.py).",
+        ),
+        Use(
             {SCREEN: ["_select_state", "_selecting"]},
             "A drag would mark text across neighbouring panes (test_clipboard.py).",
         ),

@@ -6,15 +6,15 @@ or a marker that names key events. Players show markers as chapters.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import groupby
 from typing import TextIO
 
 from rich.color import ColorSystem
-from rich.style import Style
 
 from app.base.reports.plaintext import to_json
-from app.entry.pictures.headless_app import Animation, Cell, Frame, split_into_cells
+from app.entry.pictures.cell_changes import CellChanges, ChangedRow
+from app.entry.pictures.headless_app import Animation, Cell, Frame
 from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan
 from engine.base.plural import abbreviate_list
@@ -41,18 +41,16 @@ def write_cast(file: TextIO, span: TimeSpan, request: ExportRequest, progress: P
             "env": {"TERM": "xterm-256color"},
         },
     )
-    before: Frame = []
+    cells = CellChanges()
     key_events = _KeyEvents(span, animation.moments[0])
 
     def on_frame(lines: Frame, _shown_s: float) -> None:
-        nonlocal before
-        text = encode_frame_changes(before, lines)
+        text = encode_changes(cells.compare(lines))
         time = round(animation.duration_s, 3)
         if text:
-            _write(file, [time, "o", text if before else START + text])
+            _write(file, [time, "o", text if animation.duration_s else START + text])
         if labels := key_events.take_new():
             _write(file, [time, "m", clean(abbreviate_list(labels))])
-        before = lines
 
     animation.run(on_frame, progress)
     _write(file, [round(animation.duration_s, 3), "o", END])
@@ -86,21 +84,13 @@ class _KeyEvents:
         return list(dict.fromkeys(labels))
 
 
-def encode_frame_changes(before: Frame, after: Frame) -> str:
-    """Return the terminal output that turns the frame `before` into the frame `after`."""
-    parts: list[str] = []
-    for row, line in enumerate(after):
-        old = before[row] if row < len(before) else None
-        if old != line:
-            parts += _encode_line_changes(row, None if old is None else split_into_cells(old), split_into_cells(line))
-    return "".join(parts)
+def encode_changes(rows: Iterable[ChangedRow]) -> str:
+    """Return the terminal output that writes the changed cells of `rows`."""
+    return "".join(part for row in rows for part in _encode_row(*row))
 
 
-def _encode_line_changes(row: int, old: list[Cell] | None, new: list[Cell]) -> Iterator[str]:
+def _encode_row(row: int, new: list[Cell], changed: list[int]) -> Iterator[str]:
     """Yield a cursor movement and the new text for each run of changed cells in `row`."""
-    if old is None or len(old) != len(new):
-        old = [("", Style.null())] * len(new)
-    changed = [column for column, cell in enumerate(new) if cell != old[column]]
     runs: list[list[int]] = []  # The start and the exclusive end of each run.
     for column in changed:
         if runs and column - runs[-1][1] <= MAX_GAP_CELLS:

@@ -30,6 +30,7 @@ class CellStyle(NamedTuple):
     cells: int
 
 
+@lru_cache(maxsize=4096)
 def resolve_style(cell: Cell) -> CellStyle:
     """Resolve a cell's Rich style into a `CellStyle`."""
     character, style = cell

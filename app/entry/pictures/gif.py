@@ -8,13 +8,15 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import BinaryIO
 
-from PIL import GifImagePlugin, Image, ImageChops
+from PIL import GifImagePlugin, Image
 
 from app.base.reports.cells import HEIGHT, WIDTH, character_mask
+from app.entry.pictures.cell_changes import CellChanges
 from app.entry.pictures.cell_style import RGB, CellStyle, blend, resolve_style, with_font_warning
-from app.entry.pictures.headless_app import Animation, Frame, split_into_cells
+from app.entry.pictures.headless_app import Animation, Frame
 from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan
 
@@ -44,14 +46,19 @@ class GifAnimation:
     def __init__(self, size: tuple[int, int]) -> None:
         self._size = size
         self._duration_s = 0.0
-        self._previous: Frame = []
+        self._cells = CellChanges()
         self._changes: list[tuple[float, Change]] = []  # Each with its time in seconds.
 
     def add(self, lines: Frame, shown_s: float) -> None:
         """Append a frame, which is shown for `shown_s` seconds."""
-        if change := _changed_cells(self._previous, lines):
+        change = {
+            (row, column): resolve_style(cells[column])
+            for row, cells, columns in self._cells.compare(lines)
+            for column in columns
+            if cells[column][0]  # not the second half of a wide character
+        }
+        if change:
             self._changes.append((self._duration_s, change))
-        self._previous = lines
         self._duration_s += shown_s
 
     def characters(self) -> Iterator[str]:
@@ -72,19 +79,6 @@ class GifAnimation:
             file.writelines(painter.encode_frame(change, delay))
             progress(index / len(changes), "painting")
         file.write(b";")
-
-
-def _changed_cells(before: Frame, after: Frame) -> Change:
-    change: Change = {}
-    for row, line in enumerate(after):
-        if row < len(before) and before[row] == line:
-            continue
-        cells = split_into_cells(line)
-        old = split_into_cells(before[row]) if row < len(before) else []
-        for column, cell in enumerate(cells):
-            if cell[0] and (column >= len(old) or cell != old[column]):
-                change[row, column] = resolve_style(cell)
-    return change
 
 
 class Palette:
@@ -124,13 +118,13 @@ def _squared_distance(one: RGB, other: RGB) -> int:
 
 
 class Painter:
-    """Paints successive frames on a canvas of palette indices."""
+    """Paints successive frames in palette indices. A pixel that has not changed is transparent."""
 
     def __init__(self, size: tuple[int, int], palette: Palette) -> None:
         self._palette = palette
         self._size = (size[0] * WIDTH, size[1] * HEIGHT)
-        self._canvas = Image.new("L", self._size, TRANSPARENT_INDEX)
-        self._tiles: dict[CellStyle, Image.Image] = {}
+        self._shown: dict[tuple[int, int], bytes] = {}  # The tile that starts in each cell, by row and column.
+        self._tiles: dict[CellStyle, bytes] = {}
 
     def encode_header(self) -> bytes:
         """Return the GIF header: the size, the palette and the extension that makes the animation loop."""
@@ -140,33 +134,39 @@ class Painter:
 
     def encode_frame(self, change: Change, delay: int) -> list[bytes]:
         """Paint `change`, and return the encoded frame, which is shown for `delay` hundredths of a second."""
-        tops = [row * HEIGHT for row, _ in change]
-        lefts = [column * WIDTH for _, column in change]
-        top, bottom = min(tops), max(tops) + HEIGHT
-        left = min(lefts)
-        right = max(column * WIDTH + cell_style.cells * WIDTH for (_, column), cell_style in change.items())
-        right = min(right, self._size[0])
-        box = (left, top, right, bottom)
-        before = self._canvas.crop(box)
+        rows, columns = zip(*change, strict=True)
+        left, top, bottom = min(columns) * WIDTH, min(rows) * HEIGHT, (max(rows) + 1) * HEIGHT
+        right = max(column + cell_style.cells for (_, column), cell_style in change.items()) * WIDTH
+        picture = Image.new("L", (min(right, self._size[0]) - left, bottom - top), TRANSPARENT_INDEX)
         for (row, column), cell_style in change.items():
-            self._canvas.paste(self._cell_tile(cell_style), (column * WIDTH, row * HEIGHT))
-        after = self._canvas.crop(box)
-        differs = ImageChops.difference(before, after).point([0] + [255] * 255)
-        changed = Image.composite(after, Image.new("L", after.size, TRANSPARENT_INDEX), differs)
-        picture = Image.frombytes("P", after.size, changed.tobytes())
+            tile = self._cell_tile(cell_style)
+            changed = _changed_pixels(self._shown.get((row, column), b""), tile)
+            picture.paste(changed, (column * WIDTH - left, row * HEIGHT - top))
+            self._shown[row, column] = tile
+            if cell_style.cells == 2:
+                self._shown.pop((row, column + 1), None)
         return GifImagePlugin.getdata(
             picture, (left, top), duration=10 * delay, transparency=TRANSPARENT_INDEX, disposal=1
         )
 
-    def _cell_tile(self, cell_style: CellStyle) -> Image.Image:
+    def _cell_tile(self, cell_style: CellStyle) -> bytes:
+        """Return the palette index of each pixel of a character, row by row."""
         if cell_style not in self._tiles:
             indices = [
                 self._palette.nearest_index(blend(cell_style.back, cell_style.fore, level / LEVELS))
                 for level in range(LEVELS + 1)
             ]
             covered = character_mask(cell_style.character, cell_style.bold, cell_style.cells)
-            tile = covered.point([indices[(part * LEVELS + 127) // 255] for part in range(256)])
+            tile = [indices[(part * LEVELS + 127) // 255] for part in covered.tobytes()]
             if cell_style.underlined:
-                tile.paste(indices[LEVELS], (0, HEIGHT - 2, tile.width, HEIGHT - 1))
-            self._tiles[cell_style] = tile
+                tile[-2 * covered.width : -covered.width] = [indices[LEVELS]] * covered.width
+            self._tiles[cell_style] = bytes(tile)
         return self._tiles[cell_style]
+
+
+@lru_cache(maxsize=8192)  # The same few characters replace each other again and again.
+def _changed_pixels(before: bytes, tile: bytes) -> Image.Image:
+    """Return an image of `tile`, which is transparent where it equals a tile `before` of the same width."""
+    if len(before) == len(tile):
+        tile = bytes([TRANSPARENT_INDEX if old == new else new for old, new in zip(before, tile, strict=True)])
+    return Image.frombytes("L", (len(tile) // HEIGHT, HEIGHT), tile)

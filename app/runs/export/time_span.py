@@ -34,7 +34,7 @@ class TimeSpan:
         count = stories.count
         while stories.count == count:
             until = min(moment, stories.next_time)
-            if not self.run_events(until, 1):  # any event may be a fault, which is the first stop of its story
+            if not self._run_while_story_is_unchanged(until):
                 self.go_to(until)
                 if stories.count == count and (until == moment or sim.now < until):
                     return None
@@ -42,6 +42,22 @@ class TimeSpan:
         if sim.now < told.time:  # a stop is found 1 µs before its time, and precedes any command of that time
             self.history.seek_step(index=self.end.events, now=told.time, given=self.history.position.given)
         return told
+
+    def _run_while_story_is_unchanged(self, until: int) -> bool:
+        """Call `run_events`, but stop at an event that adds a stop or moves the test for one, as a fault does."""
+        breakpoints, stories = self.sim.stops, self.sim.fault_log.stories
+        before, last_hit = (stories.count, stories.next_time), breakpoints.last
+
+        def has_changed() -> bool:
+            return (stories.count, stories.next_time) != before
+
+        breakpoints.add_callback(has_changed)
+        try:
+            with breakpoints.enforced():
+                return self.run_events(until, CHUNK_EVENTS)
+        finally:
+            breakpoints.remove_callback(has_changed)
+            breakpoints.last = last_hit  # The screen would report the hit of a script's `stop when`.
 
     def skip_to(self, moment: int) -> None:
         """Run the events before `moment` (µs), so that the next event is the first one at or after it."""

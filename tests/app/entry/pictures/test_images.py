@@ -9,6 +9,7 @@ from collections import Counter
 from itertools import islice
 from pathlib import Path
 from typing import Any
+from unittest.mock import Mock
 
 import numpy as np
 import pyte
@@ -17,14 +18,17 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 from PIL import Image, ImageSequence
 from rich.style import Style
+from textual.screen import Screen
 from textual.strip import Segment, Strip
 
 from app.base.config.settings_file import settings_file
 from app.base.reports.cells import HEIGHT, WIDTH, box_arm_thicknesses, character_mask
 from app.entry.commandline.export import export
-from app.entry.pictures.cast import encode_frame_changes
+from app.entry.pictures import headless_app
+from app.entry.pictures.cast import encode_changes
+from app.entry.pictures.cell_changes import CellChanges
 from app.entry.pictures.cell_style import CellStyle, resolve_style
-from app.entry.pictures.gif import LAST_FRAME_S, TRANSPARENT_INDEX, Painter, Palette
+from app.entry.pictures.gif import LAST_FRAME_S, TRANSPARENT_INDEX, GifAnimation, Painter, Palette
 from app.entry.pictures.headless_app import Animation, Frame, split_into_cells, take_screenshot
 from app.entry.pictures.png import SCALE
 from app.runs.export.request import ExportError, ExportRequest, view_with
@@ -32,6 +36,7 @@ from app.runs.export.time_span import TimeSpan
 from app.runs.live.pacing.runs import Runs
 from app.runs.live.pacing.story_pacer import reading_time_s
 from app.runs.rewinding.branches import DigestMark
+from app.ui.textual_internals import needs_more_than_repaint
 from engine.base.duration import MILLISECOND, SECOND
 from engine.runtime.stories.log import ToldStop
 from engine.simulation import Simulation
@@ -108,6 +113,22 @@ def test_each_frame_shows_the_run_at_its_moment() -> None:
     assert all("▶" in text_of(frame)[0] for frame in frames)
 
 
+@pytest.mark.integration
+def test_only_a_frame_that_needs_it_waits_for_the_layout(monkeypatch: pytest.MonkeyPatch) -> None:
+    options: dict[str, Any] = {"since": 1500 * MILLISECOND, "size": SMALL}  # the faults change the layout
+    answers: list[bool] = []
+
+    def record_answer(screen: Screen[Any]) -> bool:
+        answers.append(needs_more_than_repaint(screen))
+        return answers[-1]
+
+    monkeypatch.setattr(headless_app, "needs_more_than_repaint", record_answer)
+    _, frames = frames_of(**options)
+    assert 0 < sum(answers) < len(answers) / 2
+    monkeypatch.setattr(headless_app, "needs_more_than_repaint", lambda screen: True)
+    assert frames == frames_of(**options)[1]
+
+
 def test_an_animation_stops_at_the_end_of_the_recording() -> None:
     span = TimeSpan(Runs(run(), lambda: 0.0), end())
     span.go_to(9 * SECOND)
@@ -139,6 +160,19 @@ def test_an_animation_holds_one_frame_at_the_moment_of_each_stop(name: str, pres
     for (_, _, status), told in zip(held, stops, strict=True):
         assert told.stop.text[:40] in status
     assert len(frames) == len(shot.moments) + len(stops)
+
+
+def test_the_way_to_a_stop_takes_few_steps_and_passes_breakpoints(monkeypatch: pytest.MonkeyPatch) -> None:
+    script = "stop when time >= 1s\nat 2s crash a-03"
+    sim, finished = (launch("gossip", {"agents": 80}, 3, script, record=True) for _ in range(2))
+    finished.run_to(3 * SECOND)
+    span = TimeSpan(Runs(sim, lambda: 0.0), DigestMark(finished.events, finished.now, finished.digest))
+    run_events = Mock(wraps=span.run_events)
+    monkeypatch.setattr(span, "run_events", run_events)
+    told = span.go_to_stop(3 * SECOND)
+    assert told is not None and (told.time, told.event) == (2 * SECOND, sim.events) == (sim.now, sim.events)
+    assert run_events.call_count < 5 < sim.events / 20
+    assert sim.stops.last is None
 
 
 @pytest.mark.integration
@@ -281,15 +315,14 @@ lines = st.lists(
 def test_incremental_output_equals_a_full_redraw(frames: list[Frame]) -> None:
     one, other = pyte.Screen(12, 3), pyte.Screen(12, 3)
     stream = pyte.Stream(one)
-    before: Frame = []
+    cells = CellChanges()
     for frame in frames:
-        stream.feed(encode_frame_changes(before, frame))
+        stream.feed(encode_changes(cells.compare(frame)))
         other.reset()
-        pyte.Stream(other).feed(encode_frame_changes([], frame))
+        pyte.Stream(other).feed(encode_changes(CellChanges().compare(frame)))
         assert one.buffer == other.buffer
         assert [line.rstrip() for line in other.display] == text_of(frame)
-        assert encode_frame_changes(frame, frame) == ""
-        before = frame
+        assert cells.compare(frame) == []
 
 
 # --- GIF ------------------------------------------------------------------------------------------
@@ -327,6 +360,23 @@ def same_cells(frame: Frame, pixels: Any) -> bool:
             ):
                 return False
     return len(set(seen.values())) > len(seen) // 2
+
+
+def last_picture(frames: list[Frame]) -> bytes:
+    """Return the pixels with which a GIF of `frames` ends."""
+    gif, file = GifAnimation((12, 3)), io.BytesIO()
+    for frame in frames:
+        gif.add(frame, 0.1)
+    gif.write(file, silent)
+    with Image.open(file) as image:
+        return [picture.convert("RGB") for picture in ImageSequence.Iterator(image)][-1].tobytes()
+
+
+@pytest.mark.integration
+@settings(deadline=None)
+@given(st.lists(st.lists(lines, min_size=3, max_size=3), min_size=2, max_size=4))
+def test_painting_the_changes_equals_painting_the_whole_frame(frames: list[Frame]) -> None:
+    assert last_picture(frames) == last_picture(frames[-1:])
 
 
 def test_a_static_animation_has_one_frame(tmp_path: Path) -> None:
