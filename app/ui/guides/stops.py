@@ -44,7 +44,7 @@ class BranchStops:
     def is_in_story(self) -> bool:
         """Whether the run tells a story, or stands at a stop."""
         sim = self._history.sim
-        return sim.fault_log.stories.current is not None or any(mark[1].now == sim.now for mark in self._marks)
+        return sim.fault_log.stories.current is not None or any(one.now == sim.now for one, _ in self._branch_marks())
 
     def next_replayed(self) -> StopMoment | None:
         """Return the next stop or command of the user that has happened before a rewind."""
@@ -63,16 +63,20 @@ class BranchStops:
         starts = [StopMoment(told.time, told.event if told.is_opening else NEVER, told.is_opening) for told in firsts]
         return max([*starts, *[StopMoment(one.start.time, one.events + 1) for one in log.periods[-1:]]], default=None)
 
-    def _moments(self) -> list[StopMoment]:
-        history = self._history
-        lineage = history.tree.lineage(history.branch)
-        told = *history.branch.stops, *history.sim.fault_log.stories.stops
-        stops = [(one.time, one.event, one.is_opening) for one in told]
-        stops += [
-            (position.now, position.events, is_command)
+    def _branch_marks(self) -> list[tuple[Position, bool]]:
+        """Return the marks that lie on the current branch, and whether each follows a command."""
+        lineage = self._history.tree.lineage(self._history.branch)
+        return [
+            (position, is_command)
             for number, position, is_command in self._marks
             if number in lineage and all(map(le, position, lineage[number]))
         ]
+
+    def _moments(self) -> list[StopMoment]:
+        history = self._history
+        told = *history.branch.stops, *history.sim.fault_log.stories.stops
+        stops = [(one.time, one.event, one.is_opening) for one in told]
+        stops += [(position.now, position.events, is_command) for position, is_command in self._branch_marks()]
         commands = [(one.now, one.events) for one in history.branch.user_inputs(0) if one.events >= 0]
         commands += [(one.time, one.event - 1) for one in told if one.is_opening]  # a script's too
         limits = dict(sorted(commands, reverse=True))  # the events before the first command of each time

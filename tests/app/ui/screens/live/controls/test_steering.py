@@ -72,6 +72,17 @@ async def test_the_keys_retrace_the_stops_of_several_faults_on_one_branch(name):
         assert commands(screen) == given and len(given) > 1 and len(screen.driver.history.tree.branches) == 1
 
 
+async def test_an_undone_fault_leaves_no_stop_behind():
+    async with open_demo("raft", 3, WIDE) as (screen, pilot):
+        screen.driver.go_to_time(screen_time(screen.sim, 10))
+        await press_next(screen, pilot)
+        stops, injected_at = screen.suggestions.walkthrough.stops, screen.sim.now
+        assert stops.is_in_story
+        screen.driver.undo()
+        screen.driver.go_to_time(injected_at)
+        assert not commands(screen) and not stops.is_in_story
+
+
 async def test_a_comparison_has_no_stops():
     async with open_demo("pbft", 1) as (screen, pilot):
         await crash_primary(screen, pilot, 2)
