@@ -8,9 +8,11 @@ from collections.abc import Callable
 
 import pytest
 
+from app.base.recovery import watchdog
 from app.entry.commandline import check
 from app.entry.commandline.check import CHECKS, Check, Subject
 from app.entry.commandline.cli import main
+from app.ui.screens.help.scenario_sections import Topic, reference_section
 from scenarios.registry import find
 from swarmscope import Agent, Role, Scenario
 from tests.support.endless_loop import ENDLESS_LOOP
@@ -124,6 +126,76 @@ def test_a_reported_script_reproduces_the_problem(write: Write, capsys: pytest.C
     assert main(["run", file, "-p", "agents=3", "--seed", str(found["seed"]), "--script", script, "--json"]) == 1
     [failure, *_] = json.loads(capsys.readouterr().out)["failed"]
     assert "AttributeError" in failure["error"]
+
+
+ROUTINE_CUE = (
+    SOUND.replace("FaultToTry, Guide", "FaultToTry, Guide, Note, Response, StopAt, Stories")
+    .replace("SEEN = []", "class Heard(Note):\n    pass")
+    .replace(SAYS, f"        self.ctx.note(Heard())\n{SAYS}")
+    .replace("    guide = ", "    stories = Stories((Response(StopAt(Heard, 'It hears.')),))\n    guide = ")
+)
+
+
+@pytest.mark.integration
+def test_a_mistake_in_a_response_is_reported_without_a_demo_preset(write: Write) -> None:
+    file = write("routine.py", ROUTINE_CUE)
+    problem = check.check_responses(Subject(file, find(file), {}))
+    assert problem is not None and "also occurs without faults" in problem.description
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", ["guide", "responses"])
+def test_a_problem_of_the_demo_names_the_parameters_of_the_demo(name: str, write: Write) -> None:
+    right, wrong, _ = MISTAKES[name]
+    source = SOUND.replace(right, wrong).replace("    guide = ", "    presets = {'demo': {'agents': 3}}\n    guide = ")
+    file = write("mistaken.py", source)
+    [one] = [one for one in CHECKS if one.name == name]
+    problem = one.find(Subject(file, find(file), {}))
+    assert problem is not None and problem.params == {"agents": 3}
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("name", "seed", "params"), [("tours", 4, {"agents": 6}), ("looking", 2, {"agents": 3})])
+def test_a_problem_names_the_seed_and_the_parameters_of_its_run(name, seed, params, write: Write) -> None:
+    right, wrong, _ = MISTAKES[name]
+    source = SOUND.replace(right, wrong).replace("steps=(", "seed=4, params={'agents': 6}, steps=(")
+    file = write("mistaken.py", source)
+    [one] = [one for one in CHECKS if one.name == name]
+    problem = one.find(Subject(file, find(file), {"agents": 3}, 2))
+    assert problem is not None and (problem.seed, problem.params) == (seed, params)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", ["tours", "guide"])
+def test_a_check_with_runs_of_its_own_tells_the_watchdog_that_it_is_not_stuck(name: str, write: Write) -> None:
+    file = write("sound.py", SOUND)
+    [one] = [one for one in CHECKS if one.name == name]
+    before = watchdog._progress_reports
+    assert one.find(Subject(file, find(file), {})) is None
+    assert watchdog._progress_reports > before
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("rule", "problem"), [("params.agentz", "raises AttributeError"), ("3", "returns 3")])
+def test_a_mistake_in_the_rule_of_a_message_is_reported_and_leaves_the_help_usable(rule, problem, write) -> None:
+    declarations = f"""
+class Word(Message):
+    display = MessageDisplay("word", rule=lambda params: {rule})
+
+ROUTE = Sends("speaker", "speaker", Word)
+"""
+    source = (
+        SOUND.replace("FaultToTry, Guide", "FaultToTry, Guide, Message, MessageDisplay, ProtocolSpec, Sends")
+        .replace("SEEN = []", declarations)
+        .replace(
+            "    guide = ", "    protocol_spec = ProtocolSpec('w', Sends('speaker', 'speaker', Word))\n    guide = "
+        )
+    )
+    file = write("ruled.py", source)
+    subject = Subject(file, find(file), {})
+    assert reference_section(Topic(subject.kind, [subject.start_run()], "")).blocks
+    found = check.check_displays(subject)
+    assert found is not None and f"the rule in the display of Word {problem}" in found.description
 
 
 @pytest.mark.integration
