@@ -243,10 +243,6 @@ class Drawing(Widget):
         """Return `line` as a strip of exactly `width` cells, padded in the ink `blank`."""
         return LeanStrip(self.pieces(fit_line(line, width, blank)), width, self.inks)
 
-    def blank(self, width: int) -> LeanStrip:
-        """Return an empty strip of `width` cells."""
-        return LeanStrip([(" " * width, self.ink("plain"))], width, self.inks)
-
     # Textual
 
     def render_line(self, y: int) -> Strip:

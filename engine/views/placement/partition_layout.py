@@ -41,7 +41,7 @@ def partitioned_layout(
             places |= _ring_positions(positions, group, left, right, opens)
         else:
             places |= _squeeze_horizontally(positions, group, left, right)
-        sides.append(Side(frozenset(group), (round((left + right) / 2, 6), 0.5)))
+        sides.append(Side(frozenset(group)))
     members = {agent: number for number, group in enumerate(order) for agent in group}
     return replace(
         layout,

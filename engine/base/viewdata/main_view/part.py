@@ -39,11 +39,6 @@ class MainViewPart(Struct, frozen=True):
     is_traceable: ClassVar[bool] = True  # if false, the next part explains the selection
     guide: ClassVar[ChartGuide | None] = None  # for the help, if the part means the same in every scenario
 
-    @property
-    def draws_network(self) -> bool:
-        """Whether this part draws the agents with their moving messages."""
-        return False
-
     def has_item(self, key: str) -> bool:
         """Return whether this part explains the item `key` even if it is not the first part."""
         return False
