@@ -50,7 +50,7 @@ class ItemProgress:
                 self.by_agent[agent].append((kind, one))
         self.marks: dict[tuple[str, int], tuple[str, Tone]] = {}
         self.latest: dict[int, LaneState] = {}
-        notes = [one for one in item.notes.values() if one.time >= self.start]
+        notes = [one for one in item.notes if one.time >= self.start]
         notes += [one for one in more if not (about_of(one.data) and self.by_agent[one.agent])]  # one item to a lane
         for noted in sorted(notes, key=lambda one: one.serial):
             if type(noted.data) in marks:

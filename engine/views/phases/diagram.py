@@ -57,7 +57,7 @@ def phase_diagram(
     item = index.items.get(name, TracedItem(0))
     earlier = [index.items[other] for other, start, _ in spans if start < item.start][-EARLIER_ITEMS:]
     end = next((start for _, start, _ in spans if start > item.start and start >= item.end), NEVER)
-    unnamed = index.items[WHOLE_RUN].notes.values() if name and WHOLE_RUN in index.items else ()
+    unnamed = index.items[WHOLE_RUN].notes if name and WHOLE_RUN in index.items else ()
     others = [one for one in unnamed if item.start <= one.time < end]
     others += [] if name and name == wanted[0] != wanted[1] else notes
     progress = [ItemProgress(sim, one, index, marks, others if one is item else ()) for one in (item, *earlier)]

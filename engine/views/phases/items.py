@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 MAX_ITEMS = 500
-MAX_COPIES = 8  # of one kind of message on one link
+MAX_COPIES = 8  # of one kind of message on one link, and of one kind of note of one agent
 WHOLE_RUN = ""  # the item of the messages and notes that have no `about`
 
 
@@ -30,7 +30,16 @@ class TracedItem:
     start: int
     end: int = 0
     links: dict[tuple[str, int, int], list[Sent]] = field(default_factory=dict)  # by kind, sender and receiver
-    notes: dict[tuple[int, Any, str], Noted[Any]] = field(default_factory=dict)  # the latest of equal ones
+    notes_by_kind: dict[tuple[int, type], list[Noted[Any]]] = field(default_factory=dict)  # by agent and class
+
+    @property
+    def notes(self) -> list[Noted[Any]]:
+        """The latest notes of each kind. Of equal ones, there is only the latest."""
+        return [note for notes in self.notes_by_kind.values() for note in notes]
+
+    def add_note(self, note: Noted[Any]) -> None:
+        notes = self.notes_by_kind.setdefault((note.agent, type(note.data)), [])
+        notes[:] = [*[one for one in notes if one.data != note.data], note][-MAX_COPIES:]
 
 
 class ItemIndex:
@@ -54,7 +63,7 @@ class ItemIndex:
                     self._add(item, sent)
         for note in sim.trace.notes.after(self._notes):
             for item in self._items_of(sim, note.data, note.agent, note.time) if isinstance(note.data, Note) else ():
-                item.notes[note.agent, type(note.data), repr(note.data)] = note
+                item.add_note(note)
         self._events, self._notes = sim.trace.total, sim.trace.note_count
         for names in (self.items, self.aliases):
             for name in list(names)[:-MAX_ITEMS]:

@@ -7,6 +7,7 @@ import pytest
 from engine.base.duration import SECOND
 from engine.runtime.events import TIME
 from engine.runtime.trace.ring import CAPACITY
+from engine.views.phases.items import MAX_COPIES, WHOLE_RUN, item_index
 from scenarios.launch import launch
 from swarmscope import (
     Agent,
@@ -158,6 +159,12 @@ class Rounds(Scenario):
     Params = NetworkParams
     roles = (Role("lead", Proposer, 1), Role("a{}", Acceptor, 3))
     phases = ("ask", "promise")
+
+
+def test_the_notes_of_a_run_without_items_do_not_accumulate():
+    sim = simulate(Rounds, until=100.5)
+    assert re.search("won 101", lane(drawn(phase_diagram(sim, "One round", marks={Won: "won {ballot}"})), "lead"))
+    assert len(item_index(sim).items[WHOLE_RUN].notes) == MAX_COPIES
 
 
 def test_a_new_round_discards_the_votes_of_the_previous_one():
