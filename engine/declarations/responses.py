@@ -34,7 +34,7 @@ def fill_sentence(sentence: Sentence, sim: Simulation, noted: Noted[Any], **othe
     """Return an author's `sentence` about `noted`. A mistake that no traceback would locate raises ScenarioError."""
     try:
         if not callable(sentence):
-            who, values = sim.name_of(noted.agent), {"params": sim.params, **others}
+            who, values = sim.name_of(noted.agent), {"params": sim.current_params, **others}
             return " ".join(fill_placeholders(sentence, noted.data, who, sim.name_of, values).split())
         if isinstance(text := sentence(sim, noted), str):
             return " ".join(text.split())

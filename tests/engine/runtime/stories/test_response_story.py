@@ -3,10 +3,11 @@
 import pytest
 
 from engine.base.duration import SECOND
+from engine.declarations.responses import fill_sentence
 from engine.runtime.stories.response_story import ResponseStory
 from scenarios.launch import launch
 from scenarios.registry import find
-from swarmscope import Quiet, Response, ScenarioError, StopAt, Stories
+from swarmscope import Note, Quiet, Response, ScenarioError, StopAt, Stories
 from tests.engine.runtime.stories.support import CLIENT, SERVER, GivesUp, Requests, Retries, run, status, told
 from tests.support.commentary import set_stories
 from tests.support.examples import COMMIT
@@ -50,6 +51,13 @@ def test_a_run_that_bypasses_the_ending_reaches_a_later_stop_and_its_repair_has_
 def test_a_missing_vote_is_one_story(fault, time):
     stops = commit_run(f"at {time}s {fault}", 3).fault_log.stories.stops
     assert [(one.number, one.total) for one in stops] == [(1, 0), (2, 3), (3, 3)] and "lacks a" in stops[1].stop.text
+
+
+def test_a_sentence_has_the_value_that_a_switch_has_set():
+    sim = launch(find("gossip"), {"mode": "push"}, 1, "at 0.1s switch mode pull", record=True)
+    sim.run(until=1)
+    noted = next(note for note in sim.trace.notes if isinstance(note.data, Note))
+    assert fill_sentence("{params.mode}", sim, noted) == "pull"
 
 
 def test_a_story_is_the_same_after_a_checkpoint():
