@@ -73,7 +73,7 @@ def describe_fault(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[[
 
 def describe_repair(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[[Any, int], str]) -> tuple[str, str]:
     """Describe the end of faults of one kind."""
-    span, agents = spans[-1], agents_of(spans)
+    span, agents, active = spans[-1], agents_of(spans), sim.fault_log.spans.active
     who, be, detail = _list(sim, agents), "is" if len(agents) == 1 else "are", ""
     if len(agents) == 1 and role(sim, agents[0]) == who:  # its name is a common noun
         who = f"The {who}"
@@ -85,12 +85,16 @@ def describe_repair(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[
         cause, detail = f"{who} thawed", ", and can handle the messages that waited"
     elif span.kind is FaultKind.BYZANTINE:
         cause = f"{who} {be} honest again"
-    elif span.kind in CLOCK_KINDS:
+    elif span.kind in CLOCK_KINDS and not any(one.agent in agents for one in active(*CLOCK_KINDS)):
         cause = f"{_clocks(sim, agents)} correct again"
     elif span.kind is FaultKind.LOSS and not span.target and (loss := sim.network.default_link.loss):
         cause = f"The message loss is back to {_percent(loss)}"
-    elif span.kind is FaultKind.LATENCY and not sim.fault_log.spans.active(FaultKind.LATENCY):
+    elif span.kind is FaultKind.LATENCY and not active(FaultKind.LATENCY):
         cause = "The latency is back to normal"
+    elif span.agent is not None and (active(span.kind) or span.kind in CLOCK_KINDS):
+        cause = f"The {span.noun} of {who} has ended"
+    elif span.kind in LINK_COMMANDS and active(span.kind):
+        cause = f"The {span.noun}{_name_links(sim, span) or ' of the whole network'} has ended"
     else:
         cause = f"The {span.noun} has ended"
     return cause, cause + detail
@@ -110,17 +114,21 @@ def _describe_partition(sim: Simulation, span: FaultSpan, subject: str) -> tuple
     return f"{subject} cut off", f"{full_subject} cut off from {_name_side(sim, larger, MAX_NAMES_OF_SIDE)}"
 
 
+def _name_links(sim: Simulation, span: FaultSpan) -> str:
+    """Return words such as " between s1 and s2" for the links of `span`, or "" if it has all links."""
+    if not span.target:
+        return ""
+    sources, targets = ({link[end] for link in span.target} for end in (0, 1))
+    ends = agents_of([span])
+    if len(span.target) == 2 and sources == targets:
+        return f" between {_list(sim, ends)}"
+    if sources.isdisjoint(targets):
+        return f" from {_name_side(sim, sources)} to {_name_side(sim, targets)}"
+    return f" to and from {_list(sim, ends)}" if len(ends) == 1 else f" on {plural(len(span.target), 'link')}"
+
+
 def _describe_links(sim: Simulation, span: FaultSpan) -> str:
-    links = ""
-    if span.target:
-        sources, targets = ({link[end] for link in span.target} for end in (0, 1))
-        ends = agents_of([span])
-        if len(span.target) == 2 and sources == targets:
-            links = f" between {_list(sim, ends)}"
-        elif sources.isdisjoint(targets):
-            links = f" from {_name_side(sim, sources)} to {_name_side(sim, targets)}"
-        else:
-            links = f" to and from {_list(sim, ends)}" if len(ends) == 1 else f" on {plural(len(span.target), 'link')}"
+    links = _name_links(sim, span)
     if span.kind in _SHARE_VERBS:
         share = "all" if span.value == MILLION else f"{_percent(span.value)} of the"
         return f"The network {_SHARE_VERBS[span.kind]} {share} messages{links}"

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.declarations.stories import Effect, Story, fitting_brief
-from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
+from engine.runtime.observers.fault_kinds import CLOCK_KINDS, DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.stories.causes import agents_of, describe_fault, describe_repair
 
@@ -71,6 +71,15 @@ class FaultOrRepair(NamedTuple):
             return "repair"
         is_dead_link = self.started[-1].kind is FaultKind.LOSS and self.effect is Effect.SILENCE
         return "link failure" if is_dead_link else self.started[-1].noun
+
+    def has_subject(self, agent: int) -> bool:
+        """Return whether `agent` alone is the subject of `cause`, so that the word "it" can refer to it."""
+        span = (self.started or self.ended)[-1]
+        if span.kind is FaultKind.PARTITION:
+            is_about_agents = bool(self.started) and not span.target.one_way and len(span.target.groups) == 2
+        else:
+            is_about_agents = span.agent is not None and span.kind not in CLOCK_KINDS
+        return is_about_agents and self.agents == (agent,)
 
     def concerns(self, agent: int, other: int) -> bool:
         """Return whether it is a fault that can affect the messages between two agents, or `reconnects` them."""

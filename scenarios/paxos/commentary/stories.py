@@ -87,7 +87,7 @@ class MissedChoice(ProposerStory):
             return StoryStop(
                 f"{cause}. Any proposer can start a ballot, so the others continue without {self.name}.", brief
             )
-        who = "it" if cause.startswith(f"{self.name} ") else self.name
+        who = "it" if self.change.has_subject(self.proposer) else self.name
         wish = f"{cause} before {who} could propose its value “{self.own}” for slot {self.slot}."
         return StoryStop(
             fitting_text(f"{wish} The slot is still open to other proposers.", wish, brief),
@@ -149,7 +149,7 @@ class Adoption(ProposerStory):
 
     def open(self, sim: PaxosRun) -> StoryStop:
         cause = self.change.cause
-        lead = f"{cause}, and" if cause.startswith(f"{self.name} ") else f"{cause}, and {self.name}"
+        lead = f"{cause}, and" if self.change.has_subject(self.proposer) else f"{cause}, and {self.name}"
         if "retry" not in self.plan:
             fact = f"{lead} does not know that “{self.chosen}” is chosen in slot {self.slot}."
             return StoryStop(fitting_text(fact, self.change.brief), fitting_brief(fact, self.change.brief))

@@ -147,7 +147,7 @@ class StaleReplica(Story):
     def _describe_fault(self, sim: QuorumRun) -> StoryStop:
         n, r, w, cause = sim.params.n, sim.params.r, sim.params.w, self.change.cause
         replicas = f"{'' if fewest_replicas(sim) == n - 1 else 'at least '}{fewest_replicas(sim)} of {n} replicas"
-        whose = "its keys" if cause.startswith(f"{self.name} ") else f"the keys of {self.name}"
+        whose = "its keys" if self.change.has_subject(self.node) else f"the keys of {self.name}"
         return StoryStop(
             f"{cause}. Each of {whose} still has {replicas}, which is enough: a read needs {r}, and a write {w}.",
             fitting_brief(f"{cause}; {whose} still have {replicas}.", self.change.brief),

@@ -31,6 +31,11 @@ REPAIRS = {
     ("partition server-2 | *", "heal"): "The network has healed",
     ("loss 5%", "loss 0%"): "The message loss has ended",
     ("skew server-2 +1s", "skew server-2 +0s"): "The clock of server-2 is correct again",
+    ("slow server-2 4x; at 1s slow server-3 4x", "slow server-2 1x"): "The slowdown of server-2 has ended",
+    ("skew server-2 +1s; at 1s skew server-2 +5%", "skew server-2 +0s"): "The clock skew of server-2 has ended",
+    ("loss 5% server-1 - server-2; at 1s loss 5% server-3 - server-4", "loss 0% server-1 - server-2"): (
+        "The message loss between server-1 and server-2 has ended"
+    ),
 }
 
 
@@ -43,6 +48,12 @@ def test_a_fault_is_described_from_its_record(fault):
 def test_a_repair_is_described_from_its_record(fault, repair):
     change = run(f"at 1s {fault}; at 2s {repair}", 2.1).fault_log.stories.change
     assert change.is_repair and change.full_cause == REPAIRS[fault, repair]
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_an_agent_is_the_subject_if_the_sentence_begins_with_it_alone(fault):
+    change = run(f"at 1s {fault}", 1.1).fault_log.stories.change
+    assert change.has_subject(2) == change.cause.startswith(("server-2 is", "server-2 crashed", "server-2 left"))
 
 
 def test_a_repair_names_the_loss_that_remains():
