@@ -27,22 +27,22 @@ def absorbing_rule(sim: AuctionRun, change: FaultOrRepair) -> StoryStop | None:
     least_trusted = min([one.id for one in cluster.workers(sim)], key=partial(cluster.next_trust, leader))
     match change.effect:
         case Effect.SILENCE if not any(change.separates(leader.id, other) for other in sim.present()):
-            brief = f"The manager {leader.name} has lost none of its links."
-            rule = "Bids, awards and heartbeats use only those, so the auctions continue."
+            brief = f"The fault closes no link of the manager {leader.name}."
+            rule = "Bids, awards and heartbeats use only its links, so the auctions continue."
         case Effect.LOSS:
-            brief = "No lease has expired so far, because lost messages are repeated."
+            brief = "The fault has ended no lease so far, because lost messages are repeated."
             rule = f"A contractor reports {REPORTS_PER_LEASE} times per lease, and resends its result."
         case Effect.DELAY if window != usual:
             brief = f"{leader.name} now waits {window} for bids, instead of {usual}."
             rule = "It widens that time when replies come too late, so awards take longer."
         case Effect.DELAY | Effect.PACE:
-            brief = "Progress reports still arrive in time, so no lease has expired."
+            brief = "Progress reports still arrive in time, so the fault has ended no lease."
             rule = f"{leader.name} waits up to {window} for bids, and ignores later ones."
         case Effect.DUPLICATES:
             brief = "A duplicate changes nothing: only a contractor's first reply counts."
             rule = "An award starts work once, and a payment is booked once."
         case Effect.CLOCK:
-            brief = "No lease has expired: each agent times it on its own monotonic clock."
+            brief = "The fault has ended no lease: agents time a lease on a monotonic clock."
             rule = "An offset does not matter, but a wrong rate can."
         case Effect.LIES:
             return _attack(sim, change.agents[0])

@@ -78,7 +78,9 @@ class LostHashPower(MiningStory):
         if not period:
             rule = f"Unlike Bitcoin, this run never lowers the difficulty, so {takes} until the hash power returns."
         brief = f"The difficulty is unchanged, so {takes}."
-        return violation_stop(sim) or StoryStop(f"Mining never stopped. {rule}", brief, tone="good")
+        return violation_stop(sim) or StoryStop(
+            f"The {self.change.noun} did not stop the mining. {rule}", brief, tone="good"
+        )
 
 
 def _describe_retarget(sim: PowRun, retarget: notes.Retarget) -> StoryStop:

@@ -345,7 +345,7 @@ def test_work_that_a_cut_off_contractor_has_done_is_repeated():
         ("duplicate 30%", "only a contractor's first reply counts", notes.Duplicate),
         ("latency 500ms", "for bids, instead of 0.85 s", notes.Late),
         ("skew m-1 +1s", "An offset does not matter", notes.Paid),
-        ("loss 100% s-1 - w-1", "m-1 has lost none of its links", notes.Paid),
+        ("loss 100% s-1 - w-1", "closes no link of the manager m-1", notes.Paid),
         ("byzantine c-01 silent", "c-01 ignores its award", notes.Barred),
         ("byzantine c-01 overbidder", "because it has no free slot", notes.GivenBack),
         ("byzantine c-01 late", "rejects a bid that arrives after its round", notes.Late),
@@ -359,6 +359,13 @@ def test_a_lasting_fault_gets_its_rule(fault, phrase, evidence):
     driver = start_demo("auction", 1, f"at 10s {fault}")
     stops = [one.told for one in play_through(driver, 24)]
     assert phrase in stops[1].stop.text and any(note.time > 10 * SECOND for note in noted(driver.sim, evidence))
+
+
+@pytest.mark.parametrize("fault", ["loss 2%", "skew s-1 +1s", "latency 20ms"])
+def test_a_rule_does_not_deny_a_lease_that_expired_before_its_fault(fault):
+    driver = start_demo("auction", 1, f"at 3s crash c-01;at 15s restart c-01;at 25s {fault}")
+    text = list(play_through(driver, 40))[-1].told.stop.text
+    assert any(note.kind == "lease-lost" for note in driver.sim.trace.notes) and "fault has ended no lease" in text
 
 
 def test_a_cheat_wins_at_a_manager_that_has_not_seen_it_fail():
