@@ -181,9 +181,8 @@ def _load_module(path: Path, source: bytes) -> ModuleType:
     try:
         with tracking_imports():
             exec(compile(source, str(resolved), "exec", dont_inherit=True), vars(module))
-    except (
-        BaseException
-    ) as error:  # all but Ctrl+C and a lack of memory is an error in the user's file, even SystemExit
+    except BaseException as error:
+        # All but Ctrl+C and a lack of memory is an error in the user's file, even SystemExit.
         del sys.modules[name]
         if isinstance(error, KeyboardInterrupt | MemoryError) or (
             isinstance(error, DefinitionError) and error.location

@@ -6,6 +6,7 @@ from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
+from engine.views.stopped import running
 from scenarios.common.silence import side_of
 from scenarios.crdt.protocol.clocks import Clock
 from scenarios.crdt.protocol.replica import Replica
@@ -23,10 +24,6 @@ def has_element(sim: CrdtRun, replica: int, update: Update) -> bool:
     return update.request.text in replica_of(sim, replica).payload.values()
 
 
-def _running(sim: CrdtRun) -> list[Replica]:
-    return [replica for replica in replicas_of(sim) if sim.lifecycle.is_up(replica.id)]
-
-
 class Divergence(Story):
     """Waits until a replica on one `side` and one of the others have made opposite updates of one element."""
 
@@ -40,7 +37,7 @@ class Divergence(Story):
 
     @classmethod
     def at_change(cls, sim: CrdtRun, change: FaultOrRepair) -> Story | None:
-        ids = [replica.id for replica in _running(sim)] if sim.params.type == "or-set" else []
+        ids = [replica.id for replica in running(sim, Replica)] if sim.params.type == "or-set" else []
         if not ids or len(side := side_of(sim, ids[0], ids)) == len(ids):
             return None
         return cls(sim, side, change.previous if isinstance(change.previous, cls) else None)
@@ -100,7 +97,7 @@ class Merging(Story):
         return None
 
     def follow(self, sim: CrdtRun) -> None:
-        if not self.merge_time and len(self._holders(sim)) == len(_running(sim)):
+        if not self.merge_time and len(self._holders(sim)) == len(running(sim, Replica)):
             self.merge_time = sim.now + 1
 
     def open(self, sim: CrdtRun) -> StoryStop:
@@ -126,13 +123,13 @@ class Merging(Story):
 
     @stage("Wait for convergence", "New updates kept the replicas apart")
     def convergence(self, sim: CrdtRun) -> StoryStop | None:
-        first, *others = _running(sim)
+        first, *others = running(sim, Replica)
         if not self.merge_time or any(other.clock != first.clock for other in others):
             return None
         delay, count = format_span(self.merge_time - self.conflict_time), 1 + len(others)
         cost = f"They accepted {self.accepted:,} updates while split, and took {delay} to agree on {self.element}."
-        running = "running " if count < len(replicas_of(sim)) else ""
-        fact = f"All {count} {running}replicas have the same updates, and so the same set"
+        state = "running " if count < len(replicas_of(sim)) else ""
+        fact = f"All {count} {state}replicas have the same updates, and so the same set"
         return violation_stop(sim, cost) or StoryStop(
             fitting_text(f"{fact}, {first.value}. {cost}", f"{fact}. {cost}"),
             f"All {count} sets are equal; resolving {self.element} took {delay}.",
@@ -141,7 +138,7 @@ class Merging(Story):
 
     def _holders(self, sim: CrdtRun) -> list[int]:
         """Return the running replicas that have both updates."""
-        return [one.id for one in _running(sim) if all(update.is_in(one.clock) for update in self.pair)]
+        return [one.id for one in running(sim, Replica) if all(update.is_in(one.clock) for update in self.pair)]
 
 
 STORIES = Stories(responses=(Divergence, Merging))

@@ -115,7 +115,7 @@ class SpikeStory(PoolStory):
     def tell_scale_up(self, sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
         subject = "The autoscaler" if grows.time < self.end else f"Only after the {self.cause}, the autoscaler"
         change = f"{subject} scales up from {grows.data.before:,} to {grows.data.wanted:,}"
-        formula = cluster.coordinator(sim).sizer.calculation[0].partition("; ")[0]
+        formula = cluster.coordinator(sim).sizer.calculation[0]
         wait = f" A new worker cannot help for {sim.params.startup:g} s." if cluster.starting_workers(sim) else ""
         return StoryStop(
             fitting_text(*[f"{change}{reason}.{wait}" for reason in (f": {grows.data.why}", f": {formula}", "")]),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from engine.base.commands.values import MILLION
 from engine.base.plural import plural
+from engine.declarations.decorators import one_of
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_text, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
@@ -15,6 +16,7 @@ from scenarios.scaling.commentary.why.status import delay_rule
 from scenarios.scaling.commentary.why.tasks import resend_rule
 from scenarios.scaling.protocol.messages import COORDINATOR, NO_WORKER
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
+from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
 
@@ -44,7 +46,7 @@ class IdleWorkers(PoolStory):
     def follow(self, sim: ScalingRun) -> None:
         ready = cluster.ready_workers(sim) if cluster.coordinator(sim).dispatcher.waiting else []
         self.samples += len(ready)
-        self.idle_samples += sum([vars(sim.agents[record.id])["task"] is None for record in ready])
+        self.idle_samples += sum([one_of(Worker, sim, record.id).task is None for record in ready])
 
     def _has_waited(self, sim: ScalingRun, decisions: int) -> bool:
         """Return whether the autoscaler has made this many `decisions` since the latest stop."""
@@ -57,13 +59,13 @@ class IdleWorkers(PoolStory):
         overdue = [
             plan for plan in cluster.overdue_plans(sim) if plan.tasks and can_exchange(sim, plan.id, COORDINATOR)
         ]
-        plan = next((plan for plan in overdue if vars(sim.agents[plan.id])["task"] is None), None)
+        plan = next((plan for plan in overdue if one_of(Worker, sim, plan.id).task is None), None)
         can_grow = coordinator.sizer.desired < coordinator.sizer.max_size
         if not (plan and can_grow and coordinator.dispatcher.waiting >= MIN_BACKLOG and self._has_waited(sim, 1)):
             cost = f"The pool has {describe_pool(sim)}, and {plural(queued, 'task')} queued."
             return self.conclude(sim, cost, cost) if self.is_out_of_time(sim) else None
         self.worker, self.task = plan.id, next(iter(plan.tasks))
-        has_run = self.task in vars(sim.agents[plan.id])["finished"]
+        has_run = self.task in one_of(Worker, sim, plan.id).finished
         cause = f"its result of task {self.task} has not arrived" if has_run else f"task {self.task} has not reached it"
         brief = f"{plan.name} is idle while {queued:,} tasks are queued"
         load = " A periodic spike has added to the queue." if self.has_met_periodic_spike(sim) else ""

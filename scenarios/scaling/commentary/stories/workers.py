@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from engine.base.duration import SECOND, format_moment, format_span
 from engine.base.plural import list_names, noun_for, plural
 from engine.base.viewdata.formatting import format_decimal
+from engine.declarations.decorators import one_of
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
@@ -38,7 +39,7 @@ class Attempt(NamedTuple):
 def _unfinished_tasks(sim: ScalingRun, worker: int) -> list[int]:
     """Return the tasks that are assigned to `worker`, and whose results it has not sent or cannot send."""
     plan = cluster.coordinator(sim).plans.get(worker)
-    finished = vars(sim.agents[worker])["finished"] if sim.network.is_open(worker, COORDINATOR) else ()
+    finished = one_of(Worker, sim, worker).finished if sim.network.is_open(worker, COORDINATOR) else ()
     return [task for task in (plan.tasks if plan else ()) if task not in finished]
 
 
@@ -149,7 +150,7 @@ class WorkerStory(PoolStory):
             return StoryStop(f"The result of task {self.task} has come from {self.name} after all.", note=self.result)
         lost = "it lost in the crash" if finisher == self.name else f"{self.name} never finished"
         ran = f"{finisher} ran task {self.task}, which {lost}, from the start."
-        if finisher != self.name and self.task in vars(sim.agents[self.worker])["finished"]:
+        if finisher != self.name and self.task in one_of(Worker, sim, self.worker).finished:
             ran = f"{finisher} ran task {self.task} again, since no result came from {self.name}."
         return StoryStop(
             f"{ran} The coordinator counts only the first result of a task, but its side effects can occur twice.",
