@@ -9,7 +9,7 @@ from typing import NamedTuple
 from app.runs.cause_search.failures import ReplayFailedError, failure_from, running_scenario_code
 from engine.base.duration import format_moment
 from engine.base.plural import plural_noun
-from engine.declarations.work import Work, work_of
+from engine.declarations.work import Work, delay_names, work_of
 from engine.runtime.observers.work_trail import WorkPoint, mean_latency, point_of
 from engine.simulation import Simulation
 from engine.tools.explanation.causes.sentences import Quantity
@@ -156,6 +156,6 @@ class HarmGauge(NamedTuple):
             case Measure.BACKLOG:
                 return Quantity(noun=work.noun, after=f"{work.waiting_label} at {end}")
             case Measure.DELAY:
-                return Quantity(before=f"the mean {'time to spread' if work.spread_time else 'latency'} {period} is")
+                return Quantity(before=f"the mean {delay_names(work)[0]} {period} is")
             case Measure.WORK:
                 return Quantity(noun=work.noun, after=f"{work.verb} from {format_moment(self.start)} to {end}")

@@ -90,6 +90,11 @@ def test_the_answer_ends_with_the_harm_without_the_cause():
     assert answer.count(". ") == 1
 
 
+def test_the_answer_names_a_delay_as_the_status_line_does():
+    line, named, answer = ask("auction", 102, "at 10s latency 200ms", 18)
+    assert named == ["latency 200ms"] and "mean wait to start" in line and "the mean wait to start" in answer
+
+
 def test_a_harm_before_a_warning_about_one_event_gets_its_cause():
     script = (
         "at 5.5s announce leader; at 5.5s crash state:working; at 7.7s restart *; at 12.7s crash leader; "
