@@ -242,7 +242,8 @@ def _has_pending_work(widget: Widget) -> bool:
 
 def _has_messages(node: DOMNode) -> bool:
     """Return whether `node` has a message or a callback to handle. A `Prompt` only wakes it, as for a repaint."""
-    return bool(node._next_callbacks) or any(not isinstance(one, Prompt) for one in node._message_queue.values)
+    waiting: Iterable[Message | None] = node._message_queue.values
+    return bool(node._next_callbacks) or any(not isinstance(message, Prompt) for message in waiting)
 
 
 def update_without_delay(screen: Screen[Any]) -> None:
