@@ -20,7 +20,7 @@ BUILDERS = {
     "Finding": "engine.analysis.findings:Finding",
     "Evidence": "engine.runtime.observers.evidence:Evidence.as_data",
     "Evidence of a search": "engine.runtime.observers.evidence:SearchEvidence.as_data",
-    "check": "app.entry.commandline.check:check_result_data",
+    "check": "app.entry.commandline.check.report:check_result_data",
     "Check of a definition": "app.entry.commandline.check_definition:_as_data",
     "hunt": "app.runs.hunts.runner:BaseHunt.as_data",
     "Explanation": "app.runs.hunts.report:explanation_data",

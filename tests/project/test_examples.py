@@ -10,7 +10,8 @@ from typing import Any
 
 import pytest
 
-from app.entry.commandline.check import CHECKS, Subject
+from app.entry.commandline.check.checks import CHECKS
+from app.entry.commandline.check.subject import Subject
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
 from engine.declarations.notes import Note

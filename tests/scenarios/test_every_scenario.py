@@ -10,7 +10,9 @@ from typing import Any
 import pytest
 
 from app.base.reports.output import as_json, run_result_data, scenario_description_data
-from app.entry.commandline.check import CHECKS, Check, Subject, check_topologies
+from app.entry.commandline.check.checks import CHECKS, Check
+from app.entry.commandline.check.runs import check_topologies
+from app.entry.commandline.check.subject import Subject
 from engine.base.viewdata.main_view import Chain, Matrix, Plot, Words
 from engine.base.viewdata.note_glyphs import GLYPHS
 from engine.base.viewdata.panes import KeyEvent

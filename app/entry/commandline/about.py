@@ -84,7 +84,9 @@ def check(
         return 0
 
     from app.base.reports import output
-    from app.entry.commandline.check import Subject, check_result_data, format_check_result, run_checks
+    from app.entry.commandline.check.checks import run_checks
+    from app.entry.commandline.check.report import check_result_data, format_check_result
+    from app.entry.commandline.check.subject import Subject
     from scenarios.common.side_by_side import require_one_side
     from scenarios.inputs.parameters import setup_warnings
     from scenarios.presets import with_preset

@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from app.entry.commandline.check import CHECKS, Check, Subject
+from app.entry.commandline.check.checks import CHECKS, Check
+from app.entry.commandline.check.subject import Subject
 from app.runs.live.tutorials.headless import play_headless
 from engine.protocols.replicated import Request
 from engine.simulation import Simulation

@@ -9,8 +9,9 @@ from collections.abc import Callable
 import pytest
 
 from app.base.recovery import watchdog
-from app.entry.commandline import check
-from app.entry.commandline.check import CHECKS, Check, Subject
+from app.entry.commandline.check import checks, determinism, faults, texts
+from app.entry.commandline.check.checks import CHECKS, Check
+from app.entry.commandline.check.subject import Subject
 from app.entry.commandline.cli import main
 from app.ui.screens.help.scenario_sections import Topic, reference_section
 from scenarios.registry import find
@@ -139,7 +140,7 @@ ROUTINE_CUE = (
 @pytest.mark.integration
 def test_a_mistake_in_a_response_is_reported_without_a_demo_preset(write: Write) -> None:
     file = write("routine.py", ROUTINE_CUE)
-    problem = check.check_responses(Subject(file, find(file), {}))
+    problem = texts.check_responses(Subject(file, find(file), {}))
     assert problem is not None and "also occurs without faults" in problem.description
 
 
@@ -194,7 +195,7 @@ ROUTE = Sends("speaker", "speaker", Word)
     file = write("ruled.py", source)
     subject = Subject(file, find(file), {})
     assert reference_section(Topic(subject.kind, [subject.start_run()], "")).blocks
-    found = check.check_displays(subject)
+    found = texts.check_displays(subject)
     assert found is not None and f"the rule in the display of Word {problem}" in found.description
 
 
@@ -205,6 +206,16 @@ def test_an_infinite_loop_is_reported_and_ends_the_checks(write: Write, capsys: 
     *_, last = json.loads(capsys.readouterr().out)["checks"]
     assert last["name"] == "undisturbed"
     assert "is stuck in event" in last["problem"]
+
+
+def test_a_loop_in_a_check_with_runs_of_its_own_blames_no_agent_of_an_earlier_run(write: Write) -> None:
+    def get_stuck(subject):
+        raise watchdog.FatalStuckError
+
+    file = write("sound.py", SOUND)
+    chosen = [one for one in CHECKS if one.name == "undisturbed"] + [Check("stuck", "it ends", get_stuck)]
+    *_, (_, problem) = checks.run_checks(Subject(file, find(file), {}), chosen)
+    assert problem.description == "the scenario's code is stuck; look for an infinite loop"
 
 
 @pytest.mark.integration(everywhere=True)
@@ -219,7 +230,7 @@ def test_an_infinite_loop_is_reported_and_ends_the_checks(write: Write, capsys: 
 )
 def test_a_check_with_nothing_to_test_is_listed_only_in_json(name, present, absent, write, capsys, monkeypatch):
     [optional] = [one for one in CHECKS if one.name == name]
-    monkeypatch.setattr(check, "CHECKS", (optional,))
+    monkeypatch.setattr(checks, "CHECKS", (optional,))
     main(["check", write("whole.py", SOUND)])
     assert f"✓ {optional.promise}" in capsys.readouterr().out
 
@@ -237,10 +248,10 @@ def test_two_runs_side_by_side_are_not_checked(capsys: pytest.CaptureFixture[str
 
 @pytest.mark.integration
 def test_no_agent_joins_a_role_that_starts_with_none(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(check, "FAULT_RUNS", 10)
-    assert check.check_faults(Subject("spawning", Delegation, {})) is None
-    monkeypatch.setattr(check, "joins_empty_role", lambda sim: False)
-    assert check.check_faults(Subject("spawning", Delegation, {})) is not None
+    monkeypatch.setattr(faults, "FAULT_RUNS", 10)
+    assert faults.check_faults(Subject("spawning", Delegation, {})) is None
+    monkeypatch.setattr(faults, "joins_empty_role", lambda sim: False)
+    assert faults.check_faults(Subject("spawning", Delegation, {})) is not None
 
 
 class Head(Agent):
@@ -269,10 +280,10 @@ def test_the_faults_that_a_scenario_excludes_are_not_injected(monkeypatch, unsaf
         roles = (Role("head", Head, 1), Role("m{}", Member, 2))
 
     monkeypatch.setattr(Group, "unsafe", unsafe)
-    monkeypatch.setattr(check, "FAULT_RUNS", 6)
-    runs = check._run_with_random_faults(Subject("group", Group, {}))
-    faults = "\n".join(line for _, script in runs for line in script)
-    assert re.search(kept, faults) and not re.search(excluded, faults)
+    monkeypatch.setattr(faults, "FAULT_RUNS", 6)
+    runs = faults.run_with_random_faults(Subject("group", Group, {}))
+    commands = "\n".join(line for _, script in runs for line in script)
+    assert re.search(kept, commands) and not re.search(excluded, commands)
 
 
 POSITIONAL_ROWS = """
@@ -291,7 +302,7 @@ class Rows(Scenario):
 
 @pytest.mark.parametrize(("cells", "warnings"), [(1, 1), (2, 0), (3, 1)])
 def test_a_row_with_more_or_fewer_cells_than_columns_is_a_warning(cells, warnings, write, capsys, monkeypatch):
-    monkeypatch.setattr(check, "CHECKS", [one for one in CHECKS if one.find is check.check_views])
+    monkeypatch.setattr(checks, "CHECKS", [one for one in CHECKS if one.find is determinism.check_views])
     assert main(["check", str(write("rows.py", POSITIONAL_ROWS.replace("CELLS", str(cells))))]) == 0
     assert len(re.findall(rf"warning: .* {cells} cells? for 2 columns", capsys.readouterr().err)) == warnings
 
@@ -333,7 +344,7 @@ CLIENT_FIELD = 'display = MessageDisplay("Command", Field("client", "who asks", 
 @pytest.fixture
 def item_warnings(write, capsys, monkeypatch):
     """Return a function that checks the displays of `REQUESTS`, which must pass, and returns the warnings."""
-    monkeypatch.setattr(check, "CHECKS", [one for one in CHECKS if one.find is check.check_displays])
+    monkeypatch.setattr(checks, "CHECKS", [one for one in CHECKS if one.find is texts.check_displays])
 
     def run(template, declaration="", fields=""):
         source = REQUESTS.replace("TEMPLATE", template).replace("DECLARATION", declaration).replace("FIELDS", fields)
@@ -372,5 +383,5 @@ def test_an_error_in_a_view_under_faults_fails_only_the_check_of_views(write: Wr
     view = "    def agent_row(self, sim, agent):\n        1 / (not sim.lifecycle.is_down(agent.id))\n\n"
     file = write("view.py", SOUND.replace("    def too_loud", f"{view}    def too_loud"))
     chosen = [one for one in CHECKS if one.name in ("looking", "faults", "safety", "invariants")]
-    results = check.run_checks(Subject(file, find(file), {}), chosen)
+    results = checks.run_checks(Subject(file, find(file), {}), chosen)
     assert [one.name for one, problem in results if problem] == ["looking"]

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 import swarmscope
-from app.entry.commandline import check
+from app.entry.commandline.check import checks
 from app.runs.rewinding.history import run_safely
 from engine.base.duration import SECOND
 from scenarios.launch import launch, read_script
@@ -250,7 +250,7 @@ def test_a_parameter_that_is_set_twice_gives_a_warning(run_cli):
 def test_every_command_prints_the_warnings_once(run_cli, command, monkeypatch):
     # These checks read the parameters again: unchanged, in other processes, and with other values.
     kept = ("undisturbed", "repeatable", "topologies")
-    monkeypatch.setattr(check, "CHECKS", [one for one in check.CHECKS if one.name in kept])
+    monkeypatch.setattr(checks, "CHECKS", [one for one in checks.CHECKS if one.name in kept])
     Path("late.csv").write_text("time\n0\n9\n")  # A recording keeps the late task, unlike an ignored column.
     arguments = f"{SCALING}late.csv -p horizon=1"
     run_cli(f"run {arguments} --until 1 --record a.swarm")

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from app.base.reports.run_options import repeat_options
-from app.entry.commandline.check import format_check_result
+from app.entry.commandline.check.report import format_check_result
 from app.runs.links.reader import read_link
 from app.runs.live.session import play_command_for
 from engine.declarations.params import named_values, read_params
