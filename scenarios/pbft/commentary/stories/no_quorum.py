@@ -20,7 +20,7 @@ MAX_VOTE_TIMEOUTS = 3  # a replica that has received the request votes within tw
 
 
 class NoQuorum(RequestStory):
-    """A request cannot collect its votes, and neither can a view change. The ending stays until the repair."""
+    """A request cannot collect its votes, and neither can a view change. The ending stays until the next change."""
 
     def __init__(self, sim: PbftRun, request: RequestId | None) -> None:
         super().__init__(sim, request)
@@ -28,13 +28,14 @@ class NoQuorum(RequestStory):
 
     @classmethod
     def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> NoQuorum | None:
+        """Begin if no quorum is left. A change that leaves the shortage as it was does not start the story again."""
         if waiting.count_reachable(sim) >= sim.params.quorum:
             return None
         previous = change.previous if isinstance(change.previous, RequestStory) else None
         kind = TooFewReplicas if len(waiting.sending_replicas(sim)) < sim.params.quorum else Split
         story = kind(sim, previous.open_request(sim) if previous else None)
         if isinstance(previous, NoQuorum) and (previous.voting, previous.request) == (story.voting, story.request):
-            return previous
+            return None if previous.is_over else previous
         return story
 
     def figure(self, stop: int) -> Figure:

@@ -100,6 +100,12 @@ def test_a_failed_view_change_is_not_credited_with_the_result():
     assert "It committed in view 2 without r0 and r1" in texts[4]
 
 
+def test_a_second_fault_gets_a_story_after_that_of_a_lost_quorum_has_ended():
+    driver = start_demo("pbft", 4, "at 3s crash r1,r2; at 9s skew r0 +1s")
+    later = [told.stop.text for told, _, _ in play_through(driver, 10) if told.time >= 9 * SECOND]
+    assert later and later[0].startswith("The clock of r0 is 1 s ahead.")
+
+
 def test_a_broken_guarantee_is_told():
     script = "at 1s byzantine r0,r1 colluder; at 3s byzantine r0,r1 honest; at 4s crash r2,r3"
     driver = start_demo("pbft", 4, script)
