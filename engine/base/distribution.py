@@ -83,6 +83,16 @@ class Distribution:
             return self.highest
         return min(max(_bucket_midpoint(buckets[index]), self.lowest), self.highest)
 
+    def percentile_with(self, share: float, values: Sequence[float]) -> float:
+        """Return the `percentile` that adding the ascending `values` would give. It looks at only a few of them."""
+        buckets, ranks = self._current_ranks()
+        needed = share * (self.count + len(values))
+        below = bisect_left(range(len(values)), needed, key=lambda index: self.rank(values[index]) + index + 1)
+        own = bisect_left(ranks, needed - below)
+        bucket = min([*buckets[own : own + 1], *map(_bucket_of, values[below : below + 1])])
+        lowest = min(self.lowest, values[0]) if self.count else values[0]
+        return min(max(_bucket_midpoint(bucket), lowest), max(self.highest, values[-1]))
+
     def rank(self, value: float) -> int:
         """Return the number of values up to the end of the bucket of `value`."""
         buckets, ranks = self._current_ranks()

@@ -6,7 +6,6 @@ are younger than the finished ones, so they count only if they raise the result.
 
 from __future__ import annotations
 
-from bisect import bisect_right
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
@@ -36,26 +35,36 @@ def mean_with_open(sim: Simulation, mean: float | None, count: float, arrivals: 
     return with_open if raises_mean(finished, with_open) else mean
 
 
-def distribution_with_open(
+def percentile_of(
     sim: Simulation, finished: Distribution | None, share: float, arrivals: Sequence[int]
-) -> Distribution:
-    """Return the `finished` latencies, with the ages of the open units if those raise the percentile `share`."""
+) -> float | None:
+    """Return the percentile `share` of the `finished` latencies, with the ages of the open units if those raise it."""
     finished = finished or Distribution()
-    if not arrivals:
-        return finished
-    value, now = finished.percentile(share) or 0.0, sim.now
-    if (now - min(arrivals)) / SECOND <= value:
-        return finished
-    ages = sorted([(now - arrival) / SECOND for arrival in arrivals])
-    rank = finished.rank(value) + bisect_right(ages, value)
-    if value < finished.highest and rank >= share * (finished.count + len(ages)):
-        return finished  # too few are older, so the costly merge is not needed
-    with_open = Distribution.of(ages)
-    if finished.count:
-        with_open.merge(finished)
-    return with_open if (with_open.percentile(share) or 0.0) > value else finished
+    value = finished.percentile(share)
+    if not arrivals or (sim.now - min(arrivals)) / SECOND <= (value or 0.0):
+        return value
+    with_open = finished.percentile_with(share, _ages(sim, arrivals))
+    return with_open if with_open > (value or 0.0) else value
 
 
 def percentile_with_open(sim: Simulation, name: str, share: float, arrivals: Sequence[int]) -> float | None:
     """Return the percentile `share` (0 to 1) of the distribution `name` in `sim.meters`, and of the open units."""
-    return distribution_with_open(sim, sim.meters.distributions.get(name), share, arrivals).percentile(share)
+    return percentile_of(sim, sim.meters.distributions.get(name), share, arrivals)
+
+
+def distribution_with_open(
+    sim: Simulation, finished: Distribution, share: float, arrivals: Sequence[int]
+) -> Distribution:
+    """Return the values of which `percentile_of` is the percentile."""
+    if percentile_of(sim, finished, share, arrivals) == finished.percentile(share):
+        return finished
+    with_open = Distribution.of(_ages(sim, arrivals))
+    if finished.count:
+        with_open.merge(finished)
+    return with_open
+
+
+def _ages(sim: Simulation, arrivals: Sequence[int]) -> list[float]:
+    """Return the seconds since each of the `arrivals`, in ascending order."""
+    now = sim.now
+    return [(now - arrival) / SECOND for arrival in sorted(arrivals, reverse=True)]

@@ -5,10 +5,10 @@ The window is `Scenario.rate_window` long and slides in ten steps. Only a run wi
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
 
-from engine.declarations.latency import OpenArrivals, distribution_with_open, mean_with_open
+from engine.declarations.latency import OpenArrivals, distribution_with_open, mean_with_open, percentile_of
 
 if TYPE_CHECKING:
     from engine.base.distribution import Distribution
@@ -28,12 +28,14 @@ class Percentile:
         self.open_arrivals = open_arrivals
 
     def __call__(self, sim: Simulation) -> float | None:
-        return self.distribution(sim).percentile(self.share)
+        return percentile_of(sim, self._finished(sim), self.share, self._arrivals(sim))
 
     def distribution(self, sim: Simulation) -> Distribution:
         """Return the values of which this is the percentile."""
-        arrivals = self.open_arrivals(sim) if self.open_arrivals else ()
-        return distribution_with_open(sim, self._finished(sim), self.share, arrivals)
+        return distribution_with_open(sim, self._finished(sim), self.share, self._arrivals(sim))
+
+    def _arrivals(self, sim: Simulation) -> Sequence[int]:
+        return self.open_arrivals(sim) if self.open_arrivals else ()
 
     def _finished(self, sim: Simulation) -> Distribution:
         """Return the values in the window. The percentiles of one distribution share the result until it changes."""
