@@ -32,22 +32,26 @@ def shown_clients(sim: QuorumRun) -> list[Client]:
     return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Client)][:MAX_CLIENTS]
 
 
-def answer_table(sim: QuorumRun, ring: HashRing) -> TextTable:
-    """Return a row for each of the first clients, and below them a row for each key of `ring`."""
+def answer_table(sim: QuorumRun, ring: HashRing, selected_key: str = "") -> TextTable:
+    """Return a row for each of the first clients, and below them a row for each key of `ring`.
+
+    A mark follows the `selected_key`, or else the key of the story.
+    """
     clients = shown_clients(sim)
     callers = [client.id for client in clients if client.operation or client.last_call]
     answers = latest_answers(sim, {client for client in callers if sim.lifecycle.is_up(client)})
     rows = [_client_row(sim, client, answers.get(client.id, {})) for client in clients]
     rows += [(), (_text("key", "dim"), TableCell(), _text("value at each replica", "dim"))]
     story = sim.fault_log.stories.current
-    followed, former = (story.key, {story.node: story.old}) if isinstance(story, StaleReplica) else ("", {})
+    told, former = (story.key, {story.node: story.old}) if isinstance(story, StaleReplica) else ("", {})
+    followed = selected_key or told
     hidden, placement = ring.other_keys, current_ring(sim)
     for column, key in enumerate(ring.keys):
         copies = [(node.id, copy) for node in ring.nodes if (copy := node.copies[column])]
         if not dict(copies).keys() >= set(placement.replicas(key.name)):  # `ring` has only the first nodes
             hidden += 1
             continue
-        old = former if key.name == followed else {}  # the stale value with which a replica came back
+        old = former if key.name == told == followed else {}  # the stale value with which a replica came back
         cells = [_agent_cell(sim, node, *_describe_copy(copy, old.get(node, ""))) for node, copy in copies]
         mark = _text("◀", "accent") if key.name == followed else TableCell()
         rows.append((TableCell(((key.name, "plain"),), key.key), mark, *cells))

@@ -66,18 +66,20 @@ def _hint_count(node: Node) -> int:
 # The main view
 
 
-def main_view(sim: QuorumRun) -> StageView:
+def main_view(sim: QuorumRun, selected: str = "") -> StageView:
     """Build the main view: the answers and the values of the replicas. Zoomed, it has the ring and the clocks."""
     params, ring = sim.params, hash_ring(sim)
-    table = answer_table(sim, ring)
+    chosen = next((key.name for key in ring.keys if key.key == selected), "")
+    table = answer_table(sim, ring, chosen)
     fewest, most = KEY_ROWS
-    return StageView(
+    view = StageView(
         f"A read needs {params.r} of {plural(params.n, 'replica')}, and a write {params.w}",
         (table,),
         height=OTHER_ROWS + len(shown_clients(sim)) + min(most, max(fewest, params.keys)),
         zoomed_parts=(ring, table),
         zoomed_title="Ring and replicas",
     )
+    return view.following(selected) if chosen else view
 
 
 def hash_ring(sim: QuorumRun) -> HashRing:

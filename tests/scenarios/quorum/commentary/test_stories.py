@@ -9,7 +9,7 @@ from engine.views.framing import Framer
 from scenarios.quorum.protocol import notes
 from scenarios.quorum.protocol.messages import ReadReply
 from scenarios.quorum.protocol.versions import format_versions, is_stale
-from scenarios.quorum.queries.cluster import latest_versions
+from scenarios.quorum.queries.cluster import known_keys, latest_versions
 from scenarios.quorum.screen.views import main_view
 from tests.support.responses import responses_to, stop_with
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
@@ -111,3 +111,14 @@ def test_a_client_without_a_quorum_is_an_obstacle():
 @pytest.mark.integration
 def test_rewinds_and_replays_tell_the_same_story():
     check_rewinds_and_replay("quorum", 1, ["crash n3", "restart n3", "crash n3", "restart n3", "crash n1"])
+
+
+@pytest.mark.integration
+def test_a_selected_key_overrides_the_subject_of_the_story():
+    driver = start_demo("quorum", 1)
+    stops = press_through(driver, "Crash a node")
+    told = [next(stops), next(stops)][-1].told.stop.note.data.key
+    other = next(key for key in known_keys(driver.sim) if key != told)
+    view = Framer(driver.sim).main_view(f"key {other}")
+    assert view.title.endswith(f"following the selected key {other}")
+    assert [row[0].pieces[0][0] for row in view.parts[0].rows if row and row[1].pieces[:1] == MARK] == [other]
