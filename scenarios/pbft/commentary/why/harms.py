@@ -8,6 +8,7 @@ from engine.base.duration import brief_duration
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.tools.explanation.reasons.statements import by_rule
+from engine.views.stopped import stopped_label
 from scenarios.common.quorum_reasons import ABSENT_KINDS, hindered_clients, slow_request
 from scenarios.common.silence import can_exchange
 from scenarios.pbft.commentary.why import attacks, delays, ordering, requests, status
@@ -61,7 +62,10 @@ def _without_some_agents(evidence: PbftEvidence) -> Points:
     if waiting.count_reachable(sim) < params.quorum:
         yield from status.no_quorum(evidence)
     elif len(connected) < params.quorum:
-        yield by_rule(ordering.quorum_rule(evidence), f"The primary {sim.names[primary]} cannot get that many.")
+        stopped = stopped_label(sim, primary)
+        problem = f"{sim.names[primary]} {f'is {stopped.text}' if stopped else 'reaches too few of them'}"
+        fact = f"Enough replicas are left, but only the primary orders requests, and {problem}."
+        yield by_rule(ordering.quorum_rule(evidence), fact)
         yield by_rule(attacks.replacement_rule(evidence))
     else:
         yield by_rule(

@@ -300,6 +300,17 @@ def test_a_tolerated_partition_has_the_quorum_and_the_replicas_that_remain():
     ]
 
 
+@pytest.mark.parametrize(
+    ("name", "command", "problem"),
+    [("primary down", "crash", "r0 is down"), ("primary deaf", "partition", "r0 reaches too few of them")],
+)
+def test_a_missing_primary_is_not_blamed_on_a_lost_quorum(name, command, problem):
+    assert texts(REASONS.no_harm(evidence_at(name, commanded(command))))[0] == (
+        "A request needs matching votes from 5 of the 7 replicas. Enough replicas are left, but only the primary "
+        f"orders requests, and {problem}."
+    )
+
+
 def test_a_stall_with_too_many_faults_counts_the_correct_replicas():
     evidence = evidence_at("three modes", commanded("liar"))
     assert texts(status.excess_faults(evidence, cluster.replicas(evidence.sim)[4:])) == [
