@@ -188,7 +188,8 @@ def _load_module(path: Path, source: bytes) -> ModuleType:
             isinstance(error, DefinitionError) and error.location
         ):
             raise
-        raise ScenarioError(f"{path}{_error_location(error, resolved)}: {_describe_error(error)}") from error
+        problem = _describe_error(error) + _import_hint(error, resolved)
+        raise ScenarioError(f"{path}{_error_location(error, resolved)}: {problem}") from error
     return module
 
 
@@ -198,6 +199,15 @@ def _error_location(error: BaseException, resolved: Path) -> str:
         return f", line {error.lineno}" if error.lineno else ""
     lines = [frame.lineno for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(resolved)]
     return f", line {lines[-1]}" if lines else ""
+
+
+def _import_hint(error: BaseException, resolved: Path) -> str:
+    """Return advice if `error` is the failed import of a module beside the file `resolved`, or of its own folder."""
+    name = (error.name or "") if isinstance(error, ModuleNotFoundError) else ""
+    folder = resolved.parent
+    if name and (name == folder.name or (folder / f"{name}.py").is_file() or (folder / name).is_dir()):
+        return "; to import a file beside it, put both in a folder with an __init__.py, and write: from . import NAME"
+    return ""
 
 
 def _describe_error(error: BaseException) -> str:

@@ -64,3 +64,10 @@ def test_a_package_is_imported_only_if_the_file_needs_it(model):
     assert pickle.loads(pickle.dumps(scenario)).title == "Alone"
     with pytest.raises(ScenarioError, match=r"model\.py, line 2: ValueError: broken"):
         find(model("used", "from ..limits import TITLE", init="raise ValueError('broken')"))
+
+
+def test_the_failed_import_of_a_file_beside_the_scenario_says_how_to_allow_it(tmp_path):
+    (tmp_path / "titles_beside.py").write_text("TITLE = 'One'\n")
+    (tmp_path / "one.py").write_text(MODEL.format(statement="from titles_beside import TITLE"))
+    with pytest.raises(ScenarioError, match=r"No module named 'titles_beside'; .* a folder with an __init__\.py"):
+        find(str(tmp_path / "one.py"))
