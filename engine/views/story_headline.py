@@ -91,7 +91,7 @@ def with_story(sim: Simulation, headline: Headline, candidates: Sequence[Headlin
         return headline
     is_later, is_cause = headline.index > log.stops[-1].event, headline.index >= log.latest.change.event
     if headline.rank == COMMANDED and (is_later or (is_cause and _has_warning(sim, headline.index))):
-        return headline
+        return _without_reassurance(sim, headline, candidates)
     failures = [*[one.index for one in sim.invariant_checker.broken.values()], *[one.event for one in sim.failures]]
     if headline.rank >= FAILED and max(failures, default=0) >= log.latest.change.event:
         reported = sim.invariant_checker.broken.get(log.stops[-1].stop.invariant)
@@ -101,6 +101,15 @@ def with_story(sim: Simulation, headline: Headline, candidates: Sequence[Headlin
         texts = *joined, *dated_texts(headline)
         return StoryHeadline(texts, headline.tone, headline.rank, headline.answer, headline.index)
     return replace(stop, invariant=headline.invariant)
+
+
+def _without_reassurance(sim: Simulation, answer: Headline, candidates: Sequence[Headline]) -> Headline:
+    """Return the `answer` to a command. If it is good news while work has stopped, it warns of that too."""
+    harms = _describe_harm(sim, candidates, named=()) if answer.tone == "good" else []
+    if not harms:
+        return answer
+    texts = [f"{text}. {harm}" for text in answer.texts for harm in harms]
+    return replace(answer, texts=(*texts, *answer.texts), tone="warn")
 
 
 def _has_warning(sim: Simulation, event: int) -> bool:
