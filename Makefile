@@ -14,10 +14,10 @@ WITHOUT :=
 NOT_RUN_YET := $(if $(WITHOUT), and not $(WITHOUT))
 NOT_LONG := not slow and not fidelity and not terminal
 
-# The first of these that is Python 3.11 or newer: python3, python3.11 to python3.20, python.
-# Set PYTHON to use another one.
-PYTHON ?= $(shell for python in python3 $(addprefix python3.,11 12 13 14 15 16 17 18 19 20) python; do \
-	$$python -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null && echo $$python && break; done)
+# The first of these that is Python 3.15 or newer creates .venv. Set PYTHON to put another one first.
+CANDIDATES = $(PYTHON) python3 $(addprefix python3.,15 16 17 18 19 20) python
+CHOSEN_PYTHON = $(shell for python in $(CANDIDATES); do \
+	$$python -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null && echo $$python && break; done)
 
 .DEFAULT_GOAL := help
 .PHONY: help setup run test test-integration test-external test-scenario test-all test-slow fidelity test-screens coverage mutants lint format types contracts check release-check bench docs manual pictures wheel clean
@@ -78,7 +78,7 @@ contracts: $(VENV)/.dev ## check the import layers and the other rules for the s
 
 check: lint types contracts test test-integration ## run the linters and the quick and integration tests
 
-release-check: ## run all that CI leaves out; PARTS="slow fidelity pythons lowest digests site manual windows" selects parts
+release-check: ## run all that CI leaves out; PARTS="slow fidelity pythons digests site manual windows" selects parts
 	bash .ci/release $(PARTS)
 
 bench: $(VENV)/.dev ## measure the main results in about ten minutes; ARGS="--all" runs every benchmark
@@ -137,14 +137,15 @@ $(VENV)/.manual: $(VENV)/.run
 
 # pip names each package as it goes. Python compiles only the modules that are used, when it first imports them.
 install = $(PY) -m pip install --no-compile -c constraints.txt -e '$(1)' >&2 || { echo "$(INSTALL_FAILED)" >&2; exit 1; }
-INSTALL_FAILED = Swarmscope: the packages above could not be installed. Fix the cause and run make again.
+INSTALL_FAILED = Swarmscope: the packages above could not be installed. Fix the cause and run make again. \
+	If $(VENV) has a Python before 3.15, run make clean first.
 
 $(VENV)/bin/python:
-	@test -n "$(PYTHON)" || { echo "Swarmscope needs Python 3.11 or newer, and found none; \
+	@test -n "$(CHOSEN_PYTHON)" || { echo "Swarmscope needs Python 3.15 or newer, and found none; \
 	install one, or give its path: make setup PYTHON=/path/to/python3" >&2; exit 1; }
-	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || { echo "Swarmscope needs Python 3.11 \
-	or newer, and $(PYTHON) is older; give the path of a newer one: make setup PYTHON=/path/to/python3" >&2; exit 1; }
-	@$(PYTHON) -c 'import ensurepip, venv' 2>/dev/null || { echo "Swarmscope needs Python's venv module, \
-	which $(PYTHON) lacks; on Debian and Ubuntu: apt install python3-venv" >&2; exit 1; }
+	@test "$(or $(PYTHON),$(CHOSEN_PYTHON))" = "$(CHOSEN_PYTHON)" || \
+	echo "$(PYTHON) is not Python 3.15 or newer, so Swarmscope uses $(CHOSEN_PYTHON)" >&2
+	@$(CHOSEN_PYTHON) -c 'import ensurepip, venv' 2>/dev/null || { echo "Swarmscope needs Python's venv module, \
+	which $(CHOSEN_PYTHON) lacks; on Debian and Ubuntu: apt install python3-venv" >&2; exit 1; }
 	@echo "Creating $(VENV)"
-	@$(PYTHON) -m venv --clear $(VENV) || { rm -rf $(VENV); exit 1; }
+	@$(CHOSEN_PYTHON) -m venv --clear $(VENV) || { rm -rf $(VENV); exit 1; }

@@ -8,9 +8,6 @@ unset PYTHONPATH PYTHONHASHSEED PYTHONDONTWRITEBYTECODE
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 
-# The tests that the release checks repeat on other Pythons, with the lowest versions and on Windows.
-portable_tests='quick or integration(everywhere=True)'
-
 # Runs a command with only PATH and HOME set. Other variables, such as LANG, must not affect the result.
 bare() { env -i PATH="$PATH" HOME="$HOME" "$@"; }
 
@@ -26,16 +23,10 @@ install_debian_packages() {
   "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}" >/dev/null
 }
 
-# Creates an environment in $2 for the Python $1, and installs only the requirement $3 in it. $4 replaces constraints.txt.
+# Creates an environment in $2 for the Python $1, and installs only the requirement $3 in it.
 install() {
   "$1" -m venv "$2"
-  "$2/bin/python" -m pip --disable-pip-version-check install -qq --no-compile -c "${4:-$root/constraints.txt}" "$3"
-}
-
-# Like `install`, but installs the checkout itself with the extras $3. The tests import its packages by their names there.
-install_for_tests() {
-  "$1" -m venv "$2"
-  "$2/bin/python" -m pip --disable-pip-version-check install -qq --no-compile -c "${4:-$root/constraints.txt}" -e "$root[$3]"
+  "$2/bin/python" -m pip --disable-pip-version-check install -qq --no-compile -c "$root/constraints.txt" "$3"
 }
 
 # Builds the wheel in $work, and prints its path.

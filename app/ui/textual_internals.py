@@ -47,7 +47,7 @@ class PatchedApp(App[int]):
 
     @abstractmethod
     def prepare_screen(self, screen: Screen[Any] | str) -> None:
-        """Run before `screen` is registered. From Python 3.12 on, registering a screen composes it at once."""
+        """Run before `screen` is registered, which composes it at once."""
 
     @abstractmethod
     def prepare_widget(self, widget: Widget) -> None:

@@ -114,7 +114,7 @@ def _parameters(arguments: ast.arguments) -> Iterator[str]:
         yield f"*{_parameter(arguments.vararg)}"
     elif arguments.kwonlyargs:
         yield "*"
-    yield from map(_parameter, arguments.kwonlyargs, arguments.kw_defaults)
+    yield from map(_parameter, arguments.kwonlyargs, arguments.kw_defaults, strict=False)
     if arguments.kwarg:
         yield f"**{_parameter(arguments.kwarg)}"
 

@@ -3,13 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Hashable
-from typing import TypeVar
-
-K = TypeVar("K", bound=Hashable)
-V = TypeVar("V")
 
 
-class Recent(dict[K, V]):
+class Recent[K: Hashable, V](dict[K, V]):
     """A least-recently-used dict with at most `most` entries, ordered oldest first."""
 
     def __init__(self, most: int) -> None:

@@ -6,12 +6,10 @@ import json
 import re
 from typing import Any
 
-from engine.base.patterns import possessive
-
 CUT = "…"
 """The last character of a text that is cut."""
 
-_STRING_BODY = possessive(r'[^"\\]++|\\.?')
+_STRING_BODY = r'(?:[^"\\]++|\\.?)*+'
 _TOKEN = re.compile(rf'"{_STRING_BODY}(?P<closing>")?|[\[\]{{}},]', re.DOTALL)
 _CUT_ESCAPE = re.compile(r"(?<!\\)((?:\\\\)*)\\(?:u[0-9a-fA-F]{0,3})?$")
 _CONTAINER_START = re.compile(r"\s*[\[{]")
@@ -30,7 +28,7 @@ def read_container(text: str) -> dict[str, Any] | list[Any] | None:
     for candidate in candidates:
         try:
             container: dict[str, Any] | list[Any] = json.loads(candidate)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             continue
         return container
     return None

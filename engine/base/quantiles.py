@@ -4,12 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from math import ceil
-from typing import TypeVar
-
-_Number = TypeVar("_Number", int, float)
 
 
-def quantile(ascending: Sequence[_Number], share: float, *, lower: bool = False) -> _Number:
+def quantile[Number: (int, float)](ascending: Sequence[Number], share: float, *, lower: bool = False) -> Number:
     """Return the value at `share` (0 to 1) of a non-empty sorted sample.
 
     If `share` falls exactly between two values, return the higher one, or with `lower` the lower one (nearest rank).

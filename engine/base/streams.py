@@ -13,11 +13,8 @@ from array import array
 from collections.abc import MutableSequence, Sequence
 from hashlib import blake2b, shake_128
 from struct import Struct
-from typing import TypeVar
 
 from engine.base.portable_math import ln
-
-T = TypeVar("T")
 
 _BITS = 30
 _RANGE = 1 << _BITS
@@ -120,11 +117,11 @@ class Stream:
         """Return an exponentially distributed number with the given `mean`, such as a gap in a Poisson process."""
         return -mean * ln(1.0 - self.uniform())
 
-    def choice(self, items: Sequence[T]) -> T:
+    def choice[T](self, items: Sequence[T]) -> T:
         """Return a random element of `items`, which must not be empty."""
         return items[self.below(len(items) or 1)]
 
-    def sample(self, items: Sequence[T], k: int) -> list[T]:
+    def sample[T](self, items: Sequence[T], k: int) -> list[T]:
         """Return `k` distinct elements of `items` in random order (sparse Fisher–Yates), for 0 ≤ k ≤ len(items)."""
         if not 0 <= k <= len(items):
             raise ValueError(f"cannot draw {k} of {len(items)}")
@@ -136,7 +133,7 @@ class Stream:
             moved[j] = moved.get(i, i)
         return drawn
 
-    def shuffle(self, items: MutableSequence[T]) -> None:
+    def shuffle[T](self, items: MutableSequence[T]) -> None:
         """Shuffle `items` in place."""
         for i in range(len(items) - 1, 0, -1):
             j = self.below(i + 1)

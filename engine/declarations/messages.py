@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Any, ClassVar, TypeVar, dataclass_transform
+from typing import Any, ClassVar, dataclass_transform
 
 from msgspec import Struct, field
 from msgspec.structs import replace
 
 from engine.declarations.authoring.overrides import check_overrides
 from engine.declarations.display import MessageDisplay
-
-M = TypeVar("M", bound="Message")
 
 
 @dataclass_transform(frozen_default=True, field_specifiers=(field,))
@@ -38,7 +36,7 @@ class Message(Struct, frozen=True):
         super().__init_subclass__(**kwargs)
         check_overrides(cls)
 
-    def but(self: M, **changes: Any) -> M:
+    def but[M: Message](self: M, **changes: Any) -> M:
         """Return a copy of the message with the fields in `changes` replaced."""
         return replace(self, **changes)
 

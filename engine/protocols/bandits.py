@@ -4,16 +4,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from typing import Generic, TypeVar
 
 from engine.base.portable_math import ln
-
-T = TypeVar("T")
 
 EXPLORATION = 0.5  # the weight of the exploration bonus, relative to the best reward seen
 
 
-class Bandit(Generic[T]):
+class Bandit[T]:
     """UCB1, with rewards scaled by the best one seen. It is picklable and uses no randomness.
 
     Auer, Cesa-Bianchi and Fischer, Finite-time analysis of the multiarmed bandit problem, Machine Learning 47, 2002.

@@ -3,11 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Hashable, Mapping
-from typing import TypeVar
 
 from msgspec import Struct
-
-K = TypeVar("K", bound=Hashable)
 
 
 class LamportClock(Struct):
@@ -27,7 +24,7 @@ class LamportClock(Struct):
         return self.time
 
 
-class VectorClock(dict[K, int]):
+class VectorClock[K: Hashable](dict[K, int]):
     """The number of known events of each host (C. Fidge 1988; F. Mattern 1989).
 
     One clock is before another exactly if its event happened before the other's.

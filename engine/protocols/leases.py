@@ -6,11 +6,8 @@ The granting agent keeps a `Leases` table and checks for expiry with its own tim
 from __future__ import annotations
 
 from collections.abc import Hashable
-from typing import Generic, TypeVar
 
 from msgspec import Struct
-
-K = TypeVar("K", bound=Hashable)
 
 
 class Lease(Struct, frozen=True):
@@ -26,7 +23,7 @@ class Lease(Struct, frozen=True):
     expires: int
 
 
-class Leases(Generic[K]):
+class Leases[K: Hashable]:
     """The leases that one agent has granted, by key, oldest grant first.
 
     self.leases = Leases(10 * SECOND)

@@ -28,7 +28,7 @@ class NativePrimitives:
     def ed25519_verify(self, public: bytes, message: bytes, signature: bytes) -> bool:
         try:
             Ed25519PublicKey.from_public_bytes(public).verify(signature, message)
-        except (InvalidSignature, ValueError):
+        except InvalidSignature, ValueError:
             return False
         return True
 

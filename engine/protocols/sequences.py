@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Generic, TypeVar
-
 from msgspec import Struct, field
 
-M = TypeVar("M")
 
-
-class Resequencer(Struct, Generic[M]):
+class Resequencer[M](Struct):
     """A reorder buffer for messages numbered from 1 (Hohpe and Woolf, Enterprise Integration Patterns, chapter 7)."""
 
     last: int = 0  # the highest number handed out

@@ -29,7 +29,7 @@ def is_well_formed(message: Any) -> bool:
     """
     try:
         _decoders[type(message)](_encode(message))
-    except (MsgspecError, TypeError, ValueError, OverflowError, RecursionError):
+    except MsgspecError, TypeError, ValueError, OverflowError, RecursionError:
         return False
     return True
 

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from engine.declarations.agent import Agent
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
-
-A = TypeVar("A", bound=Agent)
 
 
 class DeferredActions:
@@ -21,7 +19,7 @@ class DeferredActions:
         self._sim = sim
         self.waiting: dict[int, list[Callable[[Any], None]]] = {}  # by agent id, oldest first
 
-    def run_or_defer(self, agent: A, action: Callable[[A], None]) -> None:
+    def run_or_defer[A: Agent](self, agent: A, action: Callable[[A], None]) -> None:
         """Call `action(agent)` now or, if the agent is frozen, when it resumes.
 
         Checkpoints hold `action`, so it must be picklable and must not refer to an agent.

@@ -15,9 +15,9 @@ An event's index is its position in the order of execution, counted from 1.
 from __future__ import annotations
 
 from enum import IntEnum
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
-Event: TypeAlias = tuple[int, int, int, int, int, Any, int, int]
+type Event = tuple[int, int, int, int, int, Any, int, int]
 
 # Field positions, as in `event[KIND]`. A named tuple would make every event about 1.6 times as expensive.
 TIME: Final = 0

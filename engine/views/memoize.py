@@ -4,12 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
-
-T = TypeVar("T")
 
 
 def state_cache_key(sim: Simulation) -> tuple[int, ...]:
@@ -17,7 +15,7 @@ def state_cache_key(sim: Simulation) -> tuple[int, ...]:
     return sim.restores, sim.events, sim.now, sim.calendar.number, sim.trace.note_count, len(sim.commands)
 
 
-def memoize(
+def memoize[T](
     key_of: Callable[[Simulation], object] = state_cache_key,
 ) -> Callable[[Callable[[Simulation], T]], Callable[[Simulation], T]]:
     """Cache a function of a simulation for as long as `key_of(sim)` is unchanged.

@@ -6,7 +6,7 @@ working, holding, sending or serving as a reference. `Simulation.alive` does not
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from msgspec.structs import replace
 
@@ -22,7 +22,6 @@ from engine.views.memoize import memoize
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-A = TypeVar("A", bound=Agent)
 
 STOP_KINDS = (*DOWN_KINDS, FaultKind.FREEZE)
 
@@ -48,7 +47,7 @@ def stopped_label(sim: Simulation, agent: int) -> StoppedState | None:
     return state._replace(text="down") if state and sim.lifecycle.is_down(agent) else state
 
 
-def running(sim: Simulation, kind: type[A]) -> list[A]:
+def running[A: Agent](sim: Simulation, kind: type[A]) -> list[A]:
     """Return the agents of the class `kind` that have neither stopped nor left."""
     return [agent for agent in sim.alive(kind) if sim.lifecycle.is_up(agent.id)]
 

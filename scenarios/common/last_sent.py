@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from typing import TypeVar
-
 from engine.runtime.events import MESSAGE, SENT, TARGET
 from engine.simulation import Simulation
 
-M = TypeVar("M")
 
-
-def last_sent(sim: Simulation, kind: type[M], target: int, *, before: int) -> M | None:
+def last_sent[M](sim: Simulation, kind: type[M], target: int, *, before: int) -> M | None:
     """Return the latest message of this `kind` for `target` from `before` a time (µs), even if it was lost."""
     for _, event in sim.trace.ring.newest():
         if isinstance(message := event[MESSAGE], kind) and event[TARGET] == target and event[SENT] < before:

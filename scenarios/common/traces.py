@@ -135,7 +135,9 @@ def _read_tasks(table: Table, label: str) -> tuple[Iterator[Task], list[str]]:
     if "date" in table.columns and not _prepend_dates(table):
         warnings.append(f"{label}: ignored column {table.columns['date'].header!r}, because time is not a time of day")
     columns = TimeColumns(table, ("time", "service"), label)
-    tasks = map(Task, columns.read_times("time"), columns.read_durations("service"), _priorities(table, columns))
+    tasks = map(
+        Task, columns.read_times("time"), columns.read_durations("service"), _priorities(table, columns), strict=False
+    )
     return tasks, warnings
 
 

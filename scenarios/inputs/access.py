@@ -84,5 +84,5 @@ def _resolve(name: str | Path) -> Path | None:
         return None
     try:
         return Path(name).resolve()
-    except (OSError, RuntimeError, ValueError):  # a loop of symbolic links, or a NUL
+    except OSError, RuntimeError, ValueError:  # a loop of symbolic links, or a NUL
         return None

@@ -77,7 +77,7 @@ def parse_row(number: int, line: str, separator: str, text_columns: frozenset[in
     text, attributes = _split_attributes(text)
     try:
         values = {str(name): value for name, value in ast.literal_eval(attributes).items()} if attributes else {}
-    except (ValueError, SyntaxError, TypeError, AttributeError, RecursionError, MemoryError):
+    except ValueError, SyntaxError, TypeError, AttributeError, RecursionError, MemoryError:
         raise FileError(
             f"{label}, line {number}: the attributes are invalid; write them as in {{'latency': '20ms'}}"
         ) from None

@@ -6,7 +6,7 @@ import csv
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import islice
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 MAX_TITLE_ROWS = 50
 BLANK = ' \t,;|"'
@@ -14,8 +14,6 @@ BLANK = ' \t,;|"'
 
 _LINE = re.compile(r"^.*$", re.MULTILINE)
 _WORD_BOUNDARY = re.compile(r"(?<=[a-z]{2})(?=[A-Z])|[\s_./()\[\]-]+")
-
-Header = TypeVar("Header")
 
 
 class Line(NamedTuple):
@@ -30,7 +28,7 @@ def iterate_lines(text: str) -> Iterator[str]:
     return (match[0] for match in _LINE.finditer(text))
 
 
-def find_headers(
+def find_headers[Header](
     lines: Iterable[Line],
     read_headers: Callable[[Line, Sequence[Line]], Iterable[Header]],
     is_data: Callable[[Line], bool] = lambda line: False,

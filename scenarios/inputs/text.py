@@ -47,7 +47,7 @@ def user_path(name: str | Path) -> Path:
     check_readable(name)
     try:
         return Path(name).expanduser()
-    except (RuntimeError, ValueError):
+    except RuntimeError, ValueError:
         return Path(name)
 
 

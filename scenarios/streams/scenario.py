@@ -13,7 +13,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 from engine.base.commands.selection import suggest
 from engine.base.duration import seconds
@@ -47,8 +47,6 @@ from scenarios.streams.protocol.schema_registry import Registry
 from scenarios.streams.protocol.spec import PROTOCOL
 from scenarios.streams.queries import cluster
 from scenarios.streams.queries.run import StreamsRun
-
-A = TypeVar("A", bound=Agent)
 
 CONSUMERS = Role("c-{}", Consumer, count="consumers", digits=2)
 MAX_KEY_CHARS = 200
@@ -246,7 +244,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
             consumer.upgrade(registry.latest, registry.versions[registry.latest])
 
 
-def _require_running(sim: StreamsRun, agent: A) -> A:
+def _require_running[A: Agent](sim: StreamsRun, agent: A) -> A:
     """Return `agent`. Raise CommandError if it cannot act on a command."""
     if not sim.lifecycle.is_up(agent.id):
         raise CommandError(f"the {agent.name} is not running; restart or thaw it first")

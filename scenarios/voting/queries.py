@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from engine.declarations.decorators import one_of
 from engine.views.memoize import memoize
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
     from scenarios.voting.protocol.params import VotingParams
 
-VotingRun: TypeAlias = "Simulation[VotingParams]"
+type VotingRun = Simulation[VotingParams]
 
 
 def chair_of(sim: VotingRun) -> Chair:

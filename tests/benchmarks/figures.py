@@ -9,14 +9,12 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from itertools import chain
 from multiprocessing import get_context
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from app.entry.commandline.cli import GC_THRESHOLDS
-
-T = TypeVar("T")
 
 
 class Figure(Struct, frozen=True):
@@ -69,7 +67,7 @@ def combine_runs(runs: Sequence[Sequence[Figure]]) -> list[Figure]:
     return combined
 
 
-def in_new_process(function: Callable[..., T], *arguments: object) -> T:
+def in_new_process[T](function: Callable[..., T], *arguments: object) -> T:
     """Return the result of `function`, called in a process that has no caches or memory from earlier measurements."""
     with ProcessPoolExecutor(1, get_context("spawn"), gc.set_threshold, GC_THRESHOLDS) as pool:
         return pool.submit(function, *arguments).result()

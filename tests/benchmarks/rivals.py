@@ -52,7 +52,7 @@ def simpy_stores(agents: int, deliveries: int) -> int:
         put = stores[word % agents].put
         env.timeout(LOW + word % SPAN, payload).callbacks.append(lambda event: put(event.value))  # type: ignore[arg-type]
 
-    def agent(store: Any) -> Generator[Any, Any, None]:
+    def agent(store: Any) -> Generator[Any, Any]:
         nonlocal delivered
         send("drop")
         while True:

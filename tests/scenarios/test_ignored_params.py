@@ -75,7 +75,7 @@ def check_variant(name, variant):
         baseline = baseline or outcome(name, before)
         try:
             changed = outcome(name, after)
-        except (ParameterError, ScenarioError):  # an invalid combination
+        except ParameterError, ScenarioError:  # an invalid combination
             continue
         if not warns:
             assert changed != baseline, f"{parameter} has no effect with {variant}, and there is no warning"

@@ -1,4 +1,4 @@
-"""Finds each `sum()` of floats in the engine and the scenarios. Python 3.12 changed how that function rounds."""
+"""Finds each `sum()` of floats in the engine and the scenarios. Its rounding depends on the version of Python."""
 
 from __future__ import annotations
 

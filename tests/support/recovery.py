@@ -10,7 +10,7 @@ import re
 from collections import Counter, deque
 from collections.abc import Callable, Hashable, Iterator
 from statistics import fmean
-from typing import Any, TypeAlias
+from typing import Any
 
 from engine.base.duration import SECOND
 from engine.declarations.describe import kind_of
@@ -19,8 +19,8 @@ from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SENT, TARGET
 from engine.simulation import Simulation
 from tests.support.demos import watch
 
-Start: TypeAlias = Callable[[], Simulation]
-Findings: TypeAlias = dict[str, str]
+type Start = Callable[[], Simulation]
+type Findings = dict[str, str]
 
 BACKLOG_FACTOR = 3
 BACKLOG_MARGIN = 10

@@ -101,7 +101,7 @@ def _with_background(ink: str, old_ink: str) -> str:
 
 
 def _line(cells: list[str], inks: list[str]) -> Line:
-    starts = compress(count(), map(ne, inks, ["", *inks]))  # the columns at which the ink changes
+    starts = compress(count(), map(ne, inks, ["", *inks], strict=False))  # the columns at which the ink changes
     return [("".join(cells[start:end]), inks[start]) for start, end in pairwise([*starts, len(cells)])]
 
 

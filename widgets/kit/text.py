@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 from functools import lru_cache
-from typing import TypeVar
 
 from rich.cells import cell_len, chop_cells, set_cell_size
 
@@ -15,7 +14,6 @@ from widgets.kit.glyphs import ELLIPSIS
 
 Line = list[tuple[str, str]]
 """A line as (text, ink) pieces from left to right. `widgets.kit.drawing` describes ink names."""
-_Text = TypeVar("_Text", str, Line)
 
 # Box drawing, blocks, shapes and braille are one cell wide. Matching them is faster than Rich's lookup per character.
 _NARROW = re.compile(r"[ -~·\u2500-\u25ef\u2800-\u28ff]*")
@@ -50,7 +48,7 @@ def clip_words(text: str, width: int) -> str:
     return clip(f"{prefix} {ELLIPSIS}".lstrip(), width)
 
 
-def first_fitting(texts: Iterable[_Text], width: int, default: _Text) -> _Text:
+def first_fitting[Text: (str, Line)](texts: Iterable[Text], width: int, default: Text) -> Text:
     """Return the first of `texts`, which are strings or lines, that fits into `width` cells, or else `default`."""
     for text in texts:
         if (cells(text) if isinstance(text, str) else line_cells(text)) <= width:

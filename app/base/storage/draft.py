@@ -138,7 +138,7 @@ def _add_name(file: Path, name: Path) -> None:
     """Link `file` as `name`, or rename it where links are not supported. Raises FileExistsError if `name` is in use."""
     try:
         os.link(file, name)
-    except (OSError, AttributeError):  # A browser has no `os.link`.
+    except OSError, AttributeError:  # A browser has no `os.link`.
         if os.path.lexists(name):
             raise FileExistsError(errno.EEXIST, os.strerror(errno.EEXIST), str(name)) from None
         file.rename(name)

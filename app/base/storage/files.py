@@ -349,7 +349,7 @@ def is_same_file(first: str | Path, second: str | Path) -> bool:
     """Return whether two paths lead to the same existing regular file, including through symbolic or hard links."""
     try:
         return Path(first).is_file() and Path(first).samefile(second)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 

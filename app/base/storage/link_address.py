@@ -61,5 +61,5 @@ def unpack(data: str) -> str:
         if not decompressor.eof:
             raise LinkError("the link is truncated; copy all of it again")
         return content.decode()
-    except (zlib.error, UnicodeDecodeError):
+    except zlib.error, UnicodeDecodeError:
         raise LinkError("the link is damaged; copy all of it again") from None

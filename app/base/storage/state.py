@@ -10,7 +10,7 @@ import os
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 import msgspec
 from platformdirs import user_state_path
@@ -19,8 +19,6 @@ from app.base.storage.files import FileError, replace_file, unused_file_name
 from app.base.system.platforms import IS_BROWSER
 from app.program import PROGRAM
 from scenarios.inputs.text import MEGABYTE, FileType, read_bytes
-
-T = TypeVar("T")
 
 STATE_FILE = FileType("state file", 500 * MEGABYTE)
 LOCK_FILE = "state.lock"
@@ -43,7 +41,7 @@ def state_directory() -> Path:
     return user_state_path(PROGRAM)
 
 
-class StateFile(Generic[T]):
+class StateFile[T]:
     """A state file whose data has the type `kind`.
 
     To change the format, append a function to `migrations`. The first converts the decoded JSON data of version 1 to
@@ -101,7 +99,7 @@ class StateFile(Generic[T]):
             for migrate in self._migrations[version - 1 :]:
                 data = migrate(data)
             return msgspec.convert(data, self._kind, str_keys=True)
-        except (msgspec.MsgspecError, ValueError, TypeError, LookupError, AttributeError, RecursionError):
+        except msgspec.MsgspecError, ValueError, TypeError, LookupError, AttributeError, RecursionError:
             raise _DamagedError(f"{self.path} is damaged") from None
 
     def _unwrap(self, document: Any) -> tuple[int, Any]:

@@ -46,7 +46,7 @@ def is_other_device(stream: TextIO) -> bool:
     """Return whether `stream` is a device other than a console, such as NUL."""
     try:
         descriptor = stream.fileno()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     handle = wintypes.HANDLE(msvcrt.get_osfhandle(descriptor))
     is_console = _kernel32.GetConsoleMode(handle, ctypes.byref(wintypes.DWORD()))

@@ -18,14 +18,11 @@ from itertools import islice
 from multiprocessing.connection import Connection, wait
 from multiprocessing.process import BaseProcess
 from types import ModuleType, TracebackType
-from typing import Generic, NamedTuple, Self, TypeVar
+from typing import NamedTuple, Self
 
 from app.base.system.platforms import IS_WINDOWS
 from engine.base.errors import SwarmscopeError
 from scenarios.registry import SOURCE
-
-T = TypeVar("T")
-R = TypeVar("R")
 
 TARGET_BATCH_S = 0.05
 MAX_BATCH_GROWTH = 4  # the factor from one batch size to the next
@@ -42,7 +39,7 @@ class WorkerError(SwarmscopeError):
     """A worker process or a cluster failed."""
 
 
-class BatchResult(NamedTuple, Generic[R]):
+class BatchResult[R](NamedTuple):
     """The results of a batch, up to the first item that raised `error`."""
 
     results: list[R]
@@ -69,7 +66,7 @@ def workers_can_load(cls: type | None) -> bool:
     return cls.__module__ != "__main__" and not hasattr(sys.modules[cls.__module__], SOURCE)
 
 
-def run_batch(work: Callable[[T], R], batch: Sequence[T]) -> BatchResult[R]:
+def run_batch[T, R](work: Callable[[T], R], batch: Sequence[T]) -> BatchResult[R]:
     """Apply `work` to each item of `batch`, and stop at the first exception."""
     started = time.perf_counter()
     results: list[R] = []
@@ -87,7 +84,7 @@ def next_batch_size(size: int, elapsed_s: float, target_s: float) -> int:
     return max(1, min(MAX_BATCH_GROWTH * size, int(size * target_s / max(elapsed_s, 1e-6))))
 
 
-class WorkerPool(Generic[T, R]):
+class WorkerPool[T, R]:
     """A pool of `jobs` processes that apply `work` to items. With one job, the calling process does the work.
 
     `work`, the items, the results and any exceptions must be picklable.
@@ -142,7 +139,7 @@ class WorkerPool(Generic[T, R]):
                 worker, batch = self._busy.pop(pipe)
                 try:
                     result: BatchResult[R] = pipe.recv()
-                except (EOFError, OSError):
+                except EOFError, OSError:
                     deaths += 1
                     if deaths > MAX_CONSECUTIVE_DEATHS:
                         raise WorkerError(PROCESSES_DIED) from None
@@ -209,7 +206,7 @@ def _hide_main_module() -> Iterator[None]:
         sys.modules["__main__"] = main
 
 
-def _serve(pipe: Connection, parent_end: Connection, work: Callable[[T], R]) -> None:
+def _serve[T, R](pipe: Connection, parent_end: Connection, work: Callable[[T], R]) -> None:
     """Run batches in a worker process until the parent closes the pipe."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent handles Ctrl+C
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
@@ -217,5 +214,5 @@ def _serve(pipe: Connection, parent_end: Connection, work: Callable[[T], R]) -> 
     try:
         while True:
             pipe.send(run_batch(work, pipe.recv()))
-    except (EOFError, OSError):
+    except EOFError, OSError:
         return

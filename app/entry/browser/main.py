@@ -31,7 +31,7 @@ def set_up(call_primitive: Callable[..., str | None]) -> None:
     gc.set_threshold(*GC_THRESHOLDS)
     use_primitives(NoblePrimitives(call_primitive))
     asyncio._set_running_loop(None)  # Pyodide's loop counts as running at all times.
-    asyncio.run = partial(asyncio.runners.run, loop_factory=BlockingLoop)  # type: ignore[call-arg]
+    asyncio.run = partial(asyncio.runners.run, loop_factory=BlockingLoop)
     for folder in (state_directory(), Path(os.environ["TMPDIR"])):
         folder.mkdir(parents=True, exist_ok=True)
     files = tuple(site_scenarios().values())

@@ -30,7 +30,7 @@ class LineReader:
         self._read: Read | None
         try:
             descriptor = sys.stdin.fileno()
-        except (OSError, ValueError):
+        except OSError, ValueError:
             self._read = None
         else:
             self._read = _ThreadedInput(descriptor).read if IS_WINDOWS else partial(_read_when_ready, descriptor)

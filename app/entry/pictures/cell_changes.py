@@ -34,6 +34,6 @@ class CellChanges:
                 continue
             cells = split_into_cells(line)
             self._rows[row] = line, cells
-            columns = [*compress(count(), map(ne, old_cells, cells)), *range(len(old_cells), len(cells))]
+            columns = [*compress(count(), map(ne, old_cells, cells, strict=False)), *range(len(old_cells), len(cells))]
             changed.append(ChangedRow(row, cells, columns))
         return changed

@@ -170,7 +170,7 @@ async def _relay_input(websocket: web.WebSocketResponse, visitor: VisitorProcess
     async for message in websocket:
         try:
             fields = json.loads(message.data) if message.type == WSMsgType.TEXT else None
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             fields = None
         match fields:
             case ["stdin", str(text)]:

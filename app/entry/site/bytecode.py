@@ -74,7 +74,7 @@ def _cache_key(path: str, source: bytes) -> bytes:
 def _read_cache(file: Path) -> dict[bytes, bytes]:
     try:
         return dict(marshal.loads(file.read_bytes()))
-    except (OSError, EOFError, ValueError, TypeError):
+    except OSError, EOFError, ValueError, TypeError:
         return {}
 
 

@@ -5,10 +5,9 @@ from __future__ import annotations
 import io
 import marshal
 from collections.abc import Iterable
+from compression import zstd
 from pathlib import PurePosixPath
 from zipfile import ZipFile, ZipInfo
-
-from zstandard import ZstdCompressor
 
 from app.entry.site.bytecode import MARSHAL_VERSION, CompiledFiles
 from app.entry.site.importer import INDEX, START_PACK, bytecode_path
@@ -48,8 +47,9 @@ def build_packs(compiled: CompiledFiles) -> Files:
         if module:
             index[module] = (name, path)
     packs[START_PACK][INDEX] = marshal.dumps(index, MARSHAL_VERSION)
-    compressor = ZstdCompressor(COMPRESSION_LEVEL)
-    return {name: compressor.compress(marshal.dumps(files, MARSHAL_VERSION)) for name, files in packs.items()}
+    return {
+        name: zstd.compress(marshal.dumps(files, MARSHAL_VERSION), COMPRESSION_LEVEL) for name, files in packs.items()
+    }
 
 
 def prefetched_packs(names: Iterable[str]) -> list[str]:

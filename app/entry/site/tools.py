@@ -12,8 +12,8 @@ from pathlib import Path
 from engine.base.errors import SwarmscopeError
 from engine.base.install import is_installed
 
-MIN_NODE_VERSION = 18
-INSTALL_NODE = f"install Node.js {MIN_NODE_VERSION} or later with npm, for example with: apt install nodejs npm"
+MIN_NODE_VERSION = 26
+INSTALL_NODE = f"install Node.js {MIN_NODE_VERSION} or later, with npm"
 REPORTED_LINES = 6
 
 

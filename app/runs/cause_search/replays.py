@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import suppress
-from typing import NamedTuple, TypeAlias, TypeVar
+from typing import NamedTuple
 
 from app.runs.cause_search.failures import ReplayFailedError, running_scenario_code
 from app.runs.rewinding.history import History, run_safely
@@ -29,8 +29,7 @@ OVERRUN_SHARE = 0.5
 A repair may only postpone the note, so a replay that stopped at the note's time would prove too little.
 """
 
-T = TypeVar("T")
-Steps: TypeAlias = Generator[None, None, T]
+type Steps[T] = Generator[None, None, T]
 """A computation that yields after a few events, and returns a `T` in the end. Call it with `yield from`."""
 
 

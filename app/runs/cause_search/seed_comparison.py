@@ -10,11 +10,11 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Mapping, Sequence
 from statistics import fmean, stdev
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from app.runs.cause_search.replays import ReplayPlan, Steps
 
-Measurement: TypeAlias = Callable[[ReplayPlan], Steps[Sequence[float]]]
+type Measurement = Callable[[ReplayPlan], Steps[Sequence[float]]]
 """Runs a replay, and returns the size of each harm in it, always in the same order. More is worse."""
 
 

@@ -174,7 +174,7 @@ class _Run:
         kept = [executed for position, executed in enumerate(self._executed) if position not in omitted]
         for number, change in enumerate(changes):
             progress(number / len(changes), "simplifying the commands")
-            script = self._adopt(script, list(map(change, script, kept)))
+            script = self._adopt(script, list(map(change, script, kept, strict=False)))
         return script
 
     def _needless_cancels(self) -> list[int]:

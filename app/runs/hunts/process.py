@@ -56,7 +56,7 @@ class HuntProcess:
             while not self._is_over and self._pipe.poll():
                 reports.append(self._pipe.recv())
                 self._is_over = reports[-1].is_over
-        except (EOFError, OSError):
+        except EOFError, OSError:
             self._is_over = True
             reports.append(HuntProgress(is_over=True, error=PROCESS_LOST))
         return reports

@@ -188,6 +188,6 @@ def is_same_value(value: Any, recorded: Any) -> bool:
     if isinstance(recorded, Mapping):
         return is_same_value(list(value.items()), list(recorded.items()))
     if (recorded_fields := record_fields(recorded)) is None:
-        return len(value) == len(recorded) and all(map(is_same_value, value, recorded))
+        return len(value) == len(recorded) and all(map(is_same_value, value, recorded, strict=False))
     fields = dict(record_fields(value) or ())
     return all(is_same_value(fields[name], one) for name, one in recorded_fields if name in fields)

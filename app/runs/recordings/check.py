@@ -10,7 +10,7 @@ from __future__ import annotations
 import time
 from collections import defaultdict
 from collections.abc import Callable, Generator, Sequence
-from typing import NamedTuple, TypeAlias, TypeVar
+from typing import NamedTuple
 
 from app.base.system.platforms import IS_BROWSER
 from app.runs.recordings.recording import RecordedBranch, RecordedRun, Recording
@@ -31,8 +31,7 @@ from scenarios.registry import BUILT_IN
 Progress = Callable[[float, str], None]
 """Receives the finished share (0 to 1) and a description. It may raise to cancel."""
 
-T = TypeVar("T")
-Steps: TypeAlias = Generator[int, None, T]
+type Steps[T] = Generator[int, None, T]
 """A replay that yields the number of events after each short step, so that a screen can run it between frames."""
 
 NewReplay = Callable[[Recording, int], "RunReplay"]

@@ -48,7 +48,7 @@ def _is_equal(left: Any, right: Any) -> bool:
         return math.isnan(right)
     try:
         return bool(left == right)
-    except (ValueError, TypeError, AttributeError, RecursionError):  # an array, or a user's own `__eq__`
+    except ValueError, TypeError, AttributeError, RecursionError:  # an array, or a user's own `__eq__`
         return False
 
 

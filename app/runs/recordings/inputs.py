@@ -42,7 +42,7 @@ def snapshot_inputs(scenario: Scenario) -> InputSnapshot:
     try:
         large = [name for name, path in paths.items() if path.stat().st_size > MAX_EMBEDDED_BYTES]
         excerpts = input_excerpts(scenario, large)
-    except (FileError, OSError, ParameterError):  # A file has changed since the run read it.
+    except FileError, OSError, ParameterError:  # A file has changed since the run read it.
         return InputSnapshot({}, values)
     values |= {name: text for name, text in excerpts.items() if name not in given or not text}
     files = {}
@@ -110,7 +110,7 @@ def _extract(stored: StoredInput, name: str, file: str) -> Path:
     """Write an embedded input to the cache and return its path. `name` is kept because the suffix selects a reader."""
     try:
         content = zlib.decompressobj().decompress(b64decode(stored.data), MAX_EMBEDDED_BYTES)
-    except (ValueError, zlib.error):
+    except ValueError, zlib.error:
         content = b""
     if hashlib.sha256(content).hexdigest() != stored.sha256:
         raise RecordingError(f"{file}: the embedded input file {name} is damaged; use an unmodified copy of {file}")
@@ -130,7 +130,7 @@ def cache_input(content: bytes, name: str, file: str) -> Path:
     try:
         fallback = Path(_temporary_folder().name) / relative
         replace_file(fallback, content)
-    except (FileError, OSError):
+    except FileError, OSError:
         advice = "make that folder writable" if IS_WINDOWS else "set XDG_CACHE_HOME to a writable folder"
         raise RecordingError(f"cannot extract the input file of {file} to {path}; {advice}") from None
     return fallback
@@ -145,7 +145,7 @@ def _temporary_folder() -> TemporaryDirectory[str]:
 def _has_contents(path: Path, stored: StoredInput) -> bool:
     try:
         return path.is_file() and path.stat().st_size == stored.size and _sha256(path) == stored.sha256
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 

@@ -173,7 +173,7 @@ class _ResultsBuilder:
             return
         try:
             self._metrics[name] = json.loads(value)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             raise LineError(f"the value of the metric {name[:40]} is not valid JSON") from None
 
     def finish(self) -> BranchResults:

@@ -97,7 +97,7 @@ class Trust:
     def _is_in_a_trusted_folder(self, name: str) -> bool:
         try:
             file = Path(os.path.realpath(name))
-        except (OSError, ValueError):  # The path contains NUL or a symlink loop.
+        except OSError, ValueError:  # The path contains NUL or a symlink loop.
             return False
         return any(file.is_relative_to(os.path.realpath(folder)) for folder in self._folders)
 

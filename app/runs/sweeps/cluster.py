@@ -14,7 +14,7 @@ from itertools import islice
 from queue import Empty, SimpleQueue
 from threading import Thread
 from types import TracebackType
-from typing import Any, Generic, Self, TypeVar
+from typing import Any, Self
 from uuid import uuid4
 
 from app.base.system.worker_pool import BatchResult, WorkerError, next_batch_size
@@ -22,9 +22,6 @@ from app.runs.sweeps.fingerprint import Fingerprint, installation_fingerprint
 from engine.base.errors import ScenarioError
 from engine.base.install import missing_package
 from engine.base.module_names import PREFIX
-
-T = TypeVar("T")
-R = TypeVar("R")
 
 TARGET_BATCH_S = 1.0  # the scheduler needs about a millisecond per batch
 BATCHES_PER_THREAD = 3  # one running, and two queued behind it
@@ -41,7 +38,7 @@ TaskReply = tuple[str, bytes | str]
 """The address of a worker, and its `remote.Reply`."""
 
 
-class DaskPool(Generic[T, R]):
+class DaskPool[T, R]:
     """A replacement for `WorkerPool` that uses the Dask cluster at `address`. Raises WorkerError if it is unreachable.
 
     Each worker must have the same Swarmscope code as this process, and get the same result from `fingerprint`.
@@ -167,7 +164,7 @@ class DaskPool(Generic[T, R]):
             raise WorkerError(f"the Dask cluster at {self._address} failed: {error!r}") from None
 
 
-def _pickle_work(work: Callable[[T], R], fingerprint: Callable[[], Fingerprint]) -> bytes:
+def _pickle_work[T, R](work: Callable[[T], R], fingerprint: Callable[[], Fingerprint]) -> bytes:
     """Serialize `work` and `fingerprint` with this process's fingerprint, as `remote.serve` reads them."""
     expected = fingerprint()
     try:

@@ -50,7 +50,7 @@ def module_hashes(modules: Iterable[str]) -> dict[str, str]:
     for name in modules:
         try:
             spec = find_spec(name)
-        except (ImportError, ValueError):
+        except ImportError, ValueError:
             continue  # if the scenario needs it, loading the scenario reports it
         if spec is not None and spec.origin is not None and Path(spec.origin).is_file():
             hashes[name] = hash_of_file(Path(spec.origin).read_bytes())

@@ -185,7 +185,7 @@ def _write_csv(file: BinaryIO, rows: Iterable[Row], convert: Callable[[Any], Any
 def _decode(line: bytes) -> Row | None:
     try:
         return dict(_ROW_DECODER.decode(line.removeprefix(b"\xef\xbb\xbf")))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
 
 

@@ -39,7 +39,7 @@ class _Subprocess:
             pickle.dump((setup, batch), self._process.stdin)
             self._process.stdin.flush()
             reply: Reply = pickle.load(self._process.stdout)
-        except (OSError, EOFError, pickle.UnpicklingError):
+        except OSError, EOFError, pickle.UnpicklingError:
             return None
         return reply
 

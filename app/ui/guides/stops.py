@@ -69,7 +69,7 @@ class BranchStops:
         return [
             (position, is_command)
             for number, position, is_command in self._marks
-            if number in lineage and all(map(le, position, lineage[number]))
+            if number in lineage and all(map(le, position, lineage[number], strict=False))
         ]
 
     def _moments(self) -> list[StopMoment]:

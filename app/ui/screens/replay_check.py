@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 import anyio
 from textual.app import App, ComposeResult
@@ -19,10 +19,8 @@ from engine.base.errors import SwarmscopeError
 SLICE_S = 0.05
 PAUSE_S = 0.005  # between two slices, for keys and drawing
 
-T = TypeVar("T")
 
-
-async def run_between_frames(steps: Steps[T], bar: ProgressBar) -> T:
+async def run_between_frames[T](steps: Steps[T], bar: ProgressBar) -> T:
     """Take all `steps` in short slices, count their events on `bar`, and return their result."""
     try:
         while True:

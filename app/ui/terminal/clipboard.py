@@ -18,7 +18,7 @@ def copy_to_tmux(text: str) -> bool:
     command = ("tmux", "load-buffer", "-w", "-")
     try:
         result = subprocess.run(command, input=text.encode(), capture_output=True, timeout=TMUX_TIMEOUT_S, check=False)
-    except (OSError, subprocess.TimeoutExpired):
+    except OSError, subprocess.TimeoutExpired:
         return False
     return result.returncode == 0
 

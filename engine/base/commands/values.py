@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from typing import Annotated, TypeAlias
+from typing import Annotated
 
 from msgspec import Meta, Struct
 
@@ -143,4 +143,4 @@ class LogNormal(Struct, frozen=True, tag=True):
         return f"lognormal {format_duration(self.median)} {self.sigma!r}"
 
 
-Latency: TypeAlias = Constant | Uniform | LogNormal
+Latency = Constant | Uniform | LogNormal

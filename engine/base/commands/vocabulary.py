@@ -11,7 +11,7 @@ import json
 import re
 from collections.abc import Container, Iterator
 from contextlib import contextmanager
-from typing import Annotated, Any, ClassVar, NamedTuple, TypeAlias, get_args
+from typing import Annotated, Any, ClassVar, NamedTuple, get_args
 
 from msgspec import Meta, Struct
 
@@ -342,7 +342,7 @@ class EditMessage(Struct, frozen=True, tag=True):
 
 # --- holding messages and timers ------------------------------------------------------------------
 
-HoldTarget: TypeAlias = MessagePattern | TimerPattern | Micros
+HoldTarget = MessagePattern | TimerPattern | Micros
 """The messages or timers that `hold` and `unhold` select. A number is that of one message."""
 
 
@@ -433,8 +433,8 @@ class When(Struct, frozen=True, tag=True):
         return f"when {json.dumps(self.condition, ensure_ascii=False)} {self.command}"
 
 
-MessageStep: TypeAlias = DropMatching | DeliverMatching | DuplicateMatching | EditMatching
-Step: TypeAlias = MessageStep | Fire | When
+MessageStep = DropMatching | DeliverMatching | DuplicateMatching | EditMatching
+Step = MessageStep | Fire | When
 """The commands that wait, and so delay the untimed lines below them in a script."""
 
 
@@ -459,7 +459,7 @@ class Factor(Struct, frozen=True, tag=True):
         return f"x{format_decimal(self.thousandths, 1000)}"
 
 
-Argument: TypeAlias = Selector | Duration | Factor | str | int | float
+Argument = Selector | Duration | Factor | str | int | float
 
 
 def _argument_value(arg: Argument) -> Selector | str | int | float:
@@ -486,7 +486,7 @@ class ScenarioCommand(Struct, frozen=True, tag=True):
 
 # --- all commands ---------------------------------------------------------------------------------
 
-Command: TypeAlias = (
+Command = (
     Crash
     | CrashAt
     | Restart

@@ -16,7 +16,6 @@ from types import FunctionType, ModuleType
 
 from msgspec import Struct
 
-from engine.base.garbage_collection import gc_paused
 from engine.declarations.authoring import SOURCE
 from engine.declarations.authoring.members import is_users_module
 
@@ -128,9 +127,7 @@ def syntax_nodes(module: ModuleType | None) -> tuple[ast.AST, ...] | None:
         return None
     try:
         source = getattr(module, SOURCE, None) or inspect.getsource(module)
-        # Python gave the warnings when it compiled the module. Early releases of Python 3.11 raise SystemError if a
-        # finalizer parses code during this call, as it does when it logs a traceback.
-        with warnings.catch_warnings(action="ignore"), gc_paused():
+        with warnings.catch_warnings(action="ignore"):  # Python gave the warnings when it compiled the module.
             return tuple(ast.walk(ast.parse(source)))
-    except (OSError, SyntaxError, TypeError):
+    except OSError, SyntaxError, TypeError:
         return None

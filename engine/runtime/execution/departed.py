@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from msgspec.structs import replace
 
@@ -16,13 +16,10 @@ from engine.runtime.execution.cuts import find_partition
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-_OnAgents = TypeVar(
-    "_OnAgents",
-    bound=c.Crash | c.Restart | c.Freeze | c.Thaw | c.Leave | c.Skew | c.Slow | c.Byzantine | c.Upgrade | TimerPattern,
+type _OnAgents = (
+    c.Crash | c.Restart | c.Freeze | c.Thaw | c.Leave | c.Skew | c.Slow | c.Byzantine | c.Upgrade | TimerPattern
 )
-_OnLinks = TypeVar(
-    "_OnLinks", bound=c.SetLatency | c.SetLoss | c.SetDuplicate | c.SetReorder | c.SetBandwidth | MessagePattern
-)
+type _OnLinks = c.SetLatency | c.SetLoss | c.SetDuplicate | c.SetReorder | c.SetBandwidth | MessagePattern
 
 
 class Remainder(NamedTuple):
@@ -112,11 +109,11 @@ class _Reducer:
         self.skipped.update(departed)
         return present
 
-    def _with_present_agents(self, value: _OnAgents) -> _OnAgents | None:
+    def _with_present_agents[T: _OnAgents](self, value: T) -> T | None:
         who = self._present(value.who)
         return None if who is None else replace(value, who=who)
 
-    def _with_present_links(self, value: _OnLinks) -> _OnLinks | None:
+    def _with_present_links[T: _OnLinks](self, value: T) -> T | None:
         if value.links is None:
             return value
         left, right = self._present(value.links.left), self._present(value.links.right)

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import dataclasses
 from collections.abc import Collection, Mapping
-from typing import Any, TypeVar, get_args, get_origin, get_type_hints
+from typing import Any, get_args, get_origin, get_type_hints
 
 import msgspec
 
 from engine.base.errors import CommandError
 from engine.declarations.envelope import Envelope
 from engine.declarations.labels import field_named
-
-T = TypeVar("T", bound=Collection[str])
 
 
 def edit_message(message: Any, fields: dict[str, Any]) -> Any:
@@ -90,7 +88,7 @@ def _convert_unbounded(value: Any, kind: Any) -> Any:
     return msgspec.convert(value, kind)
 
 
-def _check_fields(names: T, fields: Mapping[str, Any]) -> T:
+def _check_fields[T: Collection[str]](names: T, fields: Mapping[str, Any]) -> T:
     """Return `names`. Raise CommandError if one of `fields` is not among them."""
     for name in fields:
         if name not in names:

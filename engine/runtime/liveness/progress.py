@@ -126,7 +126,8 @@ class _Freezer:
             return tuple(self._items(value, depth))
         if attributes := _attributes_of(value):
             named = {name: attributes[name] for name in attributes if self._names and name in self._names}
-            return type(value), self._freeze_content(named or attributes, depth)
+            kind: type = type(value)
+            return kind, self._freeze_content(named or attributes, depth)
         try:
             return pickle.dumps(value)
         except SCENARIO_ERRORS:  # a checkpoint reports such state

@@ -9,7 +9,6 @@ from __future__ import annotations
 from array import array
 from collections.abc import Sequence
 from functools import lru_cache
-from typing import TypeAlias
 
 from msgspec import Struct
 
@@ -44,7 +43,7 @@ class Exponential(Struct, frozen=True):
         return "default"
 
 
-LinkLatency: TypeAlias = Latency | FileLatency | Exponential
+LinkLatency = Latency | FileLatency | Exponential
 
 
 @lru_cache(maxsize=256)

@@ -9,15 +9,13 @@ from __future__ import annotations
 import pickle
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from engine.runtime.checkpoints.encoding import pickle_state, to_columns, to_rows
 
 CAPACITY = 4096  # items kept; a power of two
 MASK = CAPACITY - 1
 PAGE = 256  # items on a page; a power of two
-
-T = TypeVar("T")
 
 
 class Page(NamedTuple):
@@ -28,7 +26,7 @@ class Page(NamedTuple):
     types: tuple[type, ...] = ()
 
 
-class RingBuffer(Generic[T]):
+class RingBuffer[T]:
     """The latest `CAPACITY` of `total` items, which are numbered from 1. Iteration goes from oldest to newest.
 
     Item `number` is in `slots[number & MASK]`. A hot loop may write there directly and update `total` later.

@@ -6,11 +6,10 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import starmap
 from operator import attrgetter
-from typing import Any, Generic, NamedTuple
+from typing import Any, Generic, NamedTuple, TypeVar
 
 from msgspec import Struct
 from msgspec.structs import astuple
-from typing_extensions import TypeVar
 
 from engine.declarations.describe import kind_of, summary_of
 from engine.declarations.envelope import Envelope

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import asdict, astuple, replace
@@ -11,8 +11,6 @@ from msgspec.structs import asdict, astuple, replace
 from engine.base.commands.values import MILLION, Selector, SelectorTerm
 from engine.declarations.profile_spec import ProfileSpec
 from engine.simulation import Simulation
-
-T = TypeVar("T")
 
 LEADER_NAMES = ("leader", "primary")
 
@@ -35,7 +33,7 @@ def shared_names(sim: Simulation, spec: ProfileSpec) -> dict[str, tuple[str, ...
     return names
 
 
-def translate(command: T, names: Mapping[str, tuple[str, ...]]) -> T:
+def translate[T](command: T, names: Mapping[str, tuple[str, ...]]) -> T:
     """Return `command`, or any part of one, with the selector terms that are in `names` replaced."""
     part: Any = command
     if isinstance(part, Selector):

@@ -115,7 +115,7 @@ class _Classifier:
         for key in keys if is_complete else ():
             self._latest[key] = series, contents
 
-    def _series_keys(self, first: Event) -> Iterator[Hashable]:
+    def _series_keys(self, first: Event) -> Iterator[tuple[object, ...]]:
         message = first[MESSAGE]
         yield first[SOURCE], first[TARGET], type(message.body if type(message) is Envelope else message)
         cause = self._trace.raw_event(first[CAUSE])

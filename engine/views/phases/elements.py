@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import NEVER
 from engine.base.viewdata.main_view.phase_diagram import DiagramLane
@@ -18,12 +18,13 @@ if TYPE_CHECKING:
 HOLD_S = 0.25  # on the screen, from the end of one item to the choice of the next
 PERIOD_S = 10  # on the screen; the choices are repeated from the start of the previous period
 
-Span = TypeVar("Span", bound=tuple[Any, int, int])  # an item, and the times (µs) of its start and its end
 
-
-def followed_item(sim: Simulation, open_after: Callable[[int], list[Span]], late: float = NEVER) -> Span | None:
+def followed_item[Span: tuple[Any, int, int]](
+    sim: Simulation, open_after: Callable[[int], list[Span]], late: float = NEVER
+) -> Span | None:
     """Follow an item to its end, hold it briefly, and go on to the oldest if it is `late` µs old, or else the newest.
 
+    A span is an item, and the times (µs) of its start and its end.
     `open_after` returns the items that had not ended at a time, oldest first. The newest has the most votes still to
     collect. The choice depends only on the run, so a rewind repeats it.
     """

@@ -3,19 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Generic, TypeVar
 
 from msgspec import Struct, field
 
 from engine.protocols.clocks import VectorClock
 from scenarios.crdt.protocol.clocks import Clock, includes
 
-T = TypeVar("T")
-
 MAX_BUFFERED = 256
 
 
-class SendBuffer(Struct, Generic[T]):
+class SendBuffer[T](Struct):
     """The latest changes to a replica, oldest first, each with the clock entries that it advanced."""
 
     changes: list[tuple[Clock, T]] = []

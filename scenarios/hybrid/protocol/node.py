@@ -1,20 +1,20 @@
 """The base of both modes: a proof-of-work node that collects signed statements and respects finality."""
 
 from collections.abc import Mapping, Sequence
-from typing import Any, ClassVar, Generic
+from typing import Any, ClassVar
 
 from engine.declarations.display import AgentDisplay
 from engine.protocols.authentication import is_proven, make_authenticator
 from scenarios.hybrid.protocol import former_names, notes
 from scenarios.hybrid.protocol.fork_choice import OVERRULED
 from scenarios.hybrid.protocol.params import HybridParams
-from scenarios.hybrid.protocol.statements import GetStatements, S, Statements
+from scenarios.hybrid.protocol.statements import GetStatements, Statement, Statements
 from scenarios.pow.protocol.chain import Block, BlockRecord, short_id
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.strategy import StrategyFactory
 
 
-class Node(Miner, Generic[S]):
+class Node[S: Statement](Miner):
     """A miner that follows the best of the branches that contain `justified`, a descendant of `final`."""
 
     durable: ClassVar[tuple[str, ...]] = (*Miner.durable, "statements", "justified", "final", "offences")

@@ -6,7 +6,7 @@ checksums with a peer (anti-entropy, Demers et al. 1987).
 
 from __future__ import annotations
 
-from typing import ClassVar, TypeVar
+from typing import ClassVar
 
 from engine.declarations.display import Field, MessageDisplay
 from engine.declarations.messages import Message
@@ -47,10 +47,7 @@ class GetStatements(Message):
     )
 
 
-S = TypeVar("S", bound=Statement)
-
-
-class Statements(dict[int, dict[bytes, S]]):
+class Statements[S: Statement](dict[int, dict[bytes, S]]):
     """A node's statements, by epoch and content. A second signature on the same content adds nothing."""
 
     def add(self, statement: S) -> None:

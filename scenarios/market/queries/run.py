@@ -1,9 +1,9 @@
 """The type of a run of `market`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
     from scenarios.market.protocol.params import MarketParams
 
-MarketRun: TypeAlias = "Simulation[MarketParams]"
+type MarketRun = Simulation[MarketParams]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TypeVar
 from zlib import crc32
 
 from msgspec import msgpack
@@ -15,7 +14,6 @@ from engine.declarations.messages import Message
 MAX_TEXT_CHARS = 1000
 MAX_PARTS = 1000  # of an order
 ANY_RECEIVER = -1  # a task goes to any free worker, and a publication to all subscribers
-M = TypeVar("M", bound="AppMessage")
 Id = tuple[int, int, int]
 """A correlation identifier: the original sender, its sequence number, and the part number (0 for a whole message)."""
 
@@ -63,7 +61,7 @@ class AppMessage(Message):
         Field("reported", "whether the Events pane follows this message", "told", summary=False),
     )
 
-    def convert_to(self, kind: type[M]) -> M:
+    def convert_to[M: AppMessage](self, kind: type[M]) -> M:
         """Return a copy as an instance of `kind`."""
         return kind(**asdict(self))
 

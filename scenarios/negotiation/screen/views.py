@@ -249,7 +249,7 @@ def _banker_table(sim: NegotiationRun, configuration: Configuration) -> Words:
         rows.append(((sim.names[session.process], *vectors, wanted), "warn" if wanted else "plain"))
     rows.append((("free", format_vector(table.free, resources), "", ""), "accent"))
     widths = [max(map(len, column)) for column in zip(*[cells for cells, _ in rows], strict=True)]
-    lines = [("  ".join(map(str.ljust, cells, widths)).rstrip(), tone) for cells, tone in rows]
+    lines = [("  ".join(map(str.ljust, cells, widths, strict=False)).rstrip(), tone) for cells, tone in rows]
     if order := [sim.names[session.process] for session in completion_order(table.free, sessions)]:
         lines.append((f"safe order: {abbreviate_list(order, MAX_QUEUE_NAMES)}", "good"))
     title = "The banker's state" if sim.lifecycle.is_up(banker.id) else "The banker's state when it stopped"

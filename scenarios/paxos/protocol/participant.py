@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TypeVar
 
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay
@@ -11,8 +10,6 @@ from engine.declarations.messages import Message
 from scenarios.paxos.protocol import former_names
 from scenarios.paxos.protocol.messages import Truncated
 from scenarios.paxos.protocol.params import PaxosParams
-
-T = TypeVar("T")
 
 
 class Participant(Agent):
@@ -49,6 +46,6 @@ class Participant(Agent):
     renamed_attributes = former_names.PARTICIPANT
 
 
-def entries_from_slot(by_slot: dict[int, T], first: int) -> dict[int, T]:
+def entries_from_slot[T](by_slot: dict[int, T], first: int) -> dict[int, T]:
     """Return the entries of `by_slot` from slot `first` on."""
     return {slot: entry for slot, entry in by_slot.items() if slot >= first}

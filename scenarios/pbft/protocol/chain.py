@@ -56,4 +56,4 @@ def _decode(page: bytes) -> Sequence[Block]:
 
 
 def _restore(pages: Sequence[bytes], *columns: Sequence[Any]) -> ExecutedChain:
-    return ExecutedChain(map(Executed, chain.from_iterable(map(_decode, pages)), *columns))
+    return ExecutedChain(map(Executed, chain.from_iterable(map(_decode, pages)), *columns, strict=False))

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TypeVar
 
 from engine.declarations.agent import Agent
 from engine.declarations.describe import kind_of
@@ -13,8 +12,6 @@ from engine.protocols.replicated import Request
 from engine.protocols.wellformed import is_well_formed
 from scenarios.pbft.protocol import former_names, notes, rules
 from scenarios.pbft.protocol.params import PbftParams
-
-M = TypeVar("M", bound=Authenticated)
 
 
 class Participant(Agent):
@@ -44,7 +41,7 @@ class Participant(Agent):
         """Return the id of the primary of `view`."""
         return rules.primary_of(view, self.n)
 
-    def with_authentication(self, message: M, readers: Sequence[str] = ()) -> M:
+    def with_authentication[M: Authenticated](self, message: M, readers: Sequence[str] = ()) -> M:
         """Return `message` with MACs or a signature for `readers` (default: all replicas), unless it has them."""
         scheme = self.params.authentication
         if scheme == "none" or message.auth:

@@ -37,7 +37,7 @@ from scenarios.pbft.protocol.chain import ExecutedChain
 from scenarios.pbft.protocol.log import Slot
 from scenarios.pbft.protocol.new_view import NewViewDecision, decide_new_view, is_consistent
 from scenarios.pbft.protocol.params import PbftParams
-from scenarios.pbft.protocol.participant import M, Participant
+from scenarios.pbft.protocol.participant import Participant
 
 MAX_TIMEOUT_DOUBLINGS = 16
 RETAINED_BLOCKS = 1024  # kept for display, beyond those that the protocol needs
@@ -781,7 +781,7 @@ class Replica(Participant):
 
     # Sending
 
-    def multicast(self, message: M) -> M:
+    def multicast[M: Authenticated](self, message: M) -> M:
         """Authenticate `message`, send it to all other replicas, and return it as sent."""
         message = self.with_authentication(message)
         message_ids = [self.ctx.send(other, message) for other in self.others]

@@ -7,11 +7,8 @@ not remembered: after `MAX_ATTEMPTS` the item is dropped, and a new announcement
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Iterator
-from typing import Generic, TypeVar
 
 from msgspec import Struct
-
-T = TypeVar("T", bound=Hashable)
 
 MAX_ATTEMPTS = 6  # requests for an item before it is dropped
 MAX_ITEMS_PER_PEER = 256  # bounds the memory that one peer can use
@@ -28,7 +25,7 @@ class WantedItem(Struct):
     tries: int = 0
 
 
-class Requests(Generic[T]):
+class Requests[T: Hashable]:
     """The items that a node wants to download, by id."""
 
     __slots__ = ("counts_by_peer", "items")

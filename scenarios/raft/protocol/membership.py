@@ -65,10 +65,7 @@ class Membership(Struct, frozen=True):
 
     def quorum_value(self, values: Mapping[int, int]) -> int:
         """Return the highest value that a quorum has reached. Servers that are not in `values` count as 0."""
-        reached = []
-        for voter in self.voters:  # A comprehension is slower on Python 3.11, and this runs three times per entry.
-            reached.append(values.get(voter, 0))
-        reached.sort()
+        reached = sorted([values.get(voter, 0) for voter in self.voters])
         needed = rules.quorum_size(len(reached))
         value = reached[-needed] if needed <= len(reached) else 0
         return min(value, Membership(self.old).quorum_value(values)) if self.old else value

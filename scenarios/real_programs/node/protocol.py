@@ -64,7 +64,7 @@ class Packet(NamedTuple):
         """Return the body, or an empty one if `edit` has made it invalid."""
         try:
             return _BODY.decode(self.body_text)
-        except (msgspec.DecodeError, RecursionError):
+        except msgspec.DecodeError, RecursionError:
             return {}
 
     def format_summary(self) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, ClassVar, TypeVar
+from typing import Any, ClassVar
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -33,9 +33,6 @@ from scenarios.real_programs.proxy.notes import (
 from scenarios.real_programs.proxy.params import ProxyParams
 from scenarios.real_programs.proxy.retries import MIN_CLIENT_TIMEOUT, RetryableCalls
 from scenarios.real_programs.proxy.tasks import FAILED_STATES, RUNNING_STATES, Task
-
-K = TypeVar("K")
-V = TypeVar("V")
 
 MAX_REMEMBERED = 1_000  # entries in each of an endpoint's tables
 CANCELLED = "before cancelling the call"
@@ -395,7 +392,7 @@ class Endpoint(RestorableAgent):
             self.ctx.note(NoReply(call.subject, number, reason))
 
 
-def _remember(table: dict[K, V], key: K, value: V) -> K | None:
+def _remember[K, V](table: dict[K, V], key: K, value: V) -> K | None:
     """Add an entry. If the table is then too large, remove the oldest entry and return its key."""
     table[key] = value
     if len(table) <= MAX_REMEMBERED:

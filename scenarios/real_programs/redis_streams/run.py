@@ -1,9 +1,9 @@
 """The type of a run that watches Redis Streams, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
     from scenarios.real_programs.redis_streams.params import RedisParams
 
-RedisRun: TypeAlias = "Simulation[RedisParams]"
+type RedisRun = Simulation[RedisParams]

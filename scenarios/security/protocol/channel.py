@@ -158,7 +158,7 @@ class Endpoint:
         session.expected = -1  # no packet matches this, so a failure below ends the session
         try:
             return self._answer(session, packet, credentials.certificate, check)
-        except (NoiseError, MsgspecError):
+        except NoiseError, MsgspecError:
             raise DeniedError("encryption", "handshake failed") from None
 
     def _answer(self, session: Session, packet: Handshake, own: Certificate, check: CertificateCheck | None) -> Packet:

@@ -91,5 +91,5 @@ def decode_payload(payload: bytes) -> Signed:
     """Parse a payload without verifying it. Raise DeniedError if it is malformed."""
     try:
         return _decode_signed(payload)
-    except (MsgspecError, UnicodeDecodeError):
+    except MsgspecError, UnicodeDecodeError:
         raise DeniedError("encryption", "malformed payload") from None

@@ -46,7 +46,7 @@ def test_windows_gets_double_quotes(monkeypatch):
     monkeypatch.setattr(sys, "platform", "win32")
     monkeypatch.setattr(sys, "executable", "C:/venv/python.exe")
     command = command_in(missing_package("Parquet", "pyarrow", "parquet"))
-    assert command == 'C:/venv/python.exe -m pip install "pyarrow>=18"'
+    assert command == 'C:/venv/python.exe -m pip install "pyarrow>=27.0.0"'
 
 
 def test_a_feature_names_the_first_module_that_it_lacks():

@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from engine.base.viewdata.main_view import MainViewPart, OpenedCall
 from widgets.kit.viewport import MAX_ZOOM, MIN_ZOOM, Hotspot, Viewport, next_item
-
-P = TypeVar("P", bound=MainViewPart)
 
 SCROLL_COLUMNS = 5  # per wheel step or page key
 
@@ -28,7 +26,7 @@ class Shown(NamedTuple):
         return self.viewport.selected or self.highlighted_agent
 
 
-class Navigator(Generic[P]):
+class Navigator[P: MainViewPart]:
     """Turns input into a new viewport. The methods take the primary part, and a kind overrides those that differ."""
 
     opens_items = False

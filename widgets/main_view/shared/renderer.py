@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.viewdata.main_view import MainViewPart
 from widgets.kit.viewport import Picture, Viewport
@@ -17,7 +17,6 @@ from widgets.main_view.shared.navigation import Navigator
 if TYPE_CHECKING:
     from widgets.main_view.layout import MainViewLayout
 
-P = TypeVar("P", bound=MainViewPart)
 Parts = tuple[MainViewPart, ...]
 
 MIN_PART_HEIGHT = 5
@@ -26,7 +25,7 @@ UNLIMITED_WIDTH = 10_000
 
 
 @dataclass(frozen=True, slots=True)
-class Width(Generic[P]):
+class Width[P: MainViewPart]:
     """The columns that a part needs, and how it shares a row with other parts."""
 
     minimum: int  # below this, the part is unreadable
@@ -44,7 +43,7 @@ class Width(Generic[P]):
 
 
 @dataclass(frozen=True, slots=True)
-class Height(Generic[P]):
+class Height[P: MainViewPart]:
     """The lines that a part needs."""
 
     minimum: Callable[[P], int] = lambda part: MIN_PART_HEIGHT  # to be stacked with other parts
@@ -66,18 +65,18 @@ class Room(NamedTuple):
     draw_alone: Callable[[], Picture]  # draws the primary part at the full height
 
 
-def leave_a_share(part: P, room: Room) -> int:
+def leave_a_share[P: MainViewPart](part: P, room: Room) -> int:
     """Leave the spare lines to the other parts, up to their usual share."""
     return min(room.share, room.spare)
 
 
-def leave_spare_lines(part: P, room: Room) -> int:
+def leave_spare_lines[P: MainViewPart](part: P, room: Room) -> int:
     """Leave all spare lines to the other parts."""
     return room.spare
 
 
 @dataclass(frozen=True, slots=True)
-class Primary(Generic[P]):
+class Primary[P: MainViewPart]:
     """The rules that apply to a part when it is the first of its view."""
 
     # Takes the part, the pane's height and the view's title, and returns the part to draw and navigate.
@@ -94,7 +93,7 @@ class Primary(Generic[P]):
 
 
 @dataclass(frozen=True, slots=True)
-class Renderer(Generic[P]):
+class Renderer[P: MainViewPart]:
     """All rules for showing parts of the type `kind`."""
 
     kind: type[P]

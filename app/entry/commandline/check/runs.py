@@ -50,7 +50,7 @@ def _check_variants(subject: Subject, variants: Sequence[dict[str, Any]]) -> Pro
     for overrides in variants:
         try:
             sim = subject.start_run(**overrides)
-        except (ParameterError, ScenarioError):
+        except ParameterError, ScenarioError:
             continue  # The scenario may reject these parameters with an error message.
         sim.finish(events=MAX_EVENTS)
         if problem := problem_of(sim, subject, overrides):
@@ -62,6 +62,6 @@ def _sets_agent_count(subject: Subject, parameter: str, default: int) -> bool:
     """Return whether `parameter` determines the number of agents."""
     try:
         fewer, more = (len(subject.start_run(**{parameter: value}).agents) for value in (default, default + 1))
-    except (ParameterError, ScenarioError):
+    except ParameterError, ScenarioError:
         return False
     return fewer != more

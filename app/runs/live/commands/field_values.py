@@ -151,7 +151,7 @@ def _errors_of(label: str, text: str, expected: str) -> Iterator[None]:
     """Replace a parser's error, which speaks of a command, with one about the field."""
     try:
         yield
-    except (CommandError, ParameterError):
+    except CommandError, ParameterError:
         raise _invalid(label, text, expected) from None
 
 

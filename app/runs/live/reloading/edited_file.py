@@ -56,7 +56,7 @@ class EditedFile:
         try:
             with raise_if_stuck(lambda: None):
                 yield
-        except (SwarmscopeError, StopIteration):
+        except SwarmscopeError, StopIteration:
             raise
         except SCENARIO_ERRORS as error:
             raise ScenarioError(

@@ -134,7 +134,7 @@ class LiveRecording:
                 folder = Path(get_folder())
                 folder.mkdir(parents=True, exist_ok=True)
                 self.start(self.unused_file_name(str(folder)), private=True)
-            except (OSError, SwarmscopeError):
+            except OSError, SwarmscopeError:
                 continue
             return self.file
         return ""

@@ -30,7 +30,7 @@ def with_live_agents(query: Query, sim: Simulation) -> Query:
         alive = {name: sim.ids[name] for name in candidates if sim.lifecycle.is_alive(sim.ids[name])}
         amount = Selector((SelectorTerm("*", count=term.count, share=term.share),))
         drawn = resolve_selector(amount, AgentDirectory(alive, {}), Stream(sim.stream_seed, f"search/{sim.now}"))
-    except (CommandError, ValueError):  # the form reports it
+    except CommandError, ValueError:  # the form reports it
         return query
     if len(alive) == len(candidates) or not 0 < len(drawn) <= MAX_SELECTOR_TERMS:
         return query

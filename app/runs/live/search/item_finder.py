@@ -52,7 +52,7 @@ def _is_name(wanted: Sequence[str], words: Sequence[str]) -> bool:
     """Return whether `wanted` spells the name `words`. A number alone is an amount, unless it is as long as an id."""
     if len(wanted) == len(words) - 1 and not (wanted[0].isdecimal() and len(wanted[0]) < MIN_ID_CHARS):
         words = words[1:]
-    return len(wanted) == len(words) and all(map(_is_word, wanted, words))
+    return len(wanted) == len(words) and all(map(_is_word, wanted, words, strict=False))
 
 
 def _is_word(wanted: str, word: str) -> bool:

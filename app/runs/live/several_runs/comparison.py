@@ -109,7 +109,7 @@ class SharedPrefix(NamedTuple):
 def fork_position(tree: BranchTree, one: Branch, other: Branch) -> Position:
     """Return the last position that two branches share in `tree`: where the later of them started."""
     first, second = dict(tree.lineage(one)), tree.lineage(other)
-    return max(Position(*map(min, first[number], second[number])) for number in first if number in second)
+    return max(Position(*map(min, first[number], second[number], strict=False)) for number in first if number in second)
 
 
 def find_shared_prefix(

@@ -99,7 +99,9 @@ class RunsInStep(Runs):
     def add_branch(self, parent: int, points: Sequence[ForkPoint]) -> int:
         number = super().add_branch(parent, points)
         applied = [point.position.given for point in points]
-        self._input_counts[number] = [tuple(map(min, each, applied)) for each in self._input_counts[parent]]
+        self._input_counts[number] = [
+            tuple(map(min, each, applied, strict=False)) for each in self._input_counts[parent]
+        ]
         return number
 
     def future_commands(self) -> list[ScheduledCommand]:
@@ -144,7 +146,7 @@ class RunsInStep(Runs):
     def _input_counts_to_inherit(self) -> list[tuple[int, ...]]:
         """Return the entries of `_input_counts` for a branch that starts here, which omits later commands."""
         applied = [history.applied_input_count for history in self.histories]
-        return [tuple(map(min, each, applied)) for each in self._input_counts_so_far()]
+        return [tuple(map(min, each, applied, strict=False)) for each in self._input_counts_so_far()]
 
     def _record_input_counts(self, earlier: list[tuple[int, ...]]) -> None:
         self._is_revisiting = False

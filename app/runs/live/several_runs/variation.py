@@ -48,7 +48,7 @@ def timed_commands(history: History) -> list[TimedCommand]:
     cancels = cancel_positions(commands)  # what they cancelled is not in the list
     commands += branch.pending
     moments = [_execution_time(history, timed) for position, timed in enumerate(commands) if position not in cancels]
-    return list(map(TimedCommand, without_commands(commands, cancels), moments))
+    return list(map(TimedCommand, without_commands(commands, cancels), moments, strict=False))
 
 
 def _execution_time(history: History, timed: ScheduledCommand) -> int:

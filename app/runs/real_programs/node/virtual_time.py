@@ -16,6 +16,7 @@ from engine.base.errors import CommandError
 from engine.base.printable import strip_escape_sequences
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
+from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.virtual_time.notes import ProgramRuns
 from scenarios.real_programs.node.virtual_time.programs import Programs, Step
 from scenarios.real_programs.node.virtual_time.scenario import VirtualTimeNodes, abort_reason, nodes_of
@@ -93,7 +94,7 @@ def follow_in_console(sim: Simulation, log: ConsoleLog) -> None:
 class TimedStandardError(Mapping[str, Sequence[str]]):
     """The latest lines of each node's standard error at the current position of `sim`, each after its virtual time."""
 
-    def __init__(self, sim: Simulation) -> None:
+    def __init__(self, sim: NodeRun) -> None:
         self._sim = sim
 
     def __getitem__(self, name: str) -> Sequence[str]:

@@ -86,5 +86,5 @@ def _read_start(file: Path) -> bytes:
             return b""
         with file.open("rb") as stream:
             return stream.read(MAX_SHEBANG_BYTES)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return b""

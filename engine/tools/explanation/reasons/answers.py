@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from engine.base.errors import ScenarioError
 from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, format_error
@@ -19,8 +19,6 @@ from engine.tools.explanation.reasons.statements import Statement, by_rule
 
 MAX_POINTS = 3
 MAX_DEPTH = 2  # of notes that stand for their rules
-
-PointT = TypeVar("PointT")
 
 
 class ReasonText(NamedTuple):
@@ -98,7 +96,7 @@ class AnswerWriter:
         return self._expand([lambda evidence: rule(evidence, note)], RunEvidence(sim, is_past=True), depth - 1, count)
 
 
-def _first_of_each(groups: Sequence[Sequence[PointT]], count: int) -> list[PointT]:
+def _first_of_each[PointT](groups: Sequence[Sequence[PointT]], count: int) -> list[PointT]:
     """Return `count` different points in their order. The first of each group is chosen before the second of any."""
     ranked = [(rank, point) for group in groups for rank, point in enumerate(group)]
     points = [point for _, point in ranked]

@@ -11,7 +11,7 @@ Each yields points, the most important first, and changes no state. An answer sh
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 if TYPE_CHECKING:
     from engine.base.viewdata.panes import Headline
@@ -23,10 +23,10 @@ if TYPE_CHECKING:
     from engine.tools.explanation.reasons.harms import HarmPeriod
     from engine.tools.explanation.reasons.statements import Statement
 
-Points: TypeAlias = Iterable["str | Statement | Fates | Noted[Any]"]
-Reason: TypeAlias = Callable[["RunEvidence"], Points]
-Rule: TypeAlias = Callable[["RunEvidence", "Noted[Any]"], Points]
-AgentReason: TypeAlias = Callable[["RunEvidence", Any], Points]
+type Points = Iterable[str | Statement | Fates | Noted[Any]]
+type Reason = Callable[[RunEvidence], Points]
+type Rule = Callable[[RunEvidence, Noted[Any]], Points]
+type AgentReason = Callable[[RunEvidence, Any], Points]
 
 
 class ExplainedHeadline(NamedTuple):

@@ -10,7 +10,8 @@ from msgspec.structs import replace
 
 from engine.base.duration import NEVER
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import NoteT, Story
+from engine.declarations.notes import Note
+from engine.declarations.stories import Story
 from engine.runtime.events import KIND, MESSAGE, SENT, Kind
 from engine.runtime.trace.trace import Noted
 from scenarios.auction.protocol import messages, notes
@@ -82,11 +83,11 @@ class FollowedTask:
         present.update(sim)
         return present.leases
 
-    def first(self, kind: type[NoteT]) -> Noted[NoteT] | None:
+    def first[NoteT: Note](self, kind: type[NoteT]) -> Noted[NoteT] | None:
         """Return the first note of this class about the task, or None."""
         return next((note for note in self._notes if isinstance(note.data, kind)), None)
 
-    def latest(self, kind: type[NoteT]) -> Noted[NoteT] | None:
+    def latest[NoteT: Note](self, kind: type[NoteT]) -> Noted[NoteT] | None:
         """Return the latest note of this class about the task, or None."""
         return next((note for note in reversed(self._notes) if isinstance(note.data, kind)), None)
 

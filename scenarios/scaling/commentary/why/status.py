@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from itertools import islice
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from engine.base.duration import NEVER, brief_duration, format_moment
 from engine.base.plural import plural
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from scenarios.scaling.protocol.records import WorkerPlan, WorkerRecord
     from scenarios.scaling.queries.run import ScalingEvidence
 
-WorkerReason: TypeAlias = Callable[["ScalingEvidence", "Manager", "WorkerRecord"], "Points"]
+type WorkerReason = Callable[[ScalingEvidence, Manager, WorkerRecord], Points]
 
 
 def stopped_manager(evidence: ScalingEvidence, manager: Manager) -> Points:

@@ -105,7 +105,7 @@ class Profile:
         added = _pairwise_support(self.candidates, self._added)
         if self._base is None:
             return added
-        return [list(map(add, *rows)) for rows in zip(self._base.support, added, strict=True)]
+        return [list(map(add, *rows, strict=False)) for rows in zip(self._base.support, added, strict=True)]
 
     @cached_property
     def margins(self) -> list[list[int]]:

@@ -4,15 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from difflib import get_close_matches
-from typing import Any, TypeVar
+from typing import Any
 
 from engine.base.commands.selection import suggest
 from engine.base.errors import abbreviate
 from scenarios.workflow.protocol.asl.errors import Problem, Unsupported
 from scenarios.workflow.protocol.asl.source import Document, Location
 from scenarios.workflow.protocol.asl.values import describe, is_placeholder
-
-T = TypeVar("T")
 
 JSONPATH = "JSONPath"
 JSONATA = "JSONata"
@@ -104,7 +102,7 @@ class Fields:
         """Return whether an unknown field resembles one of `names`. `finish` reports that field instead."""
         return any(get_close_matches(name, names, cutoff=0.8) for name in self.values if name not in self._allowed)
 
-    def get(self, name: str, kind: type[T], *, required: bool = False) -> T | None:
+    def get[T](self, name: str, kind: type[T], *, required: bool = False) -> T | None:
         """Return a field of the type `kind`."""
         if not self.one_of(name, required=required):
             return None

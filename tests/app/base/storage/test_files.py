@@ -194,7 +194,7 @@ def test_no_failure_while_publishing_loses_the_old_file(old, interruption):
                 file.append(b"new\n")
                 file.publish()
                 file.append(b"more\n")
-        except (FileError, KeyboardInterrupt):
+        except FileError, KeyboardInterrupt:
             assert old.read_bytes() == b"old\n"
         else:
             assert old.read_bytes() == b"new\nmore\n"

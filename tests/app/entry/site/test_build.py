@@ -3,11 +3,11 @@
 import json
 import marshal
 import re
+from compression.zstd import decompress
 from pathlib import Path
 from zipfile import ZipFile
 
 import pytest
-from zstandard import decompress
 
 from app.base.storage.files import FileError, replace_file
 from app.entry.site import downloads, folder
@@ -71,9 +71,9 @@ def test_a_folder_that_is_not_a_site_is_refused(capsys, write, file):
     ("tools", "message"),
     [
         ({}, "needs node, which is not on PATH; install Node.js"),
-        ({"node": "echo v16.1.0"}, "Node.js v16.1.0 is too old"),
-        ({"node": "echo v22.1.0"}, "needs npm, which is not on PATH"),
-        ({"node": "echo v22.1.0", "npm": "echo EINTEGRITY >&2; exit 1"}, "JavaScript packages: EINTEGRITY"),
+        ({"node": "echo v24.1.0"}, "Node.js v24.1.0 is too old"),
+        ({"node": "echo v26.1.0"}, "needs npm, which is not on PATH"),
+        ({"node": "echo v26.1.0", "npm": "echo EINTEGRITY >&2; exit 1"}, "JavaScript packages: EINTEGRITY"),
     ],
 )
 def test_a_missing_or_failing_tool_is_reported(run_cli, write, monkeypatch, tools, message):

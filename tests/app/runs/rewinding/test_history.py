@@ -530,7 +530,7 @@ def test_the_lineage_of_a_branch_is_that_of_its_parent_and_itself(data: st.DataO
             expected[at.number] = shared
             if not at.parent:
                 break
-            shared, at = Position(*map(min, shared, at.start)), tree.branches[at.parent]
+            shared, at = Position(*map(min, shared, at.start, strict=False)), tree.branches[at.parent]
         assert dict(tree.lineage(tree.branches[number])) == expected
 
 

@@ -470,7 +470,7 @@ def test_frequently_restored_runs_are_garbage_collected() -> None:
 
 def test_a_compressed_checkpoint_takes_no_more_memory_than_its_size():
     checkpoint = Checkpoint(0, 0, bytes(1_000_000))
-    checkpoint.packed()  # imports zstandard
+    checkpoint.packed()  # imports the compression library
     tracemalloc.start()
     try:
         packed = checkpoint.packed()

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from typing import Any
 
 from msgspec.structs import asdict, replace
 
@@ -53,7 +54,7 @@ def real_time_result(result: TrialResult, sim: Simulation, options: TrialOptions
         return RealTimeResult(**asdict(result))
     script = tuple(sim.user_commands)
     transcript = tuple([text for text in sim.commands if text not in script])
-    fields = asdict(result) | {"violation": violation, "script": script}
+    fields: dict[str, Any] = asdict(result) | {"violation": violation, "script": script}
     return RealTimeResult(**fields, transcript=transcript, is_certain=certain is not None)
 
 

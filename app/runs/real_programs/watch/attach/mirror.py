@@ -7,7 +7,6 @@ import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import TypeVar
 
 import msgspec
 
@@ -21,8 +20,6 @@ from app.version import __version__
 from engine.base.commands.grammar import parse_script
 from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.errors import CommandError
-
-T = TypeVar("T")
 
 RELAY_ENDED = "The relay has ended. You can rewind and save the run. To see the next relay, run watch attach again."
 
@@ -83,7 +80,7 @@ class Mirror(Source):
             with connect(self._path) as connection, connection.makefile("rb") as reader:
                 connection.sendall(encode(AttachRequest(str(renumbered(timed, -self._skipped_events)))))
                 answer = self._decode(reader.readline(), Answer)
-        except (AttachError, OSError):
+        except AttachError, OSError:
             raise CommandError("the relay does not answer, so the command may have no effect") from None
         if answer.refusal:
             raise CommandError(answer.refusal)
@@ -125,7 +122,7 @@ class Mirror(Source):
         loaded = len(self._run.sim.commands)
         self.progress_label = f"loading {100 * loaded // (loaded + update.backlog)}%" if update.backlog else ""
 
-    def _decode(self, line: bytes, kind: type[T]) -> T:
+    def _decode[T](self, line: bytes, kind: type[T]) -> T:
         with suppress(msgspec.DecodeError):
             return msgspec.json.decode(line, type=kind)
         raise AttachError(f"{self._path} is not the socket of a running relay of this version")

@@ -78,7 +78,7 @@ class RedactionWorker:
             await process.stdin.drain()
             length = await process.stdout.readexactly(_LENGTH.size)
             result: RedactionResult = pickle.loads(await process.stdout.readexactly(_LENGTH.unpack(length)[0]))
-        except (OSError, asyncio.IncompleteReadError):
+        except OSError, asyncio.IncompleteReadError:
             await self.close()
             raise RedactionWorkerError from None
         return result

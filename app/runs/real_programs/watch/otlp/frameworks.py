@@ -124,7 +124,7 @@ def _pydantic_ai(name: str, attributes: Attributes, callee: Callee) -> Callee | 
 def _json_object(text: Any) -> dict[str, Any]:
     try:
         return as_object(json.loads(text) if isinstance(text, str) else text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
 
 

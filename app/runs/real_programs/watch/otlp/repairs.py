@@ -29,7 +29,7 @@ def repair_members(members: dict[str, Any]) -> dict[str, Any]:
     if scalars := _SCALARS.intersection(members):
         try:
             json_format.ParseDict(members, AnyValue(), ignore_unknown_fields=True)
-        except (json_format.ParseError, ValueError, TypeError, OverflowError):
+        except json_format.ParseError, ValueError, TypeError, OverflowError:
             value = members[min(scalars)]
             return {"stringValue": value if isinstance(value, str) else json.dumps(value)}
     return members

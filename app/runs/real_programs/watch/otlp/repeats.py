@@ -217,5 +217,5 @@ def _canonical(value: Any) -> str:
     """Return one text for equal JSON values, whatever their spacing and the order of their members."""
     try:
         return json.dumps(json.loads(value) if isinstance(value, str) else value, sort_keys=True)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return str(value)

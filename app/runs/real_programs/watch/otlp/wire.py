@@ -89,7 +89,7 @@ def _decompress(body: bytes) -> bytes:
     try:
         with gzip.GzipFile(fileobj=io.BytesIO(body)) as file:
             data = file.read(MAX_MESSAGE_BYTES + 1)
-    except (OSError, EOFError, zlib.error):
+    except OSError, EOFError, zlib.error:
         raise RequestError(HTTPStatus.BAD_REQUEST, "its body is not valid gzip") from None
     _check_size(len(data))
     return data
@@ -104,7 +104,7 @@ def _parse_protobuf(data: bytes) -> ExportTraceServiceRequest:
     try:
         repair_strings(repaired, message.DESCRIPTOR, 0, len(repaired))
         message.ParseFromString(bytes(repaired))
-    except (DecodeError, RecursionError):
+    except DecodeError, RecursionError:
         raise RequestError(HTTPStatus.BAD_REQUEST, "its body is not an ExportTraceServiceRequest in protobuf") from None
     return message
 
@@ -132,6 +132,6 @@ def _convert_ids(fields: dict[str, Any]) -> dict[str, Any]:
     for name in _ID_FIELDS.intersection(fields):
         try:
             fields[name] = urlsafe_b64encode(bytes.fromhex(fields[name] or "")).decode()
-        except (ValueError, TypeError):
+        except ValueError, TypeError:
             raise RequestError(HTTPStatus.BAD_REQUEST, f"a {name} is not hexadecimal, as OTLP requires") from None
     return fields

@@ -41,7 +41,7 @@ def parse_json(data: bytes) -> Parsed:
         flaw = "it starts with a byte order mark" if data.startswith(BOM_UTF8) else _describe(error)
     try:
         return Parsed(json.loads(data), flaw)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return Parsed(data.decode(errors="replace").strip(), flaw)
 
 
@@ -54,7 +54,7 @@ def recover_reply(text: str) -> JsonObject:
         fields = json.JSONDecoder(strict=False).raw_decode(text)[0]
     except json.JSONDecodeError as error:
         fields = as_object(read_container(text[: error.pos] + CUT))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
     if "method" in fields:
         return {}

@@ -13,11 +13,8 @@ from contextlib import suppress
 from functools import partial
 from queue import SimpleQueue
 from threading import Thread
-from typing import TypeVar
 
 from app.runs.real_programs.watch.proxy.pipes import READ_BYTES, PipeReader, PipeWriter
-
-T = TypeVar("T")
 
 
 class _DescriptorThread:
@@ -28,7 +25,7 @@ class _DescriptorThread:
         self._calls: SimpleQueue[Callable[[int], None] | None] = SimpleQueue()
         Thread(target=self._run, args=(os.dup(descriptor),), daemon=True).start()
 
-    def submit(self, call: Callable[[int], T], on_result: Callable[[T | None], None]) -> None:
+    def submit[T](self, call: Callable[[int], T], on_result: Callable[[T | None], None]) -> None:
         """Run `call` with the descriptor. Then pass its result, or None after an OSError, on in the event loop."""
 
         def run(descriptor: int) -> None:

@@ -10,7 +10,6 @@ from app.runs.real_programs.watch.redaction.names import is_password_name
 from app.runs.real_programs.watch.redaction.spans import Span
 from app.runs.real_programs.watch.redaction.values import line_after, line_before
 from app.runs.real_programs.watch.redaction.words import looks_generated
-from engine.base.patterns import possessive
 
 # The indentation, after any file name and line number, or the sign of a diff.
 _MARGIN = r"(?:[\w./-]{1,100}+:(?=\d)| {0,8}+)(?:\d{1,6}+ ?[:|→\t-]?)?[-+>|]?[ \t]*+"
@@ -35,7 +34,7 @@ _BLOCK_HEADER = re.compile(
 _BEFORE_OPERAND = re.compile(r"(?:\blambda [\w, ]*| \? [\w.]*)$")
 _ADJACENT_WORDS = re.compile(r"\b(\w++) (?=(\w++))")
 _STRING = "|".join(
-    opening + possessive(rf"[^{quote}\\\n]++|\\.") + f"({quote})?"
+    opening + rf"(?:[^{quote}\\\n]++|\\.)*+" + f"({quote})?"
     for opening, quote in (('"', '"'), (r"(?<!\w\w)'", "'"), ("`", "`"))
 )
 STRINGS = re.compile(_STRING)

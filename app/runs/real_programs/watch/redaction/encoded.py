@@ -8,13 +8,12 @@ from collections.abc import Iterator
 
 from app.runs.real_programs.watch.redaction.escapes import Search, search_all_levels
 from app.runs.real_programs.watch.redaction.spans import Span
-from engine.base.patterns import possessive
 
 MAX_DECODED_LEVELS = 8  # of escaping inside the decoded text
 
 _DIGIT = "[A-Za-z0-9+/_-]"
 _NEXT_LINE = rf"(?<={_DIGIT}{{40}})\r?\n *+{_DIGIT}++(?![ :]|=[^=\s\"'\\])"
-_BASE64 = re.compile(rf"(?<!{_DIGIT})({_DIGIT}{{12,}}+{possessive(_NEXT_LINE)})={{0,2}}")
+_BASE64 = re.compile(rf"(?<!{_DIGIT})({_DIGIT}{{12,}}+(?:{_NEXT_LINE})*+)={{0,2}}")
 _TO_STANDARD_ALPHABET = str.maketrans("-_", "+/")
 _SAMPLE_CHARS = 40
 _BINARY = re.compile(r"[\x00-\x08\x0e-\x1a\ufffd]")

@@ -7,7 +7,6 @@ from collections.abc import Iterator
 
 from app.runs.real_programs.watch.redaction.spans import Span, password_span
 from app.runs.real_programs.watch.redaction.words import split_words
-from engine.base.patterns import possessive
 
 MAX_DESCRIPTION_CHARS = 200
 
@@ -20,7 +19,7 @@ TYPED_MEMBERS = ("value", "text", "keys")
 _PASSWORD = r"(?:pass ?word|passwd|passphrase|passcode|pwd|pass|pw|pin|otp|secret|api ?key)"
 _IN_SELECTOR = re.compile(rf"\b{_PASSWORD}\b")
 _ENDS_LABEL = re.compile(rf"\b{_PASSWORD}(?: (?:field|input|box|textbox|confirm|confirmation|again|\d))*$")
-_STRING = "(?:" + "|".join(quote + "(" + possessive(rf"[^{quote}\\\n]++|\\.") + f"){quote}?" for quote in "\"'`") + ")"
+_STRING = "(?:" + "|".join(quote + "(" + rf"(?:[^{quote}\\\n]++|\\.)*+" + f"){quote}?" for quote in "\"'`") + ")"
 _TYPING = re.compile(
     r"\.(?:(?:fill|type|[sS]end_?[kK]eys|press_?[sS]equentially|set_?[vV]alue)\(\s*+|value = )"
     rf"(?:(?P<selector>\"[^\"\n]{{1,200}}+\"|'[^'\n]{{1,200}}+'),\s*+(?=[\"'`]))?{_STRING}"

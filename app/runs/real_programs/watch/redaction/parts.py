@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 
 from app.runs.real_programs.watch.redaction.escapes import Search
 from app.runs.real_programs.watch.redaction.spans import Span
-from engine.base.patterns import possessive
 
 MAX_DEPTH = 100
 
@@ -25,7 +24,7 @@ _HOLDERS = frozenset(  # the members that lead to parts
     )
 )
 _QUOTED_PARTS = re.compile(r"parts[\"']?\s*+[:={]")
-_STRINGS = "|".join(quote + "(" + possessive(rf"[^{quote}\\]++|\\.") + ")" + quote for quote in "\"'")
+_STRINGS = "|".join(quote + "(" + rf"(?:[^{quote}\\]++|\\.)*+" + ")" + quote for quote in "\"'")
 _QUOTED_TEXT = re.compile(rf"(?:text|content)[\"']?\s*+[:=]\s*+(?:{_STRINGS})")
 
 

@@ -8,7 +8,6 @@ from typing import Any, NamedTuple
 
 from app.runs.real_programs.watch.redaction.parts import divide_spans, starts_of
 from app.runs.real_programs.watch.redaction.spans import Span, password_span, replace_spans
-from engine.base.patterns import possessive
 
 MAX_COMMAND_CHARS = 400  # that are searched for the program before an option
 MAX_WORDS = 200  # of a list that may be a command
@@ -16,7 +15,7 @@ MAX_WORDS = 200  # of a list that may be a command
 _GAP = r"(?:[ \t]++(?:\\\r?\n[ \t]*+)?|[\"'],\s*+[\"'])"  # between two words, in a shell or in a list of strings
 _WORD = r"[^\s\"';|&]{1,200}+"
 _OPERAND = rf"[\"']?(?!-){_WORD}(?:[\"'](?!,))?"
-_FLAGS = possessive(rf"{_GAP}-\w++")
+_FLAGS = rf"(?:{_GAP}-\w++)*+"
 _OPTIONAL_GAP = rf"(?>=|{_GAP}|)(?!-)"
 
 
@@ -66,8 +65,8 @@ _ARGUMENTS = (  # a text that must occur, and a pattern that ends at the passwor
     ("|", re.compile(rf"\becho (?>-\w |)(?=[^|\n]{{1,200}}+\| *+{_READS_PASSWORD})")),
 )
 _END_OF_COMMAND = re.compile(r"(?<!\\)(?<!\\\r)\n(?![ \t]*+[\"'])|&&| \|\|? ")  # A list of strings may span lines.
-_QUOTED = {quote: re.compile(possessive(rf"[^{quote}\\\n]++|\\.")) for quote in "\"'"}
-_UNQUOTED = re.compile(possessive(r"[^\s\"'`;|&\\]++|\\[^\r\n\"'nrt\\]"))
+_QUOTED = {quote: re.compile(rf"(?:[^{quote}\\\n]++|\\.)*+") for quote in "\"'"}
+_UNQUOTED = re.compile(r"(?:[^\s\"'`;|&\\]++|\\[^\r\n\"'nrt\\])*+")
 _NOT_A_PASSWORD = re.compile(r"\$(?:[({]|[A-Z][A-Z_\d]*\Z)|[\d.]+:[\d:]+\Z|%s\Z|\{\w*\}\Z|<")  # a variable, or ports
 _SHELL_SYNTAX = re.compile(r"[\s\"'`;|&\\]")
 

@@ -7,12 +7,11 @@ from collections.abc import Iterator
 
 from app.runs.real_programs.watch.redaction.names import SecretNames
 from app.runs.real_programs.watch.redaction.spans import Span, password_span
-from engine.base.patterns import possessive
 
 MAX_STATEMENT_CHARS = 300  # that are searched for the start of a statement
 
 # A string without its closing quote ends with its line.
-_STRINGS = [quote + "(" + possessive(rf"[^{quote}\\\n]++|\\.|{quote}{quote}") + f"){quote}?" for quote in "'\""]
+_STRINGS = [quote + "(" + rf"(?:[^{quote}\\\n]++|\\.|{quote}{quote})*+" + f"){quote}?" for quote in "'\""]
 _STRING = re.compile(rf"[NnEe]?(?:{'|'.join(_STRINGS)})|\$\w*\$(.{{0,200}}?)\$\w*\$")
 _WORD = re.compile(r"(?!(?i:random|values)\b|[$%:?{<@])([^\s;,\"'\\]++)")
 _AFTER_KEYWORD = re.compile(

@@ -10,7 +10,6 @@ from app.runs.real_programs.watch.redaction.names import SecretNames, is_passwor
 from app.runs.real_programs.watch.redaction.source_code import SourceCode
 from app.runs.real_programs.watch.redaction.spans import Span
 from app.runs.real_programs.watch.redaction.values import read_items
-from engine.base.patterns import possessive
 
 HEADER_MEMBERS = ("columns", "fields", "header", "headers")
 ROW_MEMBERS = ("rows", "data", "values", "records", "results")
@@ -23,16 +22,16 @@ _TITLE = re.compile(
 )
 _MAX_TITLE_WORDS = 4
 _RULE = re.compile(r"[-+=|: ─┼├┤]*+\r?\n")
-_QUOTED = ' *+"' + possessive('[^"]++|""') + '"?'
+_QUOTED = ' *+"' + '(?:[^"]++|"")*+' + '"?'
 _CELL = {
     delimiter: re.compile(
-        possessive(rf"[^{delimiter}\n\\]++|\\.?") if delimiter in "|│" else rf"(?:{_QUOTED})?[^{delimiter}\n]*+"
+        rf"(?:[^{delimiter}\n\\]++|\\.?)*+" if delimiter in "|│" else rf"(?:{_QUOTED})?[^{delimiter}\n]*+"
     )
     for delimiter in _DELIMITERS
 }
 _NAME = r"\s*+[\"'][\w .-]{1,60}+[\"']\s*+"
 _HEADER_ARRAY = re.compile(
-    rf"[\[(]({possessive(_NAME + ',?', at_least=1)})[\])],\s*+"
+    rf"[\[(]((?:{_NAME},?)++)[\])],\s*+"
     rf"(?P<member>[\"'](?:{'|'.join(ROW_MEMBERS)})[\"']:\s*+\[\s*+)?(?=[\[(])"
 )
 _NEXT_ROW = re.compile(r"\s*+[\])],\s*+(?=[\[(])")

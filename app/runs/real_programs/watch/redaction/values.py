@@ -11,13 +11,12 @@ from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from app.runs.real_programs.watch.redaction.spans import Span
-from engine.base.patterns import possessive
 
 MAX_LINE_START_CHARS = 200  # that are searched for the start of a name's line
 MAX_READINGS = 8  # of each character, on average; nested values are read once for each secret name around them
 
 _OPENING = re.compile(r"[bBrRuUf]{0,2}(?P<quote>\"\"\"|'''|[\"'`])|(?P<bracket>(?:new )?[\w.]{0,80}+[(\[{]|<)")
-_STRING_BODY = {quote: re.compile(possessive(rf"[^{quote}\\]++|\\.?"), re.DOTALL) for quote in "\"'`"}
+_STRING_BODY = {quote: re.compile(rf"(?:[^{quote}\\]++|\\.?)*+", re.DOTALL) for quote in "\"'`"}
 _DELIMITER = r"(?=[ \t]*+(?:[,:)\]}\r\n]|\Z))"
 _AT_DELIMITER = re.compile(_DELIMITER)
 _LATER_QUOTE = {quote: re.compile(rf"[^\n]{{0,500}}?(?<!\\){quote}{_DELIMITER}") for quote in "\"'`"}
@@ -26,23 +25,23 @@ _QUOTE = rf"\"|'(?:(?<!\w')|(?<=\Wb'))|{_ESCAPED_QUOTE.pattern}"  # not an apost
 _IN_BRACKETS = re.compile(rf"[(\[{{}}\])]|{_QUOTE}")
 _IN_ANGLE_BRACKETS = re.compile(rf"[<>]|{_QUOTE}")  # as in <Login user=ada key=…>
 _CLOSING = {"(": ")", "[": "]", "{": "}", "<": ">"}
-_DOUBLED_BACKSLASHES = possessive(r"\\\\", at_least=1)
+_DOUBLED_BACKSLASHES = r"(?:\\\\)++"
 _AFTER_DOUBLED_BACKSLASHES = {
     quote: re.compile(rf"(?:(?<!\\){_DOUBLED_BACKSLASHES}|u005[cC]){quote}") for quote in "\"'"
 }
 
 _BACKSLASHES = r"\\++(?![\"']|u002[27])"  # those before a quote belong to an enclosing string
-_WORD = re.compile("(?:(?i:bearer|basic|token) +)?" + possessive(rf"[^\s\"'&,;\\]++|{_BACKSLASHES}|(?<=\w)'(?=\w)"))
-_SCALAR = re.compile(possessive(rf"[^,)\]}}\r\n\"\\]++|{_BACKSLASHES}"))
+_WORD = re.compile("(?:(?i:bearer|basic|token) +)?" + rf"(?:[^\s\"'&,;\\]++|{_BACKSLASHES}|(?<=\w)'(?=\w))*+")
+_SCALAR = re.compile(rf"(?:[^,)\]}}\r\n\"\\]++|{_BACKSLASHES})*+")
 _LINE_START = re.compile(r"(?:\A|\n|(?P<quote>[\"']))(?P<indent>[ \t]*+(?:[-<>] +)?)\Z")
 _SPACE = re.compile(r"\s*+")
 _REST_OF_LINE = re.compile(r"[^\r\n]*+")
-_REST_OF_QUOTED_LINE = {quote: re.compile(possessive(rf"[^{quote}\\\r\n]++|\\[^rn]")) for quote in "\"'"}
+_REST_OF_QUOTED_LINE = {quote: re.compile(rf"(?:[^{quote}\\\r\n]++|\\[^rn])*+") for quote in "\"'"}
 _AFTER_SETTING = (  # a comment, another setting or command, or the end of the line or of an enclosing string
     r"[ \t]++(?:#|&&|\||\\\s)|[ \t&;,]++[\w.-]{1,100}+=|[ \t]*+(?:[\r\n]|\Z)|\\++[rn\"']|[\"'](?!\w)"
 )
-_SETTING = re.compile(possessive(rf"(?!{_AFTER_SETTING})(?:[ \t&;,]++|\\++|.)"))
-_NEXT_LINE = re.compile(possessive(r"[ \t]*+\r?\n", at_least=1) + r"(?P<indent>[ \t]*+)(?P<text>[^\r\n]++)")
+_SETTING = re.compile(rf"(?:(?!{_AFTER_SETTING})(?:[ \t&;,]++|\\++|.))*+")
+_NEXT_LINE = re.compile(r"(?:[ \t]*+\r?\n)++" + r"(?P<indent>[ \t]*+)(?P<text>[^\r\n]++)")
 
 
 class Value(NamedTuple):
@@ -175,5 +174,5 @@ def _match(pattern: re.Pattern[str], text: str, start: int) -> str:
 def _parse(source: str) -> Any:
     try:
         return json.loads(source)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None

@@ -118,7 +118,7 @@ class StreamReader:
         try:
             reply = await self._client.execute_command("HELLO")
             return int(reply[reply.index(b"version") + 1].partition(b".")[0])
-        except (ResponseError, ValueError):  # A proxy may not know the command.
+        except ResponseError, ValueError:  # A proxy may not know the command.
             return 0
 
     async def _read_stream(self, key: bytes, version: int) -> StreamSnapshot | None:

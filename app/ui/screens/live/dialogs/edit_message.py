@@ -47,5 +47,5 @@ def _text_of(value: Any) -> str:
 def _parse(name: str, text: str) -> Any:
     try:
         return json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         raise CommandError(f'{name} needs a JSON value, such as 2, true, "text" or [1, 2]') from None

@@ -58,7 +58,7 @@ def random_module(rng):
             ("fd_fdstat_set_flags", 0, rng.choice([0, descriptors.NONBLOCKING])),
         ]
         name, *values = ("fd_close", rng.randrange(3)) if number == CALLS - 50 else rng.choice(calls)
-        arguments = "".join(map("({}.const {})".format, PARAMETERS[name].split(), values))
+        arguments = "".join(map("({}.const {})".format, PARAMETERS[name].split(), values, strict=False))
         text += f"(i32.store (i32.const {result + 8}) (call ${name} {arguments}))"
     return f"(module {text}))"
 

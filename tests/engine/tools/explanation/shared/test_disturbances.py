@@ -91,5 +91,5 @@ def test_a_command_for_one_message_affects_only_that_message(command, verb):
 def test_a_command_that_names_a_message_is_attributed_to_it_and_keeps_that_name(script, endings):
     log = logged(script)
     sentences = [describe_event(log, index) for index in log.faults.disturbances]
-    assert len(sentences) == len(endings) and all(map(str.endswith, sentences, endings))
+    assert len(sentences) == len(endings) and all(map(str.endswith, sentences, endings, strict=False))
     assert all(" append-entries " in describe_fault(log, fault) for fault in log.faults.commands)

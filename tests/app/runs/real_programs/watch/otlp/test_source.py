@@ -20,7 +20,7 @@ from tests.support.observing import messages_leading_to, served
 from tests.support.processes import until
 from tests.support.watching import calls_in
 
-# From Python 3.15 on, protobuf warns of an id whose base64 is not URL-safe.
+# Protobuf warns of an id whose base64 is not URL-safe.
 pytestmark = pytest.mark.filterwarnings("error::FutureWarning")
 
 TRACE = "5B8EFFF798038103D269B633813FC60C"
