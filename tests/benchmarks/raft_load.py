@@ -2,7 +2,7 @@
 
 Both simulators use a constant one-way delay of 10 ms, a heartbeat every 50 ms and election timeouts of 150 to 300 ms.
 Swarmscope runs with its trace, digest, metrics and invariants on, including the linearizability check. happy-simulator
-is optional, because it needs Python 3.13; docs/evidence/performance.md says how to install it.
+is optional; docs/evidence/performance.md says how to install it.
 """
 
 from __future__ import annotations
@@ -24,8 +24,7 @@ CLIENTS = 10
 WARM_UP_S = 2.0  # virtual seconds, in which a leader is elected
 IDLE_STRETCH = 4  # an idle run lasts this many times as long, because it sends fewer messages per second
 PEER_MISSING = (
-    "happy-simulator is not installed, so Raft is not compared with it. It needs Python 3.13 or newer; "
-    "install it with: pip install -e '.[bench]'"
+    "happy-simulator is not installed, so Raft is not compared with it. Install it with: pip install -e '.[bench]'"
 )
 
 

@@ -29,7 +29,8 @@ def formatter_for(log: RunLog, agent: int) -> ValueFormatter:
     """Return the formatter for the messages to `agent`, and for its state."""
     receiver = agent if log.sim.network.is_agent(agent) else NOBODY  # a message in flight may have an invalid id
     fields: dict[str, Any] = asdict(ValueFormatter.for_agent(log.sim, receiver, times=log.times))
-    return _Formatter(**fields | {"is_compact": True})
+    fields["is_compact"] = True
+    return _Formatter(**fields)
 
 
 def relevant_items(value: Any, subjects: Sequence[TracedSubject]) -> Any:

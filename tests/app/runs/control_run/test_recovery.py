@@ -25,7 +25,8 @@ from widgets.main_view.kinds.chain.forks import find_fork
 SIDE_BY_SIDE = ("delegation", "finality")
 ALL_DEMOS = [item.name for item in CATALOG if item.name not in SIDE_BY_SIDE]
 FORMS = re.compile(
-    r"No .+ for .+ s|(Backlog|Catching up|Slower|Failing|Fork): .+|Working normally.*|Recovered after .+|.+ violated .+"
+    r"No .+ for .+ s|(Backlog|Catching up|Delayed|Slower|Failing|Fork): .+|Working normally.*|Recovered after .+"
+    r"|.+ violated .+"
 )
 LATE_WINDOWS = 8  # after the last command
 
@@ -57,6 +58,8 @@ def check_counts(snapshot, own, normal):
         assert counts.groups() == tuple(f"{max(0, works[end].done - works[start].done):,}" for works in (own, normal))
     if count := re.match(r"(?:Backlog|Catching up): ([\d,]+)", text):
         assert count[1] == f"{own[end].waiting:,}", text
+    if wait := re.fullmatch(r"Delayed: the oldest .+ has waited for ([\d.]+) s", text):
+        assert float(wait[1]) == pytest.approx(own[end].longest_open, abs=1), text
     if text.startswith("Failing"):
         harms = zip(own[start].harms, own[end].harms, strict=True)
         assert text in [f"Failing: {plural(now.count - then.count, now.noun)} {now.verb}" for then, now in harms]
@@ -69,7 +72,8 @@ def check_metrics(snapshot, summary):
     if latency := re.fullmatch(r"Slower: (mean \D+) is (>?[\d.,]+ m?s) instead of (.+)", text):
         assert rows[latency[1]] == (latency[2], latency[3]), text
     if level := re.fullmatch(r"(?:Backlog|Catching up): ([\d,]+) (.+)", text):
-        assert (f"{summary.chart.own[-1][1]:,}", summary.chart.names[0]) == level.groups(), text
+        name = summary.chart.names[0].removesuffix(" at running agents")  # added while an agent is down
+        assert (f"{summary.chart.own[-1][1]:,}", name) == level.groups(), text
 
 
 def check_tree(demo):
