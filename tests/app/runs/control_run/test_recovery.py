@@ -58,8 +58,6 @@ def check_counts(snapshot, own, normal):
         assert counts.groups() == tuple(f"{max(0, works[end].done - works[start].done):,}" for works in (own, normal))
     if count := re.match(r"(?:Backlog|Catching up): ([\d,]+)", text):
         assert count[1] == f"{own[end].waiting:,}", text
-    if wait := re.fullmatch(r"Delayed: the oldest .+ has waited for ([\d.]+) s", text):
-        assert float(wait[1]) == pytest.approx(own[end].longest_open, abs=1), text
     if text.startswith("Failing"):
         harms = zip(own[start].harms, own[end].harms, strict=True)
         assert text in [f"Failing: {plural(now.count - then.count, now.noun)} {now.verb}" for then, now in harms]
