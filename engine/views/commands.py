@@ -38,7 +38,7 @@ def echo_line(sim: Simulation, given: UserCommand) -> NarrationLine | None:
 def command_headline(sim: Simulation, speed: float, *, is_playing: bool = False) -> Headline | None:
     """Return a headline for the user's latest command, if it is recent at `speed` virtual seconds per second."""
     given = _command_to_answer(sim, is_playing=is_playing)
-    if given is None or sim.now - given.time > DISPLAY_TIME_S * speed * SECOND:
+    if given is None or sim.now - given.time >= DISPLAY_TIME_S * speed * SECOND:
         return None
     described = _described_notes(sim, given)
     if warnings := [(note, line) for note, line in described if note.kind == "command-warning"]:

@@ -113,6 +113,10 @@ class WorkerStory(PoolStory):
             started = [agent for agent, time in sim.lifecycle.joined.items() if time == reconciled.time]
             self.replacement = next((agent for agent in started if agent not in sim.lifecycle.left), None)
         self.result = next((done for done in self.take(notes.Done) if done.data.task == self.task), self.result)
+        self.record_attempt(sim)
+
+    def record_attempt(self, sim: ScalingRun) -> None:
+        """End the latest attempt at the task if it has stopped, and add the one that runs now."""
         task = cluster.coordinator(sim).open.get(self.task)
         worker = sim.agents[task.worker] if task and task.worker >= 0 and sim.lifecycle.is_up(task.worker) else None
         running = None
@@ -223,6 +227,7 @@ class SilentWorker(WorkerStory):
         if story.task and not is_running:
             started = min(sim.now, cluster.coordinator(sim).plans[story.worker].tasks[story.task].start)
             story.attempts.append(Attempt(story.worker, started, sim.now))
+        story.record_attempt(sim)
         if len(silent) > 1 and is_running and cluster.coordinator(sim).sizer.policy in UTILIZATION_POLICIES:
             story.plan = ["suspicion", "decision", "expiry", "replace", "outcome"]
         return story

@@ -132,7 +132,8 @@ def check_harms(rows, column, sim, first, last):
     for index, (harm, count) in enumerate(zip(work_of(sim).harms, last.harms, strict=True)):
         if count is not None:
             texts = rows.get(f"{plural_noun(harm.noun)} {harm.verb}", ("0", "0"))
-            assert numbers_in(texts[column]) == [count - (first.harms[index] if first.harms else 0)], harm
+            shown = numbers_in(texts[column]) or [0]  # A metric with that label has no value for a part of the run.
+            assert shown == [count - (first.harms[index] if first.harms else 0)], harm
 
 
 def check_present_values(summary, column, sim, present):

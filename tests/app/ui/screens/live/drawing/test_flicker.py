@@ -19,6 +19,7 @@ from tests.support.cases import cases
 FRAMES_PER_SECOND = 8  # frames per second, as in the main view
 FRAMES = 20 * FRAMES_PER_SECOND
 FLICKER_FRAMES = 4  # frames
+ANSWER_RANKS = (COMMANDED, COMMANDED + 1)  # the second is that of side-by-side runs
 TASK = r"[·▸✓✗!] (t-\d+) +[a-z]+  "  # on the board
 TICK = r"(^|[ └])[─\w.%]*┴"  # on an axis, and not where two edges of a graph meet
 RUNS = [
@@ -60,11 +61,12 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
     has_rows = isinstance(screen.panes.main_view.body._view.parts[0], Lifelines | Journeys)
     rank = screen.renderer.headline.rank
     head = main_view[0].partition(" │ ")[0]  # of its first chart
+    stops = [stop.time for stop in screen.sim.fault_log.stories.stops]  # A new stop may show another picture.
     figures = [metric.name for metric in screen.panes.metrics.charts._order]
     tasks = [(found[1], found.start(), y) for y, line in enumerate(main_view) for found in re.finditer(TASK, line)]
     return {
         "header": places("✓|seed", lines[:1]),
-        "weight of the headline": "answer to a command" if rank == COMMANDED else bool(rank),  # which cannot wait
+        "weight of the headline": "answer to a command" if rank in ANSWER_RANKS else bool(rank),  # which cannot wait
         "panes": [pane.region for pane in screen.panes.by_number.values()],
         "keys": places("Crash|Heal|Quit", lines[-1:]),
         "rules and axes of the stage": [
@@ -72,7 +74,9 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
         ],
         "columns of the agents": [line for line in within(screen.panes.agents, lines) if " state " in line],
         "legend of the network": words(rule),
-        "legends of the stage": [(y, x) for y, x, _ in places(r"[^\w\s] [\d ]*[a-z]{2}", [head]) if has_legend],
+        f"legends of the stage after the stops at {stops}": [
+            (y, x) for y, x, _ in places(r"[^\w\s] [\d ]*[a-z]{2}", [head]) if has_legend
+        ],
         "ticks of the stage": [
             (places("┴", [axis]), re.findall(r"┴[\d.]+", axis) or re.findall(r"[\d.]+", below))
             for axis, below in pairwise([*main_view, ""])
