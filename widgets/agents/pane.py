@@ -52,6 +52,7 @@ class AgentsPane(Pane):
         self._body: AgentsTable | AgentGrid = self._table
         self._view = AgentsView(columns=(), rows=())
         self._filter = ""
+        self._drawn_height = 0
         self.throttle = self._table.throttle
         super().__init__(self._table, self._grid, number=number, name=name, id=id, classes=classes)
 
@@ -114,6 +115,7 @@ class AgentsPane(Pane):
     def _draw_body(self) -> None:
         before = self._body
         self._body = self._grid if self._needs_grid() else self._table
+        self._drawn_height = self.size.height
         self._table.is_zoomed = self.zoomed
         self._body.show(self._view)
         if self._body is not before:
@@ -128,7 +130,8 @@ class AgentsPane(Pane):
         if self.zoomed or self._filter:
             return False
         limit = max(LARGE_GROUP, 2 * self.size.height)
-        if self._body is self._grid:  # a group that scales up and down must not flip between the two
+        if self._body is self._grid and self.size.height == self._drawn_height:
+            # A group that scales up and down must not flip between the two.
             limit -= limit // 4
         return bool(self.size.height) and len(self._view.rows) > limit
 

@@ -176,6 +176,19 @@ async def test_the_grid_selects_by_click_and_keeps_a_selection_when_its_agent_le
         assert pane.selected_agent == 14
 
 
+@pytest.mark.integration
+async def test_the_grid_stays_when_the_group_shrinks_a_little_but_not_when_the_pane_grows():
+    pane = AgentsPane()
+    async with bench(pane, size=(26, 9)) as (_, pilot):
+        for agents in (20, 15):
+            pane.show(make.agents_view(agents))
+            await pilot.pause()
+            assert pane.query_one(AgentGrid).display
+        pane.show(make.agents_view(20))
+        await resize(pilot, 26, 13)
+        assert pane.query_one(AgentsTable).display
+
+
 @pytest.mark.integration(everywhere=True)
 async def test_the_title_counts_no_crashed_failed_or_frozen_agent_as_up() -> None:
     pane = AgentsPane()
