@@ -127,7 +127,9 @@ def check_moment(moment, size):
         alike = [place, *[one for one in view.arrows if (one.left, one.right) == (place.left, place.right)]]
         alike = [one for one in alike if one is place or one not in places]  # a hidden arrow can borrow the row
         alike = [one for one in alike if one.is_leftward == is_leftward]
-        arrow = next(one for one in alike if label == one.short_words[: len(label)] or label == one.words)
+        alike = [one for one in alike if label == one.short_words[: len(label)] or label == one.words]
+        active = [one for one in alike if moment.on_arrow(one, [*moment.recent(moment.ended), *moment.moving])]
+        arrow = (active or alike)[0]  # two arrows can have the same short word, such as "reply"
         drawn.append(arrow)
         try:
             seen[check_mark(moment, arrow, row)] += 1
