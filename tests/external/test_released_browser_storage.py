@@ -72,5 +72,6 @@ def test_a_tab_of_an_earlier_release_keeps_its_run_and_its_tutorial(window, site
     tab.follow("#gossip?tutorial=first", until=r"(?s)4 of 6.*Resumed")
     tab.press("m", until="Course: 0 of")
     tab.click("Saved runs", until="enter Replay")
-    tab.wait_for(r"(?s)Your first five minutes, seed 7 +step 4 of 6.*Raft, seed 7.*Gossip, seed 7.*Gossip, seed 7")
+    tab.wait_for(r"(?s)Your first five minutes, seed 7 +step 4 of 6.*Raft, seed 7")
+    assert tab.text.count("Gossip, seed 7") == 2  # their place depends on today's date
     assert set(stored["files"]) <= set(tab.stored_files())
