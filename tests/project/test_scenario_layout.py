@@ -28,7 +28,7 @@ def test_the_import_contract_covers_the_scenario(name):
     (contract,) = [one for one in contracts if one["name"] == "Layers of a scenario"]
     assert f"scenarios.{name}" in contract["containers"]
     assert [layer.strip("()") for layer in contract["layers"]] == ["scenario", *reversed(LAYERS)]
-    assert contract["exhaustive"] and "ignore_imports" not in contract
+    assert contract["exhaustive"] and "ignored_imports" not in contract
 
 
 def test_a_layer_of_one_file_is_a_module(name):
