@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
@@ -18,12 +19,14 @@ from engine.runtime.liveness.follow_up import (
     CHEAP_EVENTS,
     MAX_EVENTS,
     MAX_EXTENSION,
+    MIN_TIMER_PERIODS,
     Checks,
     Conclusion,
     FollowUp,
     horizon_of,
 )
 from engine.runtime.liveness.outlook import can_look_ahead, copy_of
+from engine.runtime.liveness.progress import longest_delay
 from engine.runtime.liveness.verdict import liveness_invariants
 
 if TYPE_CHECKING:
@@ -44,6 +47,8 @@ def confirmed_hang(sim: Simulation) -> str:
     if sim.holds.held or sim.pending or not can_look_ahead(sim):
         return ""
     if unmet := sim.invariant_checker.unmet_promises():
+        if sim.calendar and not _is_at_end(sim) and _progresses_soon(sim):
+            return ""
         name, detail = next(iter(unmet.items()))
         if proof := _follow_up(sim) if sim.calendar else "no event is left":
             return f"{name} is pending ({abbreviate_detail(detail)}) and {proof}, so the run is stuck"
@@ -66,6 +71,22 @@ def _good_network(sim: Simulation) -> dict[str, Any]:
     """Return the parameters of a network that loses nothing, and is no slower than the scenario's default."""
     latency, model = [find_spec(type(sim.params), name).default for name in ("latency", "latency_model")]
     return {"loss": 0.0, "latency": min(sim.params.latency, latency), "latency_model": model}
+
+
+def _progresses_soon(sim: Simulation) -> bool:
+    """Return whether a copy of `sim` makes progress before a follow-up could have any verdict.
+
+    Most runs that were cut short do. This test spares them the follow-up, which copies the state of every agent.
+    """
+    with muted_output(), suppress(SwarmscopeError):  # such as state that cannot be saved
+        copy = copy_of(sim)
+        progress, until = _progress_of(copy), copy.now + MIN_TIMER_PERIODS * longest_delay(copy)
+        events = 1  # doubles, because a test of the invariants can cost as much as an event of every agent
+        while events < CHEAP_EVENTS and copy.run_to(until, events):
+            if _progress_of(copy) != progress:
+                return True
+            events *= 2
+    return False
 
 
 def _follow_up(sim: Simulation, max_events: int = CHEAP_EVENTS) -> str:
