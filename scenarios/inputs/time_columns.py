@@ -7,6 +7,7 @@ import re
 from array import array
 from collections.abc import Iterable, Iterator, Sequence
 from decimal import Decimal, localcontext
+from functools import lru_cache
 
 from engine.base.duration import MICROS_PER_UNIT, SECOND
 from engine.base.errors import FileError
@@ -26,6 +27,8 @@ _SCALES = {
     "days": Decimal(DAY),  # a spreadsheet's serial dates, which are then large enough to count as Unix times
 }
 _NOT_UNITS = frozenset({"utc", "gmt", "unix", "epoch", "iso", "iso 8601"})
+# A number's notation depends only on which of its digits are zero, so a column has few distinct forms.
+_ZEROS_AND_ONES = str.maketrans("23456789", "11111111")
 _QUANTITY = re.compile(r"'?(.*?[\d.])\s*([a-zµμ]*)", re.IGNORECASE)  # spreadsheets mark a number as text with '
 
 
@@ -47,7 +50,7 @@ class TimeColumns:
         self._table = table
         self._label = label
         cells = (cell for name in names if name in table.columns for cell in table.columns[name].cells)
-        marks = {decimal_mark(_split_unit(cell)[0]) for cell in cells if "." in cell or "," in cell} - {""}
+        marks = {_decimal_mark_of(cell.translate(_ZEROS_AND_ONES)) for cell in cells} - {""}
         self._mark = marks.pop() if len(marks) == 1 else ""
         # Semicolons are the separator of the locales that write 1.234 for 1234.
         self._is_point_decimal = self._mark == "." or not (self._mark or marks or table.separator == ";")
@@ -157,6 +160,11 @@ class TimeColumns:
 
 def _names_unit(column: TableColumn) -> bool:
     return bool(column.unit) and column.unit not in _NOT_UNITS
+
+
+@lru_cache(maxsize=4096)
+def _decimal_mark_of(cell: str) -> str:
+    return decimal_mark(_split_unit(cell)[0])
 
 
 def _split_unit(cell: str) -> tuple[str, str]:
