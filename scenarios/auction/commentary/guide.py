@@ -44,7 +44,7 @@ def _auction_faults(contractors: list[str], params: AuctionParams) -> Iterator[F
             causes="lease-lost about health:crashed",
             timeout=timeout,
             story=LostTask,
-            lead_in=LeadIn(_has_successor, timeout, "a task that a rival can take") if params.continuous else None,
+            lead_in=LeadIn(_has_successor, timeout, "a task that others can take") if params.continuous else None,
         )
     yield StoryStep(
         title="Crash the manager" if params.managers == 1 else "Crash the managers",

@@ -144,7 +144,7 @@ class LostTask(TaskStory):
         if backlog >= MIN_BACKLOG:
             queue = f"But {backlog} tasks wait for a contractor."
             return StoryStop(f"{text} {cost} {queue}", f"{done}. {queue}", delivered, "warn")
-        brief = f"{done}, started {delay} late. It never had two holders."
+        brief = f"{done}, started {delay} late. {self.task} never had two holders."
         return StoryStop(f"{text} {sentences.ONE_HOLDER} {cost}", brief, delivered, "good")
 
     @stage("See if a contractor is barred", "No contractor was barred")

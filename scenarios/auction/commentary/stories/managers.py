@@ -133,9 +133,9 @@ class Failover(TaskStory):
         lease = format_span(voter.voter.leadership_lease(voter.ctx).silence_before_vote)
         return StoryStop(
             f"{self.leader} hears no heartbeat, and asks for votes. The {sentences.role_of(sim, voter.id)} "
-            f"{voter.name} has heard none for {lease}, so it votes yes. With that vote and its own, {MAJORITY} of "
-            f"{VOTERS}, {self.leader} takes over.",
-            f"No heartbeat for {lease}: {self.leader} takes over, with its own vote and {voter.name}'s.",
+            f"{voter.name} has heard none for at least {lease}, so it votes yes. With that vote and its own, "
+            f"{MAJORITY} of {VOTERS}, {self.leader} takes over.",
+            f"No heartbeat for over {lease}: {self.leader} takes over, with its own vote and {voter.name}'s.",
             takeover,
         )
 

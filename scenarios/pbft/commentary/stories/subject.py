@@ -168,6 +168,6 @@ class RequestStory(Story):
         elapsed = f"{format_span(sim.now - self.start)} after the {'repair' if self.change.is_repair else 'fault'}"
         cost = f"Requests waited up to {format_span(self.longest_wait)}."
         pending = sum([one.pending is not None for one in clients])
-        rest = f", with {plural(pending, 'request')} in progress" if pending else ""
+        rest = f", with {plural(pending, 'later request')} in progress" if pending else ""
         text = f"Service is back. The backlog ended {elapsed}{rest}. {cost}"
         return group.with_guarantee(sim, text, f"Service is back. {cost}")

@@ -138,7 +138,11 @@ def test_a_stated_value_is_beside_its_bid_and_the_price_beside_the_winner() -> N
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("fault", "notes"),
-    [("partition m-1,s-1,w-1 | *", {"no reply yet", "no reply"}), ("crash m-1,s-1", {""}), ("freeze m-1,s-1", {""})],
+    [
+        ("partition m-1,s-1,w-1 | *", {"no reply yet", "did not reply"}),
+        ("crash m-1,s-1", {""}),
+        ("freeze m-1,s-1", {""}),
+    ],
 )
 def test_the_replies_of_an_old_round_are_not_shown(fault, notes) -> None:
     part = task_timeline(play(30, f"at 10s {fault}", **DEMO))
