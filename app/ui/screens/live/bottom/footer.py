@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 
 from textual.binding import Binding
 from textual.widget import Widget
@@ -43,7 +43,7 @@ class LiveFooter(KeyHints):
         self._legend: list[Line] = []
         self._offered_item = ""
         self._breakpoint = ""
-        self._remark = ""
+        self._remarks: list[str] = []
         self._has_story_keys = False
 
     @property
@@ -72,10 +72,10 @@ class LiveFooter(KeyHints):
             self._breakpoint = text
             self.redraw_changed()
 
-    def show_remark(self, text: str) -> None:
-        """Say what `N` has done beyond its offer. An empty `text` ends that."""
-        if text != self._remark:
-            self._remark = text
+    def show_remarks(self, sentences: Sequence[str]) -> None:
+        """Say what `N` has done beyond its offer. Having no `sentences` ends that."""
+        if (remarks := [clean(sentence) for sentence in sentences if sentence]) != self._remarks:
+            self._remarks = remarks
             self.redraw_changed()
 
     def show_story_keys(self, are_shown: bool) -> None:
@@ -97,8 +97,8 @@ class LiveFooter(KeyHints):
             self.redraw_changed()
 
     def _fill_line(self, line: Line, width: int) -> None:
-        if self._remark:
-            self._append_after_first_keys(line, [(clip(clean(self._remark), 2 * width // 3), "warn")], width)
+        if remarks := self._remarks_that_fit(width):
+            self._append_after_first_keys(line, [(remarks, "warn")], width)
         elif self._legend:
             self._append_legend(line, width)
         elif self._offered_item and has_key(self.app, BY_ID["why"]):
@@ -120,6 +120,15 @@ class LiveFooter(KeyHints):
             if replaced in hints and (hint := hints.pop(action_id, None)):
                 hints[replaced] = Hint(hint.key, hint.action._replace(label=label, rank=BY_ID[replaced].rank))
         return list(hints.values())
+
+    def _remarks_that_fit(self, width: int) -> str:
+        """Join the remarks, leaving out each one that would cover the first key."""
+        text = ""
+        for remark in self._remarks:
+            longer = f"{text} {remark}".lstrip()
+            if cells(longer) + sum([hint.width for hint in self._hints_that_fit(width)[:1]]) <= width:
+                text = longer
+        return text
 
     def _append_hints(self, line: Line, hints: Iterable[Hint]) -> None:
         for hint in hints:
