@@ -38,7 +38,7 @@ CHECK_EFFECT = "Check the effect"
 SKIP_TO_CRASH = "Wait for the crash"
 SKIP_TO_NORMAL = "Skip to the recovery"
 REPLAY = "Replay the next stop"
-RECOVERY_GOAL = "the recovery"  # as `LeadIn.goal`
+COMPARISON_GOAL = "the comparison to end"  # as `LeadIn.goal`
 RECOVERY_TIMEOUT_S = 120  # on the screen, from the end of the faults
 MAX_UNREPORTED_SKIP_S = 2  # on the screen
 
@@ -288,7 +288,7 @@ class Walkthrough:
                 self._record("", is_repair=True)
         elif action is not None:
             started = "" if self._next_step_of_fault() else action.title
-            self._take_skips(self._run_step(action, selected, started, awaits_recovery=bool(started)), resume)
+            self._take_skips(self._run_step(action, selected, started, awaits_comparison=bool(started)), resume)
 
     def start(self, fault: FaultToTry, selected: str = "", resume: Resume = lambda commands: commands()) -> None:
         """Give the first step of one of the `faults`, whichever is next in turn. See `advance`."""
@@ -352,7 +352,7 @@ class Walkthrough:
         ending = self.ending
         return ending is None or ending.is_reached
 
-    def _skip_to_recovery(self) -> Iterator[FindMoment]:
+    def _skip_past_comparison(self) -> Iterator[FindMoment]:
         """Yield the skip after which a new fault gets a comparison of its own, if a repaired run needs one.
 
         A story can end before that. A run without an endless load does not wait, because it might finish meanwhile.
@@ -364,15 +364,15 @@ class Walkthrough:
             yield self._run_until(lambda: not controls.would_join_new_fault, limit, needs_control=True)
 
     def _run_step(
-        self, step: FaultToTry, selected: str, started: str, *, awaits_recovery: bool = False
+        self, step: FaultToTry, selected: str, started: str, *, awaits_comparison: bool = False
     ) -> Iterator[FindMoment]:
         """Give the commands of `step`, and yield each skip that must come first. A replayed command ends it."""
         sim, lead_in = self._driver.sim, step.lead_in if isinstance(step, StoryStep) else None
         lines, target, trial = step.command.splitlines() or [""], "", None
         inputs, asked_at, stops, has_added_work = self._inputs(), sim.now, self._stories.count, False
-        if awaits_recovery:
-            yield from self._skip_to_recovery()
-        goal = RECOVERY_GOAL if sim.now > asked_at else ""
+        if awaits_comparison:
+            yield from self._skip_past_comparison()
+        goal = COMPARISON_GOAL if sim.now > asked_at else ""
         if lead_in and not self._is_ready(lead_in):
             yield self._run_until(partial(self._is_ready, lead_in), sim.now + round(lead_in.timeout * SECOND))
             goal = lead_in.goal if self._is_ready(lead_in) else ""

@@ -214,7 +214,7 @@ class PowMetrics(Scenario):
     def current_miners(self, sim: PowRun) -> AgentMargin:
         """running miners that follow the canonical chain"""
         count = sum([follows_best_chain(sim, node) for node in cluster.running_miners(sim)])
-        return AgentMargin(("miners up to date", "up to date"), count, len(miners(sim)))
+        return AgentMargin(("miners keeping up", "keeping up"), count, len(miners(sim)))
 
     @live_metric(in_table=False, cumulative=True, row=Row("stale blocks", short_label="stale"))
     def stale_blocks(self, sim: PowRun) -> int:

@@ -135,7 +135,7 @@ class Split(NoQuorum):
         text = fitting_text(f"{self.change.cause}. {brief}", brief)
         if _has_sides(sim):
             brief = text = (
-                f"The network is split. No side has a quorum: {params.quorum} of the {params.replicas} replicas."
+                f"The network is split. No side has a quorum, which is {params.quorum} of {params.replicas} replicas."
             )
         if _has_sides(sim) and not cluster.byzantine_warning(sim):
             text += " Any two quorums share an honest replica, so two sides can never commit different requests."
