@@ -76,6 +76,7 @@ def check_empty_queues(sim, pending, longest):
     start = sim.fault_log.stories.latest.start
     waits = [one.time - arrival_of(sim, one.agent, one.data.timestamp) for one in answers if one.time > start]
     assert format_span(max(waits)) == longest
+    assert sim.network.cuts or all(sim.now - arrival <= max(waits) for arrival in cluster.open_arrivals(sim))
 
 
 def check_agreement(sim):

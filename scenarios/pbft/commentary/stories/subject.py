@@ -163,7 +163,7 @@ class RequestStory(Story):
     def find_empty_queues(self, sim: PbftRun) -> StoryStop | None:
         """Return the last stop, once the requests that waited with the followed one are answered and none is queued."""
         answer, clients = self.answer, group.served_clients(sim)
-        if answer is None or any(one.backlog or (one.pending and one.sent_at <= answer.time) for one in clients):
+        if answer is None or any(one.backlog or (one.pending and one.arrivals[0] <= answer.time) for one in clients):
             return None
         elapsed = f"{format_span(sim.now - self.start)} after the {'repair' if self.change.is_repair else 'fault'}"
         cost = f"Requests waited up to {format_span(self.longest_wait)}."
