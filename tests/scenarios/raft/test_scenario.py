@@ -178,6 +178,7 @@ OPTIONS: dict[str, tuple[Any, ...]] = {
 }
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("fault", sorted(set(FAULTS)))
 def test_each_of_the_random_faults_can_be_applied(fault: str) -> None:
     sim = launch("raft", {"rate": 0}, 1)

@@ -90,6 +90,7 @@ def test_the_fields_of_a_note_may_be_named_like_its_methods(run_cli):
     run_cli("export run.swarm --scenario ./mine.py --to svg")
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("name", FREE_NAMES)
 def test_a_metric_may_be_named_like_any_member(name):
     kind = jobs(**{name: counter(Done, "finished jobs")})

@@ -223,6 +223,7 @@ def test_a_distribution_of_many_values_equals_one_that_added_them(values):
 LATENCIES = st.floats(0, 100) | st.sampled_from([0.0, 0.5, 0.501])
 
 
+@pytest.mark.integration
 @given(st.lists(LATENCIES), st.lists(LATENCIES, min_size=1), st.floats(0, 1) | st.sampled_from([0.5, 0.95]))
 def test_a_percentile_with_more_values_equals_that_of_all_values(counted, more, share):
     expected = Distribution.of([*counted, *more]).percentile(share)

@@ -1,5 +1,7 @@
 """One declaration puts a metric of the auction on the screen, and a subclass can still relabel the inherited ones."""
 
+import pytest
+
 from scenarios.auction.protocol import notes
 from scenarios.auction.scenario import Auction
 from swarmscope import Row, counter, simulate
@@ -33,6 +35,7 @@ def test_one_declaration_gives_a_metric_its_label_and_both_places():
     assert summary_labels(WithBars) == [*SUMMARY, "bars set"]
 
 
+@pytest.mark.integration
 def test_a_subclass_with_other_rules_inherits_no_place_in_the_summary():
     class Changed(Auction):
         pass

@@ -253,6 +253,7 @@ def test_a_run_ends_when_the_last_agent_is_informed() -> None:
     assert sim.now == values["time_to_all"] * 1e6 < 100_000
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("timing", ["rounds", "periodic", "poisson"])
 @pytest.mark.parametrize("mode", ["push", "pull", "push-pull"])
 @pytest.mark.parametrize("protocol", ["anti-entropy", "rumour"])

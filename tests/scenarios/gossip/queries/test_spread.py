@@ -38,6 +38,7 @@ def mean_rounds(trials: int, **params: Any) -> float:
 # --- full coverage ----------------------------------------------------------------------------------
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize("timing", TIMINGS)
 @pytest.mark.parametrize("mode", MODES)
 @pytest.mark.parametrize("topology", TOPOLOGIES)

@@ -131,6 +131,7 @@ def test_the_steps_of_pbft_stop_with_the_primary():
     assert lines[-1] == "r0 is down"
 
 
+@pytest.mark.integration
 @pytest.mark.parametrize(
     ("script", "label", "mark", "cause"),
     [
