@@ -105,7 +105,8 @@ def measure_demo(tab: SiteTab, name: str, seconds: float) -> Iterator[Figure]:
     yield Figure(f"{name}: updates, relative to a terminal", share, "×", at_least=0.667)
     yield Figure(f"{name}: updates", updates, "/s")
     tab.press("c", until="no fault")
-    tab.press("Space")
+    tab.press("Space", until="esc resumes")
+    tab.press("Escape")  # The run would wait at each stop of the story.
     seen = tab.page.evaluate(WATCH_PAGE, seconds)
     tab.press("Space", until="PAUSED")
     yield Figure(f"{name}: speed during a crash, with a control run", relative_speed(name, seen), "×", at_least=0.97)
