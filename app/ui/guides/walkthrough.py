@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterator, Sequence
+from collections.abc import Callable, Generator, Hashable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import NamedTuple
@@ -352,16 +352,19 @@ class Walkthrough:
         ending = self.ending
         return ending is None or ending.is_reached
 
-    def _skip_past_comparison(self) -> Iterator[FindMoment]:
+    def _skip_past_comparison(self) -> Generator[FindMoment, None, bool]:
         """Yield the skip after which a new fault gets a comparison of its own, if a repaired run needs one.
 
         A story can end before that. A run without an endless load does not wait, because it might finish meanwhile.
+        Return whether the comparison ended during the skip.
         """
-        sim, controls = self._driver.sim, self._controls
+        sim, controls, start = self._driver.sim, self._controls, self._driver.sim.now
         repaired = sim.fault_log.periods[-1].repaired if sim.fault_log.periods else NEVER
         if controls is not None and repaired < NEVER and sim.scenario.is_endless:
             limit = repaired + virtual_duration(self._kind, RECOVERY_TIMEOUT_S)
             yield self._run_until(lambda: not controls.would_join_new_fault, limit, needs_control=True)
+            return sim.now > start and not controls.would_join_new_fault
+        return False
 
     def _run_step(
         self, step: FaultToTry, selected: str, started: str, *, awaits_comparison: bool = False
@@ -370,9 +373,9 @@ class Walkthrough:
         sim, lead_in = self._driver.sim, step.lead_in if isinstance(step, StoryStep) else None
         lines, target, trial = step.command.splitlines() or [""], "", None
         inputs, asked_at, stops, has_added_work = self._inputs(), sim.now, self._stories.count, False
-        if awaits_comparison:
-            yield from self._skip_past_comparison()
-        goal = COMPARISON_GOAL if sim.now > asked_at else ""
+        goal = ""
+        if awaits_comparison and (yield from self._skip_past_comparison()):
+            goal = COMPARISON_GOAL
         if lead_in and not self._is_ready(lead_in):
             yield self._run_until(partial(self._is_ready, lead_in), sim.now + round(lead_in.timeout * SECOND))
             goal = lead_in.goal if self._is_ready(lead_in) else ""
