@@ -37,7 +37,7 @@ def scenarios_of(test: pytest.Function) -> set[str]:
         in_code = _in_code((test.function,), follows_helpers=False)
     else:
         definitions = [one for named in test._fixtureinfo.name2fixturedefs.values() for one in named]
-        fixtures = [one.func for one in definitions if one.argname != "_checked_selection"]
+        fixtures = [one.func for one in definitions if one.argname != "_environment"]
         in_code = _in_code((test.function, *fixtures), follows_helpers=True)
     return with_bases([*marked, *subjects, *in_code, *mentioned_scenarios(parameters)])
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import random
+from collections import defaultdict
 from collections.abc import Iterator
 from functools import cache
 from typing import Any
@@ -16,7 +17,7 @@ from msgspec.structs import fields, replace
 from engine.base.commands.vocabulary import EditMessage
 from engine.protocols.authentication import Authenticated, is_proven
 from engine.protocols.replicated import Request
-from engine.runtime.events import IN_FLIGHT
+from engine.runtime.events import IN_FLIGHT, NUMBER
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from scenarios.pbft.protocol import messages
@@ -42,13 +43,16 @@ def examples(authentication: str) -> dict[type[Any], tuple[Simulation, int, int,
     params = {"requests": 0, "rate": 3, "clients": 3, "checkpoint_interval": 4, "authentication": authentication}
     sim = launch("pbft", params, 3, CRASHES, record=True)
     largest: dict[type[Any], tuple[Simulation, int, int, Any]] = {}
+    sizes: dict[type[Any], int] = defaultdict(int)
+    measured = set()
     while sim.seconds < 12:
         assert sim.step()
         for event in sim.calendar:
-            if event[4] in IN_FLIGHT:
+            if event[4] in IN_FLIGHT and event[NUMBER] not in measured:
+                measured.add(event[NUMBER])
                 kind, size = type(event[5]), len(repr(event[5]))
-                if kind not in largest or len(repr(largest[kind][3])) < size:
-                    largest[kind] = (sim, event[3], event[2], event[5])
+                if size > sizes[kind]:
+                    sizes[kind], largest[kind] = size, (sim, event[3], event[2], event[5])
     assert set(largest) == set(KINDS)
     return largest
 

@@ -7,7 +7,7 @@ from app.ui.screens.live.several_runs.compare import CompareScreen
 from engine.base.duration import NEVER, SECOND
 from tests.support.app import forward, open_live_screen, press, screen_text, toasts, until
 
-pytestmark = [pytest.mark.anyio, pytest.mark.integration]
+pytestmark = pytest.mark.integration
 
 GOSSIP = {"agents": 16, "update_interval": 6.0}
 
