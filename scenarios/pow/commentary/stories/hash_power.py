@@ -31,10 +31,14 @@ MAX_AWAITED_PERIOD = 32  # blocks between two changes of the difficulty, up to w
 
 
 def describe_rate(sim: PowRun) -> str:
-    """Say how often the running miners, which must have hash power, find a block in the long run."""
+    """Say how much hash power the running miners have, which must be some, and how often they find a block."""
+    return f"With {round(100 * cluster.total_hash_power(sim), 1):g}% of the initial hash power, {_describe_wait(sim)}."
+
+
+def _describe_wait(sim: PowRun) -> str:
+    """Return a clause with the mean time between two blocks, and the usual time if that differs."""
     mean, usual = format_span(cluster.mean_find_time(sim) or 0), format_span(round(sim.params.interval * SECOND))
-    rate = f"a block takes {mean} on average" + f" instead of {usual}" * (mean != usual)
-    return f"With {round(100 * cluster.total_hash_power(sim), 1):g}% of the initial hash power, {rate}."
+    return f"a block takes {mean} on average" + f" instead of {usual}" * (mean != usual)
 
 
 class LostHashPower(MiningStory):
@@ -164,7 +168,10 @@ class HashPower(MiningStory):
         if not sim.lifecycle.is_up(self.miner):
             return StoryStop(f"{name} is not running, so its new hash power has no effect yet.", is_ending=True)
         has = f"{name} has {100 * self.share:.3g}% of the hash power"
-        return StoryStop(f"{has}, which is its chance of finding each block.", f"{has}.", change)
+        chance = f"{has}, which is its chance of finding each block."
+        if self.share < 1:
+            chance = fitting_text(f"{chance} The others keep their rates, and {_describe_wait(sim)}.", chance)
+        return StoryStop(chance, f"{has}.", change)
 
     @stage("Count the next blocks", f"The miners did not find {COUNTED_BLOCKS} blocks")
     def counts(self, sim: PowRun) -> StoryStop | None:

@@ -44,6 +44,15 @@ def test_stopped_miners_slow_the_blocks_at_a_fixed_difficulty(fault):
     assert "never lowers the difficulty, so a block takes 6.7 s" in last
 
 
+def test_a_larger_share_of_the_hash_power_also_speeds_up_the_blocks():
+    told = texts("at 20s hashpower miner-8 0.8; at 320s hashpower miner-8 0.125", 321, transactions=0)
+    sim = start_demo("pow", 1, "at 20s hashpower miner-8 0.8", mining="sampled", transactions=0).sim
+    sim.run(until=320)
+    measured = 300 / sum([block.time > 20 * SECOND for block in cluster.found_blocks(sim)])
+    assert number_in(r"a block takes ([\d.]+) s on average instead of 5 s", told[0]) == pytest.approx(measured, rel=0.2)
+    assert told[-1].endswith("a block takes 5 s on average.")
+
+
 def test_the_told_time_between_blocks_is_that_of_the_run_after_a_retarget():
     for sim, text in stops("at 1s crash miner-[1-4]", 400, retarget=20, transactions=0):
         if "difficulty" in text:
