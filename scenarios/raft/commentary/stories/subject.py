@@ -52,11 +52,12 @@ class RaftStory(Story):
     def answers_since(self, sim: RaftRun, time: int) -> list[Noted[Answered]] | None:
         """Return the answers since `time` (µs), or None while a client has yet to find the leader `self.leader`.
 
-        The story must hear `Answered`.
+        A client that has timed out on the way must get its answer too. The story must hear `Answered`.
         """
         answers = [note for note in self.notes(Answered) if note.time >= time]
         clients = [client for client in running(sim, Client) if can_exchange(sim, client.id, self.leader)]
-        is_waiting = any(one.command and (one.issued_at < time or one.leader != self.leader) for one in clients)
+        late_before = max(time, sim.now - sim.params.request_timeout + 1)
+        is_waiting = any(one.command and (one.issued_at < late_before or one.leader != self.leader) for one in clients)
         is_due = is_waiting or (clients and sim.scenario.is_endless and not answers)
         return None if is_due and sim.now < time + RETRY_TIMEOUTS * sim.params.request_timeout else answers
 

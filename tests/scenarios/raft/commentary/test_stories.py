@@ -246,6 +246,14 @@ def test_the_heal_of_that_leader_blames_no_follower():
         assert re.findall(r"\bs\d.*? term", line.texts[0]) == [f"{cluster.current_leader(sim).name} still leads term"]
 
 
+@pytest.mark.parametrize("seed", [21, 23, 43])
+def test_a_recovery_is_told_after_the_answer_to_each_request_that_timed_out(seed):
+    driver = start_demo("raft", seed)
+    next(told for told, *_ in press_through(driver) if "The outage lasted" in told.stop.text)
+    waits = [driver.sim.now - client.issued_at for client in driver.sim.alive(Client) if client.command]
+    assert max(waits, default=0) < driver.sim.params.request_timeout
+
+
 def test_a_majority_that_no_client_reaches_is_no_good_news():
     sim, story, lines = shown(101, "at 0.8s partition s1,s2,s3 | *", 2)
     assert story is FollowerLoss and max(times_of(sim, Answered)) < 0.85
