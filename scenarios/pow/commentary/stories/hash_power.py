@@ -179,12 +179,12 @@ class HashPower(MiningStory):
         if len(mined) < COUNTED_BLOCKS:
             return None
         own = sum([note.agent == self.miner for note in mined])
-        found = f"{sim.names[self.miner]} mined {own} of {COUNTED_BLOCKS} blocks"
+        found = f"{sim.names[self.miner]} mined {own} of the next {COUNTED_BLOCKS} blocks"
         if round(self.share, 9) >= 1 / 2:
             rule = "It follows the rules, but with half of the hash power or more, it could revert any block."
-            brief = "It could outrun all the others."
+            brief = "It could outrun the rest."
         else:
             rule = "With less than half of the hash power, it would need luck to revert a block."
-            brief = "It needs luck to outrun the others."
+            brief = "It needs luck to get ahead."
         span = format_span(mined[-1].time - self.start)
         return violation_stop(sim) or StoryStop(f"{found} in {span}. {rule}", f"{found}. {brief}")

@@ -229,7 +229,7 @@ class Heal(_TwoSides):
         is_tie_break = rule.is_tie(branches[0].tip, branches[1].tip) and not rule.keeps_first_in_tie
         verdict = "lost the tie-break" if is_tie_break else f"has {rule.words.less}"
         return StoryStop(
-            f"The branch of {self.names[self.loser]} {verdict}, at {lengths}, so its miners left it. "
+            f"The branch of {self.names[self.loser]} {verdict}, now at {lengths}, so its miners left it. "
             f"The switch, a reorg, reverts {effect}.",
             fitting_brief(f"A reorg reverts {effect}.", f"A reorg reverts {lost.length}."),
             tone="warn",

@@ -62,7 +62,7 @@ class SlowNetwork(MiningStory):
 
     def open(self, sim: PowRun) -> StoryStop:
         cause, rule = self.change.cause, "Meanwhile, a miner keeps mining on its old tip."
-        hop = " A block needs three: announcement, request and delivery." * (sim.params.relay == "inventory")
+        hop = " A block needs three messages: announcement, request, delivery." * (sim.params.relay == "inventory")
         text = f"{cause}. A miner must request a lost block again. {rule}"
         if self.change.effect is Effect.DELAY:
             interval = format_span(round(sim.params.interval * SECOND))

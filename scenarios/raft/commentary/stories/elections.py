@@ -246,7 +246,7 @@ class LeaderCutOff(Election):
             return StoryStop(
                 f"{cause}: its side has {reach}, and a {needed} On the other side, no heartbeat resets the election "
                 "timers.",
-                f"{cause} with {reach}. A {needed}",
+                f"The side of the leader {leader.name} has {reach}. A {needed}",
             )
         effect = f"Its heartbeats no longer reach {plural(len(unreached), 'follower')}."
         if sim.params.check_quorum and leader.members.is_quorum(reached):
@@ -277,7 +277,7 @@ class LeaderCutOff(Election):
             return StoryStop(f"{unaware} Without a {QUORUM}, it cannot commit.", brief)
         index = old.commit_index + 1
         self.mark_entry(index, f"{old.name} cannot commit it")
-        failure = f"cannot commit entry {index:,}: {describe_ack_limit(sim, old, index)}."
+        failure = f"cannot commit its entry {index:,}: {describe_ack_limit(sim, old, index)}."
         return StoryStop(f"{unaware} It {failure}", f"{old.name} {failure}")
 
 

@@ -128,7 +128,7 @@ def check_agreement(sim, story, number, text):
 
 def check_hash_power(sim, story, number, text):
     if number == 2:
-        own, count = numbers_in(r"mined (\d+) of (\d+)", text)
+        own, count = numbers_in(r"mined (\d+) of the next (\d+)", text)
         makers = [block.miner for block in cluster.found_blocks(sim) if block.time > story.start]
         assert makers[:count].count(7) == own
 

@@ -71,9 +71,9 @@ def check_claims(sim, text):
         leader, index = server(found[1]), int(found[2])
         copies = [one for one in cluster.servers(sim) if one.log.term_at(index) == leader.term]
         assert leader.commit_index >= index and len(copies) >= int(found[3]) > len(leader.members.voters) // 2
-    if found := claim(r"(s\d+) .*cannot commit entry (\d+)"):
+    if found := claim(r"(s\d+) .*cannot commit (?:its )?entry (\d+)"):
         assert server(found[1]).commit_index < int(found[2]) <= server(found[1]).log.last
-    if found := claim(r"(s\d+) .*cannot commit entry (\d+): it needs (\d+) acks, and can get only (\d+)"):
+    if found := claim(r"(s\d+) .*cannot commit (?:its )?entry (\d+): it needs (\d+) acks, and can get only (\d+)"):
         leader, index = server(found[1]), int(found[2])
         copies = [one for one in cluster.servers(sim) if one.log.last >= index and one.log[index] == leader.log[index]]
         assert int(found[4]) <= len(copies) and int(found[4]) < int(found[3])
