@@ -38,7 +38,7 @@ CHECK_EFFECT = "Check the effect"
 SKIP_TO_CRASH = "Wait for the crash"
 SKIP_TO_NORMAL = "Skip to the recovery"
 REPLAY = "Replay the next stop"
-COMPARISON_GOAL = "the last one's final cost"  # as `LeadIn.goal`
+COMPARISON_GOAL = "the recovery to be confirmed"  # as `LeadIn.goal`
 RECOVERY_TIMEOUT_S = 120  # on the screen, from the end of the faults
 MAX_UNREPORTED_SKIP_S = 2  # on the screen
 

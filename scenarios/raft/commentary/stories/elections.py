@@ -122,11 +122,12 @@ class Election(RaftStory):
         silence, after = "within its election timeout", ""
         reason = "It cannot tell lost or late heartbeats from a crashed leader."
         if duration and end <= sim.now:
-            silence, after = f"for {format_span(duration)}", f" after {format_span(duration)}"
+            silence, after = f"during its {format_span(duration)} timeout", f" after {format_span(duration)}"
             reason = f"Each timeout is random ({describe_timeouts(candidate)}), so one server usually starts first."
         elif candidate.ctx.drift > 0:
             reason = "Its clock runs fast, which shortens that timeout."
-        text = f"{candidate.name} heard from no leader {silence}, so it {action}. {reason}"
+        event = f"{candidate.name} heard from no leader {silence}, so it {action}."
+        text = fitting_text(f"{event} {reason}", event)
         return StoryStop(text, f"{candidate.name}'s timer ran out{after}, so it {action}.", stands)
 
     @stage("Wait for the step-down", "No leader stepped down")

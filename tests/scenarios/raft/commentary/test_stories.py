@@ -63,7 +63,7 @@ def check_claims(sim, text):
         assert noted(found[1], notes.Elected)[-1].term == int(found[2]) and sim.lifecycle.is_down(sim.ids[found[1]])
     if found := claim(r"(s\d+) .*asks for votes for term (\d+)"):
         assert int(found[2]) in [stands.term for stands in noted(found[1], notes.Stands)]
-    if found := claim(r"(s\d+) heard from no leader for ([\d.]+) s"):
+    if found := claim(r"(s\d+) heard from no leader during its ([\d.]+) s timeout"):
         assert float(found[2]) * SECOND <= sim.now - server(found[1]).last_leader_contact + SECOND // 100
     if found := claim(r"(s\d+) wins term (\d+) with (\d+) of (\d+)"):
         assert notes.Elected(*map(int, found.groups()[1:])) in noted(found[1], notes.Elected)
@@ -252,6 +252,13 @@ def test_a_recovery_is_told_after_the_answer_to_each_request_that_timed_out(seed
     next(told for told, *_ in press_through(driver) if "The outage lasted" in told.stop.text)
     waits = [driver.sim.now - client.issued_at for client in driver.sim.alive(Client) if client.command]
     assert max(waits, default=0) < driver.sim.params.request_timeout
+
+
+def test_a_candidate_that_stands_again_gives_its_timeout_and_not_the_time_without_a_leader():
+    driver = start_demo("raft", 23, "at 0.8s latency 400ms; at 2.5s latency default")
+    texts = [told.stop.text for told, *_ in play_through(driver, 3.5) if driver.sim.seconds >= 2.5]
+    (text,) = [text for text in texts if "heard from no leader" in text]
+    assert re.search(r"heard from no leader during its 0\.\d+ s timeout, so", text)
 
 
 def test_a_majority_that_no_client_reaches_is_no_good_news():
