@@ -42,8 +42,6 @@ def _fork_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
     full = f"Fork: branches of {first:,} and {second:,} blocks"
     if len(trees) > 2:  # the two longest may share blocks
         full = f"Fork: the longest branch has {plural(first, 'block')}"
-    elif first == second:
-        full = f"Fork: two branches of {plural(first, 'block')} each"
     answer = "heal" if sim.network.cuts else ""
     is_routine = second == 1 and all(span.is_setup for span in sim.fault_log.spans.active())
     tone: Tone = "accent" if is_routine else "warn"  # as for the reorg that will end it
