@@ -167,6 +167,8 @@ class Autosave:
         self._is_closed = False
         old_file = self._recording.file
         if self._recording.resume():
+            if self.file:  # It may be listed as unchanged, and a killed process could not correct that.
+                self._list_open_run()
             return ""
         self.file = ""  # The file is no longer this run's, so it must not be deleted.
         self._start_recording()

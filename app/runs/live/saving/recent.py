@@ -22,12 +22,12 @@ from app.base.storage.state import StateFile, state_directory
 from app.runs.live.session import Session, TutorialProgress
 from app.runs.recordings.format import RECORDING_FILE, split_branch_suffix
 from scenarios.inputs.text import MEGABYTE
-from scenarios.registry import is_file_name
+from scenarios.registry import REAL_TIME_SCENARIOS, is_file_name
 
 AUTOSAVE_FOLDER = "shelf"
 KEPT = 50
 MAX_AUTOSAVE_BYTES = 50 * MEGABYTE
-"""The size limit of the autosave folder. `_runs_within_limits` chooses the recordings that stay."""
+"""The limits on the number of runs and on the size of their recordings. Neither counts `Worth.PERMANENT` runs."""
 
 
 class Worth(IntEnum):
@@ -36,7 +36,8 @@ class Worth(IntEnum):
     OPENED = 0  # It has only been opened, and may not be kept.
     UNCHANGED = 1  # Its inputs give the same run again.
     SAVED_ELSEWHERE = 2  # Its recording stays.
-    ONLY_COPY = 3
+    ONLY_COPY = 3  # It is a run of real programs, whose recording can be large.
+    PERMANENT = 4  # It is the only copy of a simulated run that the user has changed, and it never leaves.
 
 
 class RecentRun(Struct, frozen=True):
@@ -63,13 +64,19 @@ class RecentRun(Struct, frozen=True):
     tutorial: TutorialProgress | None = None
     """The tutorial that guided the run, if any."""
 
-    @property
-    def worth(self) -> Worth:
+    def is_in(self, folder: str) -> bool:
+        """Return whether the run's recording is directly in `folder`, which is a resolved path."""
+        return self.file.rpartition(os.sep)[0] == folder
+
+    def worth(self, autosaves: str) -> Worth:
+        """Return what the run is worth. `autosaves` is the resolved path of the autosave folder."""
         if not self.file:
             return Worth.UNCHANGED if self.about else Worth.OPENED
-        if not _is_autosaved(self):
+        if not self.is_in(autosaves):
             return Worth.SAVED_ELSEWHERE
-        return Worth.UNCHANGED if self.is_unchanged else Worth.ONLY_COPY
+        if self.is_unchanged:
+            return Worth.UNCHANGED
+        return Worth.ONLY_COPY if self.scenario in REAL_TIME_SCENARIOS else Worth.PERMANENT
 
     @property
     def file_with_branch(self) -> str:
@@ -87,9 +94,16 @@ RECENT = StateFile("recent.json", list[RecentRun])
 
 
 def recent_runs() -> list[RecentRun]:
-    """Return the recent runs, newest first. If their list cannot be read, return the runs in the autosave folder."""
-    previous = RECENT.read()
-    return _autosaved_runs() if previous is None else previous
+    """Return the recent runs, newest first, without those whose autosaved recording the user has deleted.
+
+    If their list cannot be read, return the runs in the autosave folder.
+    """
+    listed = RECENT.read()
+    if listed is None:
+        return _autosaved_runs()
+    folder = os.path.realpath(autosave_folder())
+    files = {f"{folder}{os.sep}{file.name}" for file in Path(folder).glob("*")}
+    return [run for run in listed if run.file in files or not run.is_in(folder)]
 
 
 def _autosaved_runs() -> list[RecentRun]:
@@ -168,26 +182,35 @@ def _runs_within_limits(newest: RecentRun, others: Sequence[RecentRun]) -> list[
     The runs that are worth least leave first, and among those the oldest. `newest` never displaces a run that is worth
     more, so the list can exceed its limits by one run for each lower worth.
     """
-    room = MAX_AUTOSAVE_BYTES - _autosaved_size(newest)
+    folder = os.path.realpath(autosave_folder())
+    newest_worth = newest.worth(folder)
+    if newest_worth is Worth.PERMANENT:
+        return [newest, *others]
+    room = MAX_AUTOSAVE_BYTES - _autosaved_size(newest, folder)
     if room < 0:  # Deleting the others would not make it fit.
         room = MAX_AUTOSAVE_BYTES
-    kept: list[RecentRun] = []
-    for run in sorted(others, key=lambda run: -run.worth):
-        size = _autosaved_size(run)
-        if run.worth > newest.worth or (len(kept) + 1 < KEPT and size <= room):
-            kept.append(run)
+    count = 1
+    dropped: list[RecentRun] = []
+    limited = [run for run in others if run.worth(folder) is not Worth.PERMANENT]
+    for run in sorted(limited, key=lambda run: -run.worth(folder)):
+        size = _autosaved_size(run, folder)
+        if run.worth(folder) > newest_worth or (count < KEPT and size <= room):
+            count += 1
             room = max(0, room - size)
-    return [newest, *[run for run in others if run in kept]]
+        else:
+            dropped.append(run)
+    return [newest, *[run for run in others if run not in dropped]]
 
 
 def _update(change: Callable[[list[RecentRun]], list[RecentRun]]) -> None:
     """Apply `change` to the list. Once it is saved, delete the autosaved recordings of the runs that were dropped."""
+    folder = os.path.realpath(autosave_folder())
     dropped: set[str] = set()
 
     def apply(stored: list[RecentRun] | None) -> list[RecentRun]:
         previous = _autosaved_runs() if stored is None else stored
         runs = change(previous)
-        dropped.update({one.file for one in previous if _is_autosaved(one)} - {one.file for one in runs})
+        dropped.update({one.file for one in previous if one.is_in(folder)} - {one.file for one in runs})
         return runs
 
     if RECENT.update(apply):
@@ -195,14 +218,10 @@ def _update(change: Callable[[list[RecentRun]], list[RecentRun]]) -> None:
             remove_file(file)
 
 
-def _is_autosaved(run: RecentRun) -> bool:
-    return bool(run.file) and Path(run.file).parent == Path(os.path.realpath(autosave_folder()))
-
-
-def _autosaved_size(run: RecentRun) -> int:
-    """Return the bytes that `run` takes in the autosave folder."""
+def _autosaved_size(run: RecentRun, folder: str) -> int:
+    """Return the bytes that `run` takes in the autosave `folder`."""
     try:
-        return Path(run.file).stat().st_size if _is_autosaved(run) else 0
+        return Path(run.file).stat().st_size if run.is_in(folder) else 0
     except OSError:
         return 0
 

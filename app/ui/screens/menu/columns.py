@@ -23,7 +23,9 @@ def arrange(sections: Sequence[Section], count: int, max_height: int) -> list[li
     Otherwise sections continue in the next column, and the columns may still be taller than `max_height`.
     """
     tallest = max((1 + len(section.entries) for section in sections), default=0)
-    for height in range(tallest, max_height + 1):
+    blank_lines = max(0, len(sections) - count)  # one before each section that does not start a column
+    least_height = ceil((least_rows(sections) + blank_lines) / count)
+    for height in range(max(tallest, least_height), max_height + 1):
         columns = _pack(sections, height)
         if len(columns) <= count:
             return columns
@@ -32,7 +34,7 @@ def arrange(sections: Sequence[Section], count: int, max_height: int) -> list[li
         for section in sections:
             rows += [section, *section.entries]
         return [rows]
-    height = max(2, ceil(sum(len(section.entries) for section in sections) / count))
+    height = max(2, least_height)
     while len(columns := _fill_columns(sections, height)) > count:
         height += 1
     return columns

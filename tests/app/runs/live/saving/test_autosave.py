@@ -75,18 +75,20 @@ def test_a_run_saved_by_the_user_has_no_autosaved_copy(tmp_path: Path) -> None:
 
 
 @pytest.mark.integration
-def test_the_oldest_autosaves_are_deleted_and_users_files_stay(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_oldest_watched_runs_are_deleted_and_users_files_stay(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     mine = tmp_path / "mine.swarm"
     leave(1, "crash a-03", save=str(mine))
     for seed in (2, 3, 4):
-        leave(seed, "crash a-03")
+        leave(seed, seconds=MIN_WATCH_TIME_S)
     size = max(file.stat().st_size for file in autosave_folder().iterdir())
-    monkeypatch.setattr(recent, "MAX_AUTOSAVE_BYTES", 2 * size + 10)
-    leave(5, "crash a-03")
+    monkeypatch.setattr(recent, "MAX_AUTOSAVE_BYTES", size * 5 // 2)
+    leave(5, seconds=MIN_WATCH_TIME_S)
     assert [run.seed for run in recent_runs()] == [5, 4, 1]
     assert len(list(autosave_folder().iterdir())) == 2
     monkeypatch.setattr(recent, "KEPT", 1)
-    leave(6, "crash a-03")
+    leave(6, seconds=MIN_WATCH_TIME_S)
     assert len(list(autosave_folder().iterdir())) == 1 and mine.is_file()
 
 
@@ -99,7 +101,7 @@ def saved_seeds() -> list[int]:
 
 @pytest.mark.integration
 def test_opening_runs_deletes_no_recording(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(recent, "KEPT", 2)
+    monkeypatch.setattr(recent, "KEPT", 1)
     leave(1, "crash a-03")
     leave(2, seconds=MIN_WATCH_TIME_S)
     for seed in range(100, 105):
@@ -108,41 +110,72 @@ def test_opening_runs_deletes_no_recording(monkeypatch: pytest.MonkeyPatch) -> N
 
 
 @pytest.mark.integration
-def test_unchanged_runs_are_deleted_before_an_older_run_with_a_fault(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(recent, "KEPT", 3)
-    leave(1, "crash a-03")
-    for seed in (2, 3, 4):
-        leave(seed, seconds=MIN_WATCH_TIME_S)
-    assert saved_seeds() == [4, 3, 1]
-    leave(5, "crash a-03")
-    leave(6, "crash a-03")
-    assert saved_seeds() == [6, 5, 1]
-
-
-@pytest.mark.integration
-def test_only_a_changed_run_displaces_a_run_with_a_fault(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    monkeypatch.setattr(recent, "KEPT", 2)
-    leave(1, "crash a-03")
-    leave(2, "crash a-03")
-    leave(3, seconds=MIN_WATCH_TIME_S)
+@pytest.mark.parametrize(("limit", "value"), [("KEPT", 2), ("MAX_AUTOSAVE_BYTES", 100)])
+def test_a_run_with_a_command_is_never_deleted(limit: str, value: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(recent, limit, value)
+    for seed in (1, 2, 3):
+        leave(seed, "crash a-03")
     leave(4, seconds=MIN_WATCH_TIME_S)
-    assert saved_seeds() == [4, 2, 1]
-    remember_run(Session("gossip", {}, 5), "Gossip", str(tmp_path / "mine.swarm"))
-    assert [run.seed for run in recent_runs()] == [5, 2, 1]
-    leave(6, "crash a-03")
-    assert saved_seeds() == [6, 2]
+    assert saved_seeds() == [4, 3, 2, 1]
 
 
 @pytest.mark.integration
-def test_a_recording_above_the_size_limit_deletes_no_other(monkeypatch: pytest.MonkeyPatch) -> None:
-    leave(1, "crash a-03")
-    monkeypatch.setattr(recent, "MAX_AUTOSAVE_BYTES", 100_000)
-    large = autosave_folder() / "large.swarm"
-    large.write_bytes(bytes(100_001))
-    remember_run(Session("gossip", {}, 2), "Gossip", str(large))
+def test_a_command_after_a_return_to_a_watched_run_is_kept_if_the_process_is_killed(monkeypatch) -> None:
+    monkeypatch.setattr(recent, "KEPT", 1)
+    session, clock = Session("gossip", {"agents": 8}, 1), Clock()
+    driver = start_session(session, clock)
+    recording = LiveRecording(driver, session, pytest.fail)
+    autosave = Autosave(driver, session, recording)
+    driver.observers.append(autosave.start_if_changed)
+    clock.pass_by(MIN_WATCH_TIME_S)
+    autosave.close()
+    autosave.reopen()
+    driver.apply(parse("crash a-03", {}))
+    recording.end()
+    leave(2, seconds=MIN_WATCH_TIME_S)
     assert saved_seeds() == [2, 1]
-    leave(3, "crash a-03")
+
+
+def list_recording(scenario: str, seed: int, size: int, *, is_unchanged: bool = False) -> None:
+    """Put a file of `size` bytes into the autosave folder, and list it as the recording of a run."""
+    file = autosave_folder() / f"{seed}.swarm"
+    file.parent.mkdir(parents=True, exist_ok=True)
+    file.write_bytes(bytes(size))
+    remember_run(Session(scenario, {}, seed), scenario, str(file), is_unchanged=is_unchanged)
+
+
+@pytest.mark.parametrize(("limit", "value"), [("KEPT", 2), ("MAX_AUTOSAVE_BYTES", 200)])
+def test_runs_with_commands_count_toward_no_limit(limit: str, value: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(recent, limit, value)
+    for seed in range(1, 7):
+        list_recording("gossip", seed, 100, is_unchanged=seed % 2 == 0)
+    assert saved_seeds() == [6, 5, 4, 3, 1]
+
+
+def test_changed_runs_of_real_programs_are_deleted_after_watched_runs(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(recent, "KEPT", 2)
+    list_recording("node", 1, 100)
+    list_recording("node", 2, 100)
+    list_recording("gossip", 3, 100, is_unchanged=True)
+    assert saved_seeds() == [3, 2, 1]
+    list_recording("node", 4, 100)
+    assert saved_seeds() == [4, 2]
+
+
+def test_a_recording_above_the_size_limit_deletes_no_other(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(recent, "MAX_AUTOSAVE_BYTES", 1000)
+    list_recording("node", 1, 100)
+    list_recording("node", 2, 1001)
+    assert saved_seeds() == [2, 1]
+    list_recording("node", 3, 100)
     assert saved_seeds() == [3, 1]
+
+
+def test_deleting_an_autosaved_recording_removes_its_run_from_the_list() -> None:
+    list_recording("gossip", 1, 100)
+    list_recording("gossip", 2, 100)
+    (autosave_folder() / "1.swarm").unlink()
+    assert saved_seeds() == [2]
 
 
 def test_a_failed_save_raises_an_error() -> None:
