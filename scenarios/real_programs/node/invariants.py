@@ -25,7 +25,7 @@ from scenarios.real_programs.node.params import NodeParams
 from scenarios.real_programs.node.phases import Phase
 from scenarios.real_programs.node.run import NodeRun
 from scenarios.real_programs.node.schedule import current_phase
-from scenarios.real_programs.node.silences import judge_silences
+from scenarios.real_programs.node.silences import count_timeout, judge_silences, unexplained_timeouts
 from scenarios.real_programs.node.workloads.registry import workload_of
 from scenarios.real_programs.node.workloads.workload import Workload
 
@@ -87,11 +87,13 @@ class NodeInvariants(Scenario):
             if workload_of(self.params).has_final_reads:  # otherwise a last request follows up a timeout
                 record_final_read(final_reads, note.call)
             last_calls[note.call.node] = note.call
+            count_timeout(memory, note.call)
             result = checker.on_complete(note.call)
         elif not isinstance(result := checker.finish(), Violation):
             silent = judge_silences(sim, last_calls)
             hang = silent if isinstance(silent, Violation) else ""
             result = judge_final_reads(sim, final_reads) or hang or result or _missing_successes(sim) or silent
+            result = result or unexplained_timeouts(sim, memory)
         if isinstance(result, Violation):
             del memory["checker"]  # it is not called again
             return _report(memory, result)

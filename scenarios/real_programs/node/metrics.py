@@ -68,7 +68,9 @@ class NodeMetrics(Scenario):
     )
     latency_p95 = percentile(counters.LATENCY.name, 0.95, "95th percentile of that latency", row=Row("latency p95"))
     latency_p99 = percentile(counters.LATENCY.name, 0.99, "99th percentile of that latency", row=Row("latency p99"))
-    latency_max = percentile(counters.LATENCY.name, 1.0, "highest latency", row=Row("latency max"))
+    latency_max = percentile(
+        counters.LATENCY.name, 1.0, "highest latency of a successful operation", row=Row("latency max")
+    )
     operations = counter(
         counters.OPERATIONS,
         "client requests that have completed or timed out, without final reads",

@@ -1,13 +1,14 @@
-"""Finds the nodes that stopped answering for good. In a workload without final reads, no checker would notice them.
+"""Finds the nodes that stopped answering for good, and the timeouts that no fault explains. No checker notices them.
 
 If a test without faults ends with a timeout, the clients of that node follow it up with further requests.
 """
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
-from engine.base.duration import SECOND, brief_duration
+from engine.base.duration import NEVER, SECOND, brief_duration
+from engine.base.plural import plural
 from engine.runtime.liveness.stalls import MIN_MESSAGE_DELAYS
 from engine.tools.hunt.trial import has_disruptive_fault
 from scenarios.real_programs.node import counters
@@ -53,6 +54,24 @@ def record_silence(sim: NodeRun, call: Call) -> None:
             _silences(sim)[node] = call.start, call.end, call.end, commands
 
 
+def count_timeout(memory: dict[str, Any], call: Call) -> None:
+    """Count the completed `call` if it timed out, unless it was sent while the nodes started, before any success."""
+    if call.outcome == "ok":
+        memory.setdefault("first success", call.end)
+    elif not call.reply and call.start >= memory.get("first success", NEVER):
+        memory["timeouts"] = memory.get("timeouts", 0) + 1
+
+
+def unexplained_timeouts(sim: NodeRun, memory: dict[str, Any]) -> str:
+    """Describe the timeouts that `count_timeout` has counted, unless a fault or `--availability` allows them."""
+    if not memory.get("timeouts") or sim.params.availability or _has_excuse(sim):
+        return ""
+    return (
+        f"{plural(memory['timeouts'], 'request')} timed out although the test had no fault; "
+        "look for an error with --log-stderr, raise --timeout, or allow some failures with --availability"
+    )
+
+
 def record_reply(sim: NodeRun, node: int) -> None:
     """Record that a reply is sent to a client of `node` now, even if that client no longer waits for it."""
     sim.meters.tables.setdefault("last replies", {})[node] = (sim.now,)
@@ -87,9 +106,14 @@ def judge_silences(sim: NodeRun, last_calls: dict[str, Call]) -> Violation | str
 def _is_unexplained(sim: NodeRun, node: int, silence: Silence) -> bool:
     """Return whether the test had no fault, its network is fast, and `node` has not even replied too late."""
     (last_reply,) = sim.meters.tables.get("last replies", {}).get(node, (0,))
+    return not _has_excuse(sim) and last_reply < silence.first
+
+
+def _has_excuse(sim: NodeRun) -> bool:
+    """Return whether the test has had a command or a fault, or its nodes send messages over a slow network."""
     is_network_slow = MIN_MESSAGE_DELAYS * sim.params.latency * SECOND > workload_of(sim.params).timeout
     has_slow_messages = is_network_slow and counters.SERVER_MESSAGES.value(sim)
-    return not (sim.user_commands or sim.fault_effects or has_slow_messages or last_reply >= silence.first)
+    return bool(sim.user_commands or sim.fault_effects or has_slow_messages)
 
 
 def _silence_of(sim: NodeRun, node: int) -> Silence | None:

@@ -95,15 +95,28 @@ def test_a_node_that_hangs_without_a_fault_fails(node, workload, time_limit):
 @pytest.mark.parametrize(
     ("bug", "options", "valid"),
     [
-        ("if is_final and not values: values.append(1); continue", ("--time-limit", "2"), True),
+        ("if is_final and not values: values.append(1); continue", ("--time-limit", "2"), None),
+        (
+            "if is_final and not values: values.append(1); continue",
+            ("--time-limit", "2", "--availability", "0.5"),
+            True,
+        ),
+        ("if body['type'] == 'echo' and time.time() - started < 1: continue", ("--time-limit", "8"), True),
         ("if is_final: time.sleep(6)", ("--time-limit", "20"), None),
         (HANGS, ("--time-limit", "20", "--command", "at 1s crash n1", "--command", "at 1.1s restart n1"), None),
     ],
-    ids=["one lost request", "slow", "after a fault"],
+    ids=["one lost request", "within the availability", "while starting", "slow", "after a fault"],
 )
 def test_timeouts_that_prove_no_hang_do_not_fail(node, bug, options, valid):
     out = node(f"reply['echo'] = body.get('echo')\n    {bug}", "-w", "echo", *options, "--json", status=0).out
     assert json.loads(out)["valid"] is valid
+
+
+def test_a_node_that_answers_every_other_request_does_not_pass(node):
+    bug = "reply['echo'] = body.get('echo'); values.append(1)\n    if len(values) % 2 and values[1:]: continue"
+    out = node(bug, "-w", "echo", "--time-limit", "30", "--strict", status=1, nodes="1").out
+    assert "? Inconclusive: " in out and "timed out although the test had no fault" in " ".join(out.split())
+    assert "highest latency of a successful" in out
 
 
 def test_the_default_time_limit_skips_no_command(capsys, tmp_path):
