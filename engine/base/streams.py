@@ -18,6 +18,7 @@ from engine.base.portable_math import ln
 
 _BITS = 30
 _RANGE = 1 << _BITS
+MAX_WORD = _RANGE - 1
 _BLOCK_WORDS = 84  # per block; at 4 bytes each, they fill exactly two SHAKE128 blocks
 _CLEAR_TOP_BITS = bytes(byte & 0x3F for byte in range(256))  # clears the two highest bits of a byte
 _pack_block_id = Struct("<32sQ").pack  # key, counter

@@ -14,7 +14,7 @@ from app.runs.recordings.recorder import Recorder
 from app.runs.rewinding.history import History
 from engine.declarations.params import parameter_text
 from engine.declarations.scenario import Scenario
-from engine.runtime.liveness.follow_up import horizon_of
+from engine.runtime.liveness.horizon import horizon_of
 from engine.simulation import Simulation
 from engine.tools.explanation.violations.builder import ViolationReport
 from engine.tools.explanation.violations.symptom import symptom_at, symptom_of

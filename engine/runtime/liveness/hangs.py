@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from msgspec.structs import replace
-
-from engine.base.duration import NEVER, brief_duration, seconds
+from engine.base.duration import brief_duration
 from engine.base.errors import SwarmscopeError, abbreviate_detail
 from engine.base.muted_output import muted_output
 from engine.base.plural import plural
-from engine.declarations.authoring.validation import errors_attributed_to
-from engine.declarations.params import find_spec
-from engine.declarations.work import work_of
+from engine.declarations.fault_model import unsafe_combinations
+from engine.declarations.theory import verb_of
+from engine.declarations.work import work_invariant, work_of
+from engine.runtime.liveness.copies import can_look_ahead, copy_of
 from engine.runtime.liveness.follow_up import (
-    BASELINE_FACTOR,
     CHEAP_EVENTS,
     MAX_EVENTS,
     MAX_EXTENSION,
@@ -23,10 +21,10 @@ from engine.runtime.liveness.follow_up import (
     Checks,
     Conclusion,
     FollowUp,
-    horizon_of,
 )
-from engine.runtime.liveness.outlook import can_look_ahead, copy_of
+from engine.runtime.liveness.horizon import horizon_of
 from engine.runtime.liveness.progress import longest_delay
+from engine.runtime.liveness.repeat import is_disturbed, repeat_without_faults
 from engine.runtime.liveness.verdict import liveness_invariants
 
 if TYPE_CHECKING:
@@ -34,43 +32,89 @@ if TYPE_CHECKING:
 
 
 def unexplained_hang(sim: Simulation) -> str:
-    """Describe how `sim` is stuck, unless a command, a fault, or the parameters' loss or latency may be the cause."""
-    if not (hang := confirmed_hang(sim)):
+    """Describe how `sim` is stuck, unless a fault, or the parameters' loss or latency, may be the cause."""
+    if not _may_be_stuck(sim) or _has_unsafe_command(sim):
         return ""
-    if not (sim.user_commands or is_disturbed(sim)):
-        return f"without any fault, {hang}"
-    return f"{hang}; it also gets stuck without faults" if _hangs_without_faults(sim) else ""
+    if not is_disturbed(sim):
+        return (hang := _prove_stuck(sim)) and f"without any fault, {hang}"
+    # The repeat comes first. It usually ends well, and costs much less than the proof that a run is stuck.
+    repeat = repeat_without_faults(sim, to_the_end=_is_at_end(sim))
+    if repeat is None or not confirmed_hang(repeat):
+        return ""
+    return (hang := _prove_stuck(sim)) and f"{hang}; it also gets stuck without faults"
 
 
 def confirmed_hang(sim: Simulation) -> str:
     """Describe how `sim` is stuck, if it has no events left or a follow-up confirms that. `sim` does not change."""
+    return _prove_stuck(sim) if _may_be_stuck(sim) else ""
+
+
+def _may_be_stuck(sim: Simulation) -> bool:
+    """Return whether something waits in `sim`, and a cheap test does not show that it makes progress."""
     if sim.holds.held or sim.pending or not can_look_ahead(sim):
-        return ""
-    if unmet := sim.invariant_checker.unmet_promises():
-        if sim.calendar and not _is_at_end(sim) and _progresses_soon(sim):
-            return ""
-        name, detail = next(iter(unmet.items()))
-        if proof := _follow_up(sim) if sim.calendar else "no event is left":
-            return f"{name} is pending ({abbreviate_detail(detail)}) and {proof}, so the run is stuck"
-    elif not sim.calendar and not liveness_invariants(type(sim.scenario)):
-        work = work_of(sim)
-        if work is not None and work.waiting:
-            return f"no event is left, with {plural(work.waiting, work.noun)} not {work.verb}, so the run is stuck"
-    return ""
+        return False
+    if not sim.invariant_checker.unmet_promises():
+        return bool(_abandoned_work(sim))
+    return not sim.calendar or _is_at_end(sim) or not _progresses_soon(sim)
 
 
-def is_disturbed(sim: Simulation) -> bool:
-    """Return whether `sim` has had a fault or a lost message, or has slower links than its scenario's default."""
-    network = _good_network(sim)
-    has_own_latency = any(network[name] != getattr(sim.params, name) for name in ("latency", "latency_model"))
-    has_slow_links = has_own_latency or (sim.network_graph is not None and sim.network_graph.has_latencies)
-    return has_slow_links or bool(sim.fault_effects or sim.fault_log.spans.between(0, NEVER))
+def _has_unsafe_command(sim: Simulation) -> bool:
+    """Return whether `sim` has had a command, such as `join`, that its scenario does not claim to tolerate."""
+    verbs = {verb_of(shared.command) for shared in sim.fault_log.commands}
+    return any(
+        one.kinds and verbs.issuperset(one.kinds) and one.applies_to(sim.current_params)
+        for one in unsafe_combinations(type(sim.scenario))
+    )
 
 
-def _good_network(sim: Simulation) -> dict[str, Any]:
-    """Return the parameters of a network that loses nothing, and is no slower than the scenario's default."""
-    latency, model = [find_spec(type(sim.params), name).default for name in ("latency", "latency_model")]
-    return {"loss": 0.0, "latency": min(sim.params.latency, latency), "latency_model": model}
+def _prove_stuck(sim: Simulation) -> str:
+    unmet = sim.invariant_checker.unmet_promises()
+    if not unmet:
+        return f"no event is left, with {_abandoned_work(sim)}, so the run is stuck"
+    name, proof = _follow_up(sim) if sim.calendar else (next(iter(unmet)), "no event is left")
+    return proof and f"{name} is pending ({abbreviate_detail(unmet[name])}) and {proof}, so the run is stuck"
+
+
+def _abandoned_work(sim: Simulation) -> str:
+    """Describe the work that waits although no event is left, in a scenario without liveness invariants."""
+    work = None if sim.calendar or liveness_invariants(type(sim.scenario)) else work_of(sim)
+    return f"{plural(work.waiting, work.noun)} not {work.verb}" if work is not None and work.waiting else ""
+
+
+class _Suspects:
+    """The liveness invariants of `sim` that are pending now, and that have made no progress as it continues.
+
+    At the end of a run, only coming to hold counts as progress. In a run that was cut short or has an endless load, so
+    does another text, and completed work unless another invariant measures it.
+    """
+
+    def __init__(self, sim: Simulation) -> None:
+        self._sim = sim
+        self._is_at_end = _is_at_end(sim)
+        self._work_invariant = work_invariant(sim)
+        self._done = self._count_done()
+        self.details = sim.invariant_checker.unmet_promises()
+
+    def update(self) -> dict[str, str]:
+        """Drop the invariants that have made progress, and return the details of the others by name."""
+        unmet = self._sim.invariant_checker.unmet_promises()
+        suspects = {name: unmet[name] for name in self.details if name in unmet}
+        if not self._is_at_end:
+            has_worked = self._count_done() != self._done
+            suspects = {
+                name: detail
+                for name, detail in suspects.items()
+                if detail == self.details[name] and not (has_worked and self._is_measured(name))
+            }
+        self.details = suspects
+        return suspects
+
+    def _is_measured(self, invariant: str) -> bool:
+        return self._work_invariant is None or self._work_invariant.name == invariant
+
+    def _count_done(self) -> int:
+        work = work_of(self._sim)
+        return 0 if work is None else work.done
 
 
 def _progresses_soon(sim: Simulation) -> bool:
@@ -80,63 +124,39 @@ def _progresses_soon(sim: Simulation) -> bool:
     """
     with muted_output(), suppress(SwarmscopeError):  # such as state that cannot be saved
         copy = copy_of(sim)
-        progress, until = _progress_of(copy), copy.now + MIN_TIMER_PERIODS * longest_delay(copy)
+        suspects, until = _Suspects(copy), copy.now + MIN_TIMER_PERIODS * longest_delay(copy)
         events = 1  # doubles, because a test of the invariants can cost as much as an event of every agent
         while events < CHEAP_EVENTS and copy.run_to(until, events):
-            if _progress_of(copy) != progress:
+            if not suspects.update():
                 return True
             events *= 2
     return False
 
 
-def _follow_up(sim: Simulation, max_events: int = CHEAP_EVENTS) -> str:
-    """Continue a copy of `sim`. Say how far it got without progress, or return "" if it is not certain to be stuck.
+def _follow_up(sim: Simulation, max_events: int = CHEAP_EVENTS) -> tuple[str, str]:
+    """Continue a copy of `sim`. Return an invariant that is certain to be stuck and the proof, or two empty strings.
 
-    A run that was cut short, or has an endless load, is not stuck yet if it makes any further progress. A run
-    without faults whose state keeps changing gets the events that it needs for a verdict, up to `MAX_EVENTS`.
+    A run without faults whose state keeps changing gets the events that it needs for a verdict, up to `MAX_EVENTS`.
     """
-    is_at_end = _is_at_end(sim)
     with muted_output():  # what a handler prints has not happened yet
         try:
             copy = copy_of(sim)
-            progress = _progress_of(copy)
+            suspects = _Suspects(copy)
 
             def is_pointless() -> bool:
-                has_failed = bool(copy.invariant_checker.broken or copy.failures)
-                return has_failed or (not is_at_end and _progress_of(copy) != progress)
+                return bool(copy.invariant_checker.broken or copy.failures or not suspects.details)
 
-            checks = Checks(copy.invariant_checker.unmet_promises, is_pointless)
-            outcome = FollowUp(copy, checks, copy.now, max_events=max_events).finish()
+            outcome = FollowUp(copy, Checks(suspects.update, is_pointless), copy.now, max_events=max_events).finish()
         except SwarmscopeError:  # such as state that cannot be saved
-            return ""
+            return "", ""
     if outcome is Conclusion.CHANGING and max_events == CHEAP_EVENTS and not is_disturbed(sim):
         needed = CHEAP_EVENTS * (MAX_EXTENSION + 1) * horizon_of(sim) // max(1, copy.now - sim.now)
-        return _follow_up(sim, needed) if CHEAP_EVENTS < needed <= MAX_EVENTS else ""
-    return f"continuing up to {brief_duration(copy.now)} does not help" if outcome is Conclusion.STUCK else ""
+        if CHEAP_EVENTS < needed <= MAX_EVENTS:
+            return _follow_up(sim, needed)
+    if outcome is not Conclusion.STUCK:
+        return "", ""
+    return next(iter(suspects.details)), f"continuing up to {brief_duration(copy.now)} does not help"
 
 
 def _is_at_end(sim: Simulation) -> bool:
     return not sim.scenario.is_endless and bool(sim.over or sim.now >= horizon_of(sim))
-
-
-def _progress_of(sim: Simulation) -> tuple[dict[str, str], int]:
-    work = work_of(sim)
-    return sim.invariant_checker.unmet_promises(), 0 if work is None else work.done
-
-
-def _hangs_without_faults(sim: Simulation) -> bool:
-    """Return whether the run is also stuck without any command, and on a good network.
-
-    The scenario's own commands are left out too, because they need not report that they are faults.
-    """
-    twins = () if sim.twins is None else sim.twins.scenarios
-    with muted_output():
-        try:
-            with errors_attributed_to(sim.scenario, "repeating the run"):
-                scenario = type(sim.scenario)(replace(sim.params, **_good_network(sim)))
-                control = type(sim)(scenario, sim.seed, digest=False, twins=twins, network_graph=sim.network_graph)
-            until = None if _is_at_end(sim) else seconds(sim.now)
-            control.finish(until, max(CHEAP_EVENTS, BASELINE_FACTOR * sim.events))
-            return not (control.failures or is_disturbed(control)) and bool(confirmed_hang(control))
-        except SwarmscopeError:  # such as parameters that need the loss or the latency
-            return False

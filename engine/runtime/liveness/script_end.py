@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING
 from engine.base.duration import NEVER
 from engine.base.errors import CommandError, SwarmscopeError
 from engine.base.muted_output import muted_output
-from engine.runtime.liveness.follow_up import CHEAP_EVENTS, horizon_of
-from engine.runtime.liveness.outlook import can_look_ahead, copy_of
+from engine.runtime.liveness.copies import can_look_ahead, copy_of
+from engine.runtime.liveness.follow_up import CHEAP_EVENTS
+from engine.runtime.liveness.horizon import horizon_of
 
 if TYPE_CHECKING:
     from engine.base.commands.vocabulary import ScheduledCommand

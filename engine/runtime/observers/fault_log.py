@@ -1,7 +1,7 @@
 """Divides a run into fault periods, and lists the commands that are not faults.
 
 The application builds a control run from this log: the same run without the faults of one period. The log is part of
-each checkpoint, so it is the same after a rewind and in a replay. Without `record`, it has only `spans`.
+each checkpoint, so it is the same after a rewind and in a replay. Without `record`, it has no `periods`.
 """
 
 from __future__ import annotations
@@ -93,7 +93,7 @@ class FaultPeriod(NamedTuple):
 
 
 class FaultPeriodLog:
-    """The `periods` of one run, oldest first, and the shared `commands` since the first. Only the last can be open.
+    """The `periods` of one run, oldest first, and its shared `commands`. Only the last period can be open.
 
     Every command is a fault, a repair or shared. A scenario's command is a fault if it adds an active fault, so
     `kill 2`, which crashes agents, needs no declaration. One that disturbs the run in another way, such as `spike`,
@@ -105,6 +105,8 @@ class FaultPeriodLog:
         self.spans = FaultSpans(sim)
         self.periods: list[FaultPeriod] = []
         self.commands: list[SharedCommand] = []
+        self.has_skipped_command = False
+        """Whether a command did not run because its agent had left. The log cannot tell whether it was a fault."""
         self.trail = WorkTrail()
         self.stories = StoryLog(sim)
         self._part_of_setup: frozenset[Hashable] = frozenset()
@@ -119,6 +121,8 @@ class FaultPeriodLog:
         """The number of Byzantine agents that had not acted at the last update, or have turned Byzantine since."""
         self._is_recovering = False
         """Whether, at the last update, the repaired run was stalled, or had work and had completed none."""
+        self._last_command = 0, SharedMoment(0, 0, 0)
+        """The event and the moment of the latest command."""
         self._has_started_fault = False  # during the command that is running
 
     @property
@@ -154,28 +158,32 @@ class FaultPeriodLog:
         """Make the running command a fault. See `Simulation.start_fault`."""
         self.spans.start_named(name, duration)
         self._has_started_fault = True
-        if duration == 0 and self._sim.record:
+        if duration == 0:
             self._start_brief_window()
 
     def _start_brief_window(self) -> None:
-        self._brief_until = self._sim.now + self._sim.meters.window
+        if self._sim.record:
+            self._brief_until = self._sim.now + self._sim.meters.window
 
     @contextmanager
     def observe(self, command: c.Command) -> Iterator[None]:
         """Log `command`, which the block executes as the latest event. If the block raises, log nothing."""
         sim = self._sim
-        moment = SharedMoment(sim.now, rank_at(sim, sim.now), len(self.commands))
+        moment = self._moment_of_command()
         self.spans.record_modes()
         before, period = self.active_faults(), self.open_period
-        totals = totals_of(sim, period.start.time if period else sim.now)
+        totals = totals_of(sim, period.start.time if period else sim.now) if sim.record else None
         self._has_started_fault = False
         yield
+        self._last_command = sim.events, moment
         after = self.active_faults()
         repaired = before - after
         self._yet_to_act = max(self._yet_to_act, len(sim.lifecycle.yet_to_act))
         if self._ends_hold_by_number(command):
             return
         if self._is_fault(command, has_added_fault=not after <= before):
+            if totals is None:
+                return
             if period is None or period.repair is not None or before <= self._part_of_setup:
                 self._end_period(moment, sim.events - 1, totals)
                 self.periods.append(FaultPeriod((), sim.events - 1, moment, totals))
@@ -185,11 +193,17 @@ class FaultPeriodLog:
             self._change_period(faults=(*period.faults, str(command)), fault_times=(*period.fault_times, sim.now))
             self._assess_after_window()
         elif isinstance(command, NEVER_FAULTS) or repaired <= self._part_of_setup:
-            self._share(moment, command)
+            self.commands.append(SharedCommand(moment, command))
         else:
             self._look_for_repair(moment.rank, is_partly_repaired=True)
             if repaired & self._part_of_setup or self._leaves_other_setting(command):
-                self._share(moment, command)
+                self.commands.append(SharedCommand(moment, command))
+
+    def _moment_of_command(self) -> SharedMoment:
+        """Return the moment of the command that is the latest event. A long series of them is not counted again."""
+        sim, (event, last) = self._sim, self._last_command
+        is_in_series = event == sim.events - 1 and last.time == sim.now
+        return SharedMoment(sim.now, last.rank if is_in_series else rank_at(sim, sim.now), len(self.commands))
 
     def _assess_after_window(self) -> None:
         """Schedule an assessment one window after the disturbance that happens now. An earlier one remains due."""
@@ -217,10 +231,6 @@ class FaultPeriodLog:
             self._start_brief_window()
             return True
         return False
-
-    def _share(self, moment: SharedMoment, command: c.Command) -> None:
-        if self.periods:
-            self.commands.append(SharedCommand(moment, command))
 
     def active_faults(self) -> frozenset[Hashable]:
         """Return a value for each fault that is active now."""

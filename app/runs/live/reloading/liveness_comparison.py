@@ -17,6 +17,7 @@ Verdicts = dict[tuple[str, str], LivenessVerdict]
 _STATUS_TEXTS = {"holds": "OK", "stuck": "stuck", "relapses": "keeps failing", "unknown": "unknown"}
 _UNKNOWN_REASONS = {
     Conclusion.FAILED: "the code raises an exception later",
+    Conclusion.UNLUCKY: "it waits for a rare random draw",
     Conclusion.WORKING: "still making progress at the event limit",
 }
 
