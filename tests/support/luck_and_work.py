@@ -149,6 +149,13 @@ class Job(Small):
         sim.agents[1].params = Params(bug=True)
 
 
+class ErasableJob(Job):
+    @command("erase")
+    def erase(self, sim):
+        """Make the client forget its answer."""
+        sim.agents[0].is_done = False
+
+
 class Holder(Starter):
     """Takes its own lock, and then asks for that of the other holder. With the bug, neither gives way."""
 

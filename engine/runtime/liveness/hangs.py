@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
@@ -28,6 +29,7 @@ from engine.runtime.liveness.repeat import is_disturbed, repeat_without_faults
 from engine.runtime.liveness.verdict import liveness_invariants
 
 if TYPE_CHECKING:
+    from engine.runtime.observers.fault_log import SharedCommand
     from engine.simulation import Simulation
 
 
@@ -35,13 +37,26 @@ def unexplained_hang(sim: Simulation) -> str:
     """Describe how `sim` is stuck, unless a fault, or the parameters' loss or latency, may be the cause."""
     if not _may_be_stuck(sim) or _has_unsafe_command(sim):
         return ""
-    if not is_disturbed(sim):
-        return (hang := _prove_stuck(sim)) and f"without any fault, {hang}"
-    # The repeat comes first. It usually ends well, and costs much less than the proof that a run is stuck.
-    repeat = repeat_without_faults(sim, to_the_end=_is_at_end(sim))
-    if repeat is None or not confirmed_hang(repeat):
+    # The repeats come first. They usually end well, and cost much less than the proof that a run is stuck.
+    for commands in _commands_to_repeat(sim):
+        repeat = repeat_without_faults(sim, commands, to_the_end=_is_at_end(sim))
+        if repeat is None or not confirmed_hang(repeat):
+            return ""
+    if not (hang := _prove_stuck(sim)):
         return ""
-    return (hang := _prove_stuck(sim)) and f"{hang}; it also gets stuck without faults"
+    return f"{hang}; it also gets stuck without faults" if is_disturbed(sim) else f"without any fault, {hang}"
+
+
+def _commands_to_repeat(sim: Simulation) -> Iterator[list[SharedCommand]]:
+    """Yield the commands of each repeat that must be stuck too, before `sim` counts as hung.
+
+    The first has those of a control run. The second also lacks any that may be a fault without saying so.
+    """
+    shared = sim.fault_log.commands
+    if is_disturbed(sim):
+        yield shared
+    if any(one.may_be_fault for one in shared):
+        yield [one for one in shared if not one.may_be_fault]
 
 
 def confirmed_hang(sim: Simulation) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
@@ -28,8 +29,8 @@ def is_disturbed(sim: Simulation) -> bool:
     return has_slow_links or has_fault_command or bool(sim.fault_effects or sim.fault_log.spans.between(0, NEVER))
 
 
-def repeat_without_faults(sim: Simulation, *, to_the_end: bool) -> Simulation | None:
-    """Repeat `sim` on a good network, with the commands that a control run gets. Stop at its time, or `to_the_end`.
+def repeat_without_faults(sim: Simulation, commands: Iterable[SharedCommand], *, to_the_end: bool) -> Simulation | None:
+    """Repeat `sim` on a good network, with only these `commands`. Stop at its time, or `to_the_end`.
 
     Return None if there is no such run: a fault has kept a command from running, the repeat refuses a command or
     grows too large to reach it, the parameters ask for a fault, or code raises an exception.
@@ -41,7 +42,7 @@ def repeat_without_faults(sim: Simulation, *, to_the_end: bool) -> Simulation | 
         try:
             with errors_attributed_to(sim.scenario, "repeating the run"):
                 repeat = new_run_like(sim, replace(sim.params, **_good_network(sim)), digest=False)
-            if is_disturbed(repeat) or not all(_run_shared(repeat, one, max_events) for one in sim.fault_log.commands):
+            if is_disturbed(repeat) or not all(_run_shared(repeat, one, max_events) for one in commands):
                 return None
             repeat.finish(None if to_the_end else seconds(sim.now), max_events)
         except SwarmscopeError:  # such as parameters that need the loss or the latency

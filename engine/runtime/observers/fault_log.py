@@ -49,6 +49,8 @@ class SharedCommand(NamedTuple):
 
     moment: SharedMoment
     command: c.Command
+    may_be_fault: bool = False
+    """Whether it is a scenario's own and has only changed state, as an erased disk does. New work starts an event."""
 
 
 class Assessment(NamedTuple):
@@ -173,7 +175,7 @@ class FaultPeriodLog:
         self.spans.record_modes()
         before, period = self.active_faults(), self.open_period
         totals = totals_of(sim, period.start.time if period else sim.now) if sim.record else None
-        self._has_started_fault = False
+        self._has_started_fault, scheduled = False, sim.calendar.number
         yield
         self._last_command = sim.events, moment
         after = self.active_faults()
@@ -193,7 +195,8 @@ class FaultPeriodLog:
             self._change_period(faults=(*period.faults, str(command)), fault_times=(*period.fault_times, sim.now))
             self._assess_after_window()
         elif isinstance(command, NEVER_FAULTS) or repaired <= self._part_of_setup:
-            self.commands.append(SharedCommand(moment, command))
+            may_be_fault = isinstance(command, c.ScenarioCommand) and sim.calendar.number == scheduled
+            self.commands.append(SharedCommand(moment, command, may_be_fault))
         else:
             self._look_for_repair(moment.rank, is_partly_repaired=True)
             if repaired & self._part_of_setup or self._leaves_other_setting(command):

@@ -5,7 +5,7 @@ import pytest
 import swarmscope
 from engine.runtime.liveness import follow_up
 from swarmscope import simulate
-from tests.support.luck_and_work import Impatience, Job, Locks, Lottery, Retries
+from tests.support.luck_and_work import ErasableJob, Impatience, Job, Locks, Lottery, Retries
 from tests.support.slow_and_stuck import Copy, FlaggedCopy, FruitlessCopy, LazyCopy
 
 pytestmark = pytest.mark.integration
@@ -76,6 +76,13 @@ def test_the_repeat_without_faults_keeps_the_work(script):
 
 def test_a_command_that_adds_work_does_not_excuse_a_hang():
     assert hang(Job, {"bug": True}, script="at 1s submit").startswith("without any fault")
+
+
+def test_a_command_that_only_changes_state_may_be_a_fault():
+    script = "at 1s submit\nat 2s erase"
+    assert simulate(ErasableJob, script=script).evidence()["inconclusive"].endswith("so the run is stuck")
+    assert hang(ErasableJob, script=script) is None
+    assert hang(ErasableJob, {"bug": True}, script=script)
 
 
 def test_a_rewound_run_keeps_the_work_of_its_repeat():
