@@ -12,9 +12,9 @@ from types import ModuleType
 
 from engine.declarations.authoring import SOURCE
 from engine.declarations.authoring.members import is_users_module
+from scenarios.user_imports import LIBRARY_FOLDERS, reachable_modules
 
 _STAMP = "__swarmscope_stamp__"  # in a module that a scenario file has imported: the `_stamp` of its file
-_LIBRARY_FOLDERS = frozenset({"site-packages", "dist-packages"})
 
 
 @contextmanager
@@ -32,14 +32,16 @@ def tracking_imports() -> Iterator[None]:
 def imported_modules(scenario_module: ModuleType) -> dict[str, ModuleType]:
     """Return the user's modules that the scenario may depend on, by name.
 
-    Those are the ones that a scenario file imported when it was loaded. A handler may import others, so the modules in
-    and below the folder of the file count too.
+    Those are the ones that a scenario file imported when it was loaded, and those that its source can import later. A
+    handler may compute a name, so the modules in and below the folder of the file count too.
     """
     folder = Path(scenario_module.__file__ or "").parent
+    reachable = reachable_modules([scenario_module.__name__])
     return {
         name: module
         for name, module in list(sys.modules.items())
-        if (path := _editable_path(name)) is not None and (_STAMP in vars(module) or path.is_relative_to(folder))
+        if (path := _editable_path(name)) is not None
+        and (_STAMP in vars(module) or name in reachable or path.is_relative_to(folder))
     }
 
 
@@ -81,7 +83,7 @@ def _editable_path(name: str) -> Path | None:
     if location is None:
         return None
     path = Path(location).absolute()
-    is_library = not _LIBRARY_FOLDERS.isdisjoint(path.parts) or path.is_relative_to(_standard_library())
+    is_library = not LIBRARY_FOLDERS.isdisjoint(path.parts) or path.is_relative_to(_standard_library())
     return None if is_library else path
 
 

@@ -18,7 +18,7 @@ from app.base.system.platforms import program_command
 from app.base.system.worker_pool import WorkerError, WorkerPool, available_cores, workers_can_load
 from app.runs.sweeps.cluster import DaskPool
 from app.runs.sweeps.execution import Sweep
-from app.runs.sweeps.fingerprint import files_fingerprint, hash_input_file, module_hashes, user_modules
+from app.runs.sweeps.fingerprint import files_fingerprint, hash_input_file, module_hashes
 from app.runs.sweeps.folder import RowWriter, SweepFolder
 from app.runs.sweeps.results import SweepResults, UntrustedScenarioError, plan_stored_sweep
 from app.runs.sweeps.spec import SPEC_FILE, SweepSpec, newer_release_message, read_spec
@@ -29,6 +29,7 @@ from engine.tools.sweep.plan import Job, Point
 from scenarios.inputs.parameters import input_files, setup_warnings
 from scenarios.launch import read_script
 from scenarios.registry import is_file_name
+from scenarios.user_imports import importable_modules
 
 SAMPLE_SIZE = 4  # stored rows that are run again
 MAX_CANDIDATES = 10_000  # points from which they are chosen
@@ -171,7 +172,7 @@ class SweepRunner:
         return WorkerPool(sweep.trial, min(self._jobs or available_cores(), runs))
 
     def _cluster_for(self, sweep: Sweep, address: str) -> DaskPool[Job, Row]:
-        fingerprint = partial(files_fingerprint, user_modules(sweep.scenario_class), _all_input_paths(sweep))
+        fingerprint = partial(files_fingerprint, importable_modules(sweep.scenario_class), _all_input_paths(sweep))
         return DaskPool(sweep.trial, address, fingerprint, self._notify)
 
     def _notify(self, message: str) -> None:
@@ -234,7 +235,7 @@ class SweepRunner:
 
 
 def _imported_code(sweep: Sweep) -> dict[str, str]:
-    return module_hashes(user_modules(sweep.scenario_class))
+    return module_hashes(importable_modules(sweep.scenario_class))
 
 
 def _has_same_runs(first: SweepSpec, second: SweepSpec) -> bool:

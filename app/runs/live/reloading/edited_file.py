@@ -9,7 +9,7 @@ from __future__ import annotations
 import importlib
 import sys
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from types import ModuleType
@@ -41,17 +41,16 @@ class EditedFile:
         self._loaded_at = time.time_ns()
         self.name = path.name
         self._modules: dict[str, ModuleType] = {}
-        self._names = {module_name(path, source), *imported_modules(running)}
+        self._running = running
+        self._seen: set[str] = set()  # the loaded modules, among which the user's have been looked for
+        self._names = {module_name(path, source)}
         with self.active():
-            try:
-                self.kind = load_file(path, source)
-            finally:
-                self._names.update(imported_modules(running))
+            self.kind = load_file(path, source)
 
     @contextmanager
     def active(self) -> Iterator[None]:
         """Run the edited code in the block. Raise ScenarioError if that raises an exception or does not return."""
-        running = _take_modules(self._names)
+        running = self._take_modules()
         sys.modules.update(self._modules)
         try:
             with raise_if_stuck(lambda: None):
@@ -63,7 +62,7 @@ class EditedFile:
                 f"{self.name}: {format_error(error)}{error_location(error, only_users=True)}"
             ) from error
         finally:
-            self._modules = _take_modules(self._names)
+            self._modules = self._take_modules()
             sys.modules.update(running)
 
     def check_setup(self, session: Session) -> None:
@@ -73,9 +72,16 @@ class EditedFile:
 
     def install(self) -> None:
         """Make the edited version the running one. The other can no longer take or restore a checkpoint."""
-        _take_modules(self._names)
+        self._take_modules()
         sys.modules.update(self._modules)
         EditedFile.running_since = self._loaded_at
+
+    def _take_modules(self) -> dict[str, ModuleType]:
+        """Remove the user's modules from `sys.modules`, and return them. Any run may have imported another one."""
+        if not self._seen.issuperset(sys.modules):
+            self._seen.update(sys.modules)
+            self._names.update(imported_modules(self._running))
+        return {name: sys.modules.pop(name) for name in self._names if name in sys.modules}
 
 
 def load_if_edited(scenario: str, kind: type[Scenario]) -> EditedFile | None:
@@ -94,8 +100,3 @@ def load_if_edited(scenario: str, kind: type[Scenario]) -> EditedFile | None:
         return None
     importlib.invalidate_caches()
     return EditedFile(path, source, running)
-
-
-def _take_modules(names: Iterable[str]) -> dict[str, ModuleType]:
-    """Remove the modules with these names from `sys.modules`, and return them."""
-    return {name: sys.modules.pop(name) for name in names if name in sys.modules}

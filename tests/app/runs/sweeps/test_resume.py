@@ -134,6 +134,34 @@ def test_a_change_to_an_imported_module_makes_the_rows_stale(sweep, monkeypatch,
 
 
 @pytest.mark.integration
+@pytest.mark.parametrize(
+    "statement",
+    [
+        "lazy from . import rules",
+        "lazy from .rules import LIMIT",
+        "lazy import ring.rules",
+        "__lazy_modules__ = ['ring.rules']\nimport ring.rules",
+        "def limit():\n    from . import rules",
+        "def limit():\n    import ring.between",
+        "def limit():\n    return importlib.import_module('.rules', __package__)",
+    ],
+)
+def test_a_change_to_a_module_that_is_not_yet_loaded_makes_the_rows_stale(sweep, write, monkeypatch, statement):
+    monkeypatch.setattr("scenarios.packages._FINDER.folders", {})
+    write("ring/__init__.py", "")
+    write("ring/between.py", "lazy from . import rules")
+    write("ring/rules.py", "LIMIT = 1\nraise ValueError('no run needs this module')")
+    arguments = [write("ring/relay.py", f"{RELAY}\n{statement}\n"), *OWN[1:]]
+    try:
+        assert sweep(*arguments)[::2] == sweep(*arguments)[::2] == (1, "")
+        edit("ring/rules.py", "1", "2")
+        status, _, error = sweep(*arguments)
+    finally:
+        sys.modules.pop("ring", None)
+    assert status == 2 and "the module ring.rules has changed" in error
+
+
+@pytest.mark.integration
 def test_the_offered_command_repeats_the_script_and_the_seeds(sweep):
     Path("faults.txt").write_text("at 1s crash a-02")
     sweep("gossip", "-p", "agents=5", "--seeds", "1", "--seed", "3", "--script", "faults.txt", "--out", "gossip")

@@ -3,6 +3,7 @@
 import os
 import sys
 import time
+from pathlib import Path
 
 import pytest
 from msgspec.structs import replace
@@ -292,3 +293,36 @@ def test_an_edited_module_is_loaded_again_and_an_error_in_it_leaves_the_old_clas
     assert run.reload().changed_verdicts == ["unique up to 6s: violated → OK"]
     run.driver.sim.restore(run.driver.sim.checkpoint())
     assert load_if_edited(run.session.scenario, type(run.driver.sim.scenario)) is None
+
+
+@pytest.mark.parametrize("statement", ["lazy from .. import rules", "lazy import lazy_office.rules as rules"])
+def test_a_lazy_module_outside_the_folder_of_the_scenario_is_loaded_again(path, write, monkeypatch, statement):
+    monkeypatch.setattr("scenarios.packages._FINDER.folders", {})
+    write("lazy_office/__init__.py", "")
+    write("lazy_office/models/__init__.py", "")
+    helper = Path(write("lazy_office/rules.py", "STEP = 0\n"))
+    edit(path, "DURABLE = ()", f"{statement}\nDURABLE = ()")
+    edit(path, "self.ticket += 1", "self.ticket += rules.STEP")
+    run = Run(path.rename(helper.parent / "models" / path.name))
+    edit(helper, "0", "1")
+    os.utime(helper, (time.time() + 1,) * 2)  # the clock of a file system is coarse
+    assert run.reload().changed_verdicts == ["unique up to 6s: violated → OK"]
+    run.go_to(6)
+    run.driver.sim.restore(run.driver.sim.checkpoint())
+    edit(helper, "1", "0 ")
+    assert run.reload().changed_verdicts == ["unique up to 6s: OK → violated"]
+
+
+def test_a_module_that_a_rejected_version_loaded_lazily_is_not_kept(path, write, monkeypatch):
+    monkeypatch.setattr("scenarios.packages._FINDER.folders", {})
+    write("lazy_office/__init__.py", "")
+    helper = Path(write("lazy_office/rules.py", "STEP = 1\n"))
+    path = path.rename(helper.with_name(path.name))
+    run = Run(path)
+    edit(path, "DURABLE = ()", "lazy from . import rules\nDURABLE = ()")
+    edit(path, "self.ticket += 1", "self.ticket += rules.STEP")
+    edited = load_if_edited(str(path), type(run.driver.sim.scenario))
+    with edited.active():
+        launch(edited.kind, {}, 1).run(until=2)
+        assert "lazy_office.rules" in sys.modules
+    assert "lazy_office.rules" not in sys.modules
