@@ -22,6 +22,7 @@ from engine.declarations.display import Formatter
 from engine.declarations.params import NetworkParams, param
 from scenarios.common.traces import PRIORITIES
 from scenarios.inputs.cells import Cells
+from scenarios.inputs.doubtful_times import doubt_about_numbers, refuse_doubt
 from scenarios.inputs.table import Table, TableSchema, format_table, list_lines, read_table
 from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, read_bytes
 from scenarios.inputs.time_columns import TimeColumns, is_time_unit
@@ -105,11 +106,7 @@ class TaskParams(NetworkParams, frozen=True, kw_only=True):
 
     def input_excerpts(self) -> dict[str, str]:
         """Return what the run uses of each input. See `scenarios.inputs.excerpts`."""
-        if "tasks" not in self.file_parameters():
-            return {}
-        excerpt = _load(self.tasks).excerpt
-        is_readable = excerpt.count("\n") <= MAX_LINES
-        return {"tasks": excerpt} if is_readable else {}
+        return {"tasks": tasks_excerpt(self.tasks)} if "tasks" in self.file_parameters() else {}
 
     def input_warnings(self) -> tuple[str, ...]:
         return _load(self.tasks).warnings if self.tasks else ()
@@ -119,6 +116,7 @@ class _TaskFile(NamedTuple):
     tasks: tuple[Task, ...]
     warnings: tuple[str, ...]
     excerpt: str  # a table with only the rows and columns that were read
+    doubt: str  # why a new run refuses the times
 
 
 def read_tasks(path: str) -> tuple[Task, ...]:
@@ -127,7 +125,19 @@ def read_tasks(path: str) -> tuple[Task, ...]:
     Ids are unique, and dependencies name tasks of the file and have no cycle. Raises ParameterError, with the line, if
     the file is invalid.
     """
-    return _load(path).tasks
+    file = _load(path)
+    refuse_doubt(file.doubt, path)
+    return file.tasks
+
+
+def tasks_doubt(path: str) -> str:
+    """Return why a new run refuses the times in the task file at `path`, if it does. Raises ParameterError."""
+    return _load(path).doubt
+
+
+def tasks_excerpt(path: str) -> str:
+    """Return a table that has only the rows and columns that are read from the file at `path`."""
+    return _load(path).excerpt
 
 
 def parse_capabilities(text: str) -> tuple[str, ...]:
@@ -153,12 +163,14 @@ def _load(path: str) -> _TaskFile:
 @lru_cache(maxsize=2)  # by contents: every rewind and every run of a sweep sets up the scenario again
 def _parse(data: bytes, label: str) -> _TaskFile:
     text = decode(data, TASK_FILE, label)
-    check_line_count(text, MAX_LINES, TASK_FILE, label)
+    if not text.startswith("sep=") or text.count("\n") > MAX_LINES + 1:  # An excerpt adds that line.
+        check_line_count(text, MAX_LINES, TASK_FILE, label)
     table = read_table(text, SCHEMA, label)
     if not table.lines:
         raise FileError(f"{label} has no tasks; write a header such as id,size and then one task per line")
-    tasks = _TaskColumnParser(table, label).tasks()
-    return _TaskFile(tasks, (*table.warnings, *_slash_warnings(table, label)), format_table(table))
+    parser = _TaskColumnParser(table, label)
+    tasks = parser.tasks()
+    return _TaskFile(tasks, (*table.warnings, *_slash_warnings(table, label)), format_table(table), parser.doubt)
 
 
 def _split_size(cell: str) -> list[str]:
@@ -185,6 +197,7 @@ class _TaskColumnParser:
     def __init__(self, table: Table, label: str) -> None:
         self._table = table
         self._label = label
+        self.doubt = ""  # about the arrivals or the deadlines that have been read
         self._error = TimeColumns(table, (), label).error
         self._row_of = self._index_ids()
         # The texts of all times, by column and row. A cell may hold none or several.
@@ -321,6 +334,8 @@ class _TaskColumnParser:
         lines = [line for line, row in zip(self._table.lines, texts, strict=True) for _ in row]
         reader = TimeColumns(self._table._replace(columns=columns, lines=lines), columns, self._label)
         times = iter(reader.read_durations(name) if are_durations else reader.read_times(name))
+        if name in ("arrival", "deadline"):
+            self.doubt = self.doubt or doubt_about_numbers(reader, name)
         return [list(islice(times, len(row))) for row in texts]
 
     def _check_acyclic(self, tasks: Sequence[Task]) -> None:

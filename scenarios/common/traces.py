@@ -18,8 +18,9 @@ from engine.base.errors import FileError, ParameterError
 from engine.declarations.params import NetworkParams
 from engine.protocols.workload import LoadParams, Task, TaskTrace
 from scenarios.inputs.cells import Cells
+from scenarios.inputs.doubtful_times import doubt_about_numbers, doubt_about_seconds, refuse_doubt
 from scenarios.inputs.table import Table, TableSchema, read_table
-from scenarios.inputs.text import MEGABYTE, FileType, check_line_count, decode, read_bytes
+from scenarios.inputs.text import MEGABYTE, FileType, IgnoredData, check_line_count, decode, read_bytes
 from scenarios.inputs.time_columns import TimeColumns, is_time_unit, is_time_value
 
 PRIORITIES = ("low", "normal", "high")
@@ -50,10 +51,13 @@ _MINUTE = (
     *(2, 2, 3, 3, 4, 4, 5, 6, 6, 7, 8, 7, 6, 5, 4, 3, 3, 2, 2, 1),
 )
 
+_paths_read: set[str] = set()
+
 
 class _TraceFile(NamedTuple):
     tasks: TaskTrace
     warnings: tuple[str, ...]
+    doubt: str  # why a new run refuses the times
 
 
 def read_trace(params: LoadParams) -> Sequence[Task]:
@@ -96,13 +100,25 @@ def trace_warnings(params: NetworkParams) -> list[str]:
 
 def read_trace_file(path: str) -> Sequence[Task]:
     """Return the tasks in the trace file at `path`, sorted by time. Raises ParameterError."""
-    return _load(path).tasks
+    trace = _load(path)
+    refuse_doubt(trace.doubt, path)
+    return trace.tasks
+
+
+def is_trace(path: str) -> bool:
+    """Return whether this process has read the file at `path` as a trace. Any parameter of a user's may name one."""
+    return path in _paths_read
+
+
+def trace_doubt(path: str) -> str:
+    """Return why a new run refuses the times in the trace file at `path`, if it does. Raises ParameterError."""
+    return _load(path).doubt
 
 
 def trace_excerpt(path: str) -> str:
     """Return a trace that has only the tasks of the file at `path`. Raises ParameterError."""
     lines = ["time (s),service (s),priority"]
-    for task in read_trace_file(path):
+    for task in _load(path).tasks:
         priority = "" if task.priority == NO_PRIORITY else PRIORITIES[task.priority]
         service = _format_seconds(task.service) if task.service else ""
         lines.append(f"{_format_seconds(task.time)},{service},{priority}".rstrip(","))
@@ -116,29 +132,32 @@ def _format_seconds(micros: int) -> str:
 def _load(path: str) -> _TraceFile:
     label = f"trace={path}"
     try:
-        return _parse(read_bytes(path, TRACE_FILE, label), label)
+        trace = _parse(read_bytes(path, TRACE_FILE, label), label)
     except FileError as error:
         raise ParameterError(str(error)) from None
+    _paths_read.add(path)
+    return trace
 
 
 @lru_cache(maxsize=2)  # by contents: every rewind and every run of a sweep sets up the scenario again
 def _parse(data: bytes, label: str) -> _TraceFile:
-    tasks, warnings = _read_tasks(_read_table(data, label), label)
-    return _TraceFile(_sort(tasks), tuple(warnings))
+    tasks, warnings, doubt = _read_tasks(_read_table(data, label), label)
+    return _TraceFile(_sort(tasks), tuple(warnings), doubt)
 
 
-def _read_tasks(table: Table, label: str) -> tuple[Iterator[Task], list[str]]:
-    """Return the tasks in file order, and the warnings. Neither keeps the table in memory."""
+def _read_tasks(table: Table, label: str) -> tuple[Iterator[Task], list[str], str]:
+    """Return the tasks in file order, the warnings, and the doubt about the times. None keeps the table in memory."""
     if not table.lines:
         raise FileError(f"{label} has no tasks; write one time in seconds per line, such as 1.5")
     warnings = table.warnings
     if "date" in table.columns and not _prepend_dates(table):
-        warnings.append(f"{label}: ignored column {table.columns['date'].header!r}, because time is not a time of day")
+        header = table.columns["date"].header
+        warnings.append(IgnoredData(f"{label}: ignored column {header!r}, because time is not a time of day"))
     columns = TimeColumns(table, ("time", "service"), label)
     tasks = map(
         Task, columns.read_times("time"), columns.read_durations("service"), _priorities(table, columns), strict=False
     )
-    return tasks, warnings
+    return tasks, warnings, doubt_about_numbers(columns, "time") or doubt_about_seconds(columns, "time")
 
 
 def _read_table(data: bytes, label: str) -> Table:

@@ -11,9 +11,9 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
-from engine.protocols.workload import LoadParams
+from engine.declarations.params import all_file_parameters
 from engine.runtime.topology.from_file import read_graph
-from scenarios.registry import BUILT_IN
+from scenarios.inputs.authors_code import is_read_by_author, takes_attribute
 
 if TYPE_CHECKING:
     from engine.declarations.scenario import Scenario
@@ -22,24 +22,23 @@ if TYPE_CHECKING:
 def input_excerpts(scenario: Scenario, skipped: Collection[str] = ()) -> dict[str, str]:
     """Return the excerpts of the inputs of `scenario`, by parameter. Raises ParameterError or FileError.
 
-    The files of the parameters in `skipped` are not read. A user's scenario may read any part of its own files, so
-    those have no excerpts. The inputs that it inherits from a built-in scenario have them.
+    The files of the parameters in `skipped` have none, and nor have those that a user's own code reads.
     """
     params, kind = scenario.params, type(scenario)
+    whole = {*skipped, *[name for name in all_file_parameters(params) if is_read_by_author(kind, name)]}
     excerpts: dict[str, str] = {}
-    built_in = next((base for base in kind.__mro__ if f"{base.__module__}:{base.__name__}" in BUILT_IN.values()), None)
-    own_files = params.file_parameters()
-    if params.has_topology_file and "topology" not in (*own_files, *skipped):
+    if params.has_topology_file and "topology" not in whole:
         from scenarios.inputs.topology import format_topology
 
-        # Only a user's scenario reads the labels of nodes.
-        excerpts["topology"] = format_topology(read_graph(params.topology), with_labels=kind is not built_in)
-    if built_in is None or any(name in skipped for name in own_files):
-        return excerpts
-    if isinstance(params, LoadParams) and "trace" in own_files:
-        from scenarios.common.traces import trace_excerpt
+        with_labels = takes_attribute(kind, "label") or takes_attribute(kind, "labels")
+        excerpts["topology"] = format_topology(read_graph(params.topology), with_labels=with_labels)
+    paths = {name: str(getattr(params, name)) for name in params.file_parameters() if name not in whole}
+    if paths:
+        from scenarios.common.traces import is_trace, trace_excerpt
 
-        excerpts["trace"] = trace_excerpt(params.trace)
-    if hasattr(params, "input_excerpts"):
-        excerpts |= params.input_excerpts()
+        excerpts |= {name: trace_excerpt(path) for name, path in paths.items() if is_trace(path)}
+    if hasattr(params, "input_excerpts") and (paths or not params.file_parameters()):
+        own = params.input_excerpts()
+        needs_others = not whole.isdisjoint(own)  # A whole file may refer to one that its excerpt makes needless.
+        excerpts |= {name: text for name, text in own.items() if name not in whole and (text or not needs_others)}
     return excerpts

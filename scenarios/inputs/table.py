@@ -22,6 +22,7 @@ from scenarios.inputs.header_search import (
     split_line,
     strip_cells,
 )
+from scenarios.inputs.text import IgnoredData
 from scenarios.inputs.totals import is_total, is_totals_label
 
 SEPARATORS = (",", ";", "\t", "|", " ")
@@ -279,7 +280,7 @@ class _TableBuilder:
             for name, (index, unit) in self._layout.positions.items()
             if headers or index < self._width
         }
-        warnings = [*self.warnings, *(f"{self._label}: {warning}" for warning in self._skipped_parts())]
+        warnings = [*self.warnings, *self._skipped_parts()]
         return Table(columns, self._lines, self._layout.separator, warnings)
 
     def _data_rows(self, rows: Iterable[_Row]) -> Iterator[_Row]:
@@ -340,9 +341,10 @@ class _TableBuilder:
     def _skipped_parts(self) -> Iterator[str]:
         """Describe the rows and the cells that belong to no known column."""
         if self._repeated_headers:
-            yield f"skipped the repeated header on {list_lines(self._repeated_headers)}"
+            yield f"{self._label}: skipped the repeated header on {list_lines(self._repeated_headers)}"
         if self._merged is not None:
-            yield f"lines {self._merged.line} to {self._merged.last_line} are one row, because a quote spans them"
+            lines = f"lines {self._merged.line} to {self._merged.last_line}"
+            yield f"{self._label}: {lines} are one row, because a quote spans them"
         headers = self._layout.headers
         names = [
             repr(headers[index][:40]) if headers and headers[index] else str(index + 1)
@@ -351,9 +353,10 @@ class _TableBuilder:
         ]
         if names:
             known = ", ".join(self._schema.positional)
-            yield f"ignored {format_numbered_list('column', names)}; only the columns {known} are used"
+            ignored = format_numbered_list("column", names)
+            yield IgnoredData(f"{self._label}: ignored {ignored}; only the columns {known} are used")
         if self._long_lines:
-            yield f"ignored the cells without a header on {list_lines(self._long_lines)}"
+            yield IgnoredData(f"{self._label}: ignored the cells without a header on {list_lines(self._long_lines)}")
 
 
 def _is_comment(row: _Row, layout: _Layout) -> bool:

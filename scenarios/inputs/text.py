@@ -39,6 +39,10 @@ class FileType(NamedTuple):
         return with_article(self.name)
 
 
+class IgnoredData(str):
+    """A warning about columns that a reader ignores. It does not apply if a user's own code reads the file too."""
+
+
 def user_path(name: str | Path) -> Path:
     """Return the path that a user means by `name`. A leading `~` or `~user` is a home directory, if there is one.
 

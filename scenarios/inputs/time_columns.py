@@ -18,7 +18,7 @@ from scenarios.inputs.timestamps import DAY, TimestampError, elapsed_times, is_t
 
 MAX_SECONDS = 10**9
 MIN_UNIX_TIME = 10**8  # March 1973 in seconds; no run lasts that long
-SERIAL_DATES = range(36_526, 73_051)  # the years 2000 to 2099, in the days that spreadsheets count
+WRITE_AS_TIMESTAMP = "write it as 2026-03-02 09:00:01"
 
 _SCALES = {
     **{unit: Decimal(micros) for unit, micros in MICROS_PER_UNIT.items()},
@@ -47,7 +47,7 @@ class TimeColumns:
     """Reads the columns `names` of a table as times. The columns must agree on the decimal mark to settle `1,234`."""
 
     def __init__(self, table: Table, names: Iterable[str], label: str) -> None:
-        self._table = table
+        self.table = table
         self._label = label
         cells = (cell for name in names if name in table.columns for cell in table.columns[name].cells)
         marks = {_decimal_mark_of(cell.translate(_ZEROS_AND_ONES)) for cell in cells} - {""}
@@ -57,42 +57,33 @@ class TimeColumns:
 
     def read_times(self, name: str) -> Sequence[int]:
         """Return the times in a column, in µs. Timestamps and Unix times count from the earliest. Raises FileError."""
-        column = self._table.columns[name]
+        column = self.table.columns[name]
         if is_timestamp(column.cells[0]):
             return self._read_timestamps(name, column)
         scale = self._micros_per_unit(column)
         if all(
             float(number) * float(_SCALES[unit] if unit else scale) >= MIN_UNIX_TIME * SECOND
-            for number, unit in self._quantities(name)
+            for number, unit in self.quantities(name)
         ):
-            return self._read_unix_times(name, column)
-        if self.may_be_serial_dates(name):
-            advice = f"name the unit in the header: {name} (s) or {name} (days)"
-            raise self.error(name, 0, f"it could be seconds or a spreadsheet's date; {advice}")
-        quantities = enumerate(self._quantities(name))
+            return self._read_unix_times(name)
+        quantities = enumerate(self.quantities(name))
         times = array("q", (self._to_micros(name, row, number, unit, scale) for row, (number, unit) in quantities))
         if min(times) < 0:
             raise self.error(name, times.index(min(times)), "it must be a number of seconds, 0 or more")
         return times
 
-    def may_be_serial_dates(self, name: str) -> bool:
-        """Return whether a column of numbers has no unit, and only values that a spreadsheet has for recent dates."""
-        return not _names_unit(self._table.columns[name]) and all(
-            not unit and int(float(number)) in SERIAL_DATES for number, unit in self._quantities(name)
-        )
-
     def read_durations(self, name: str) -> Sequence[int]:
         """Return the durations in a column, in µs; 0 for an empty cell or a missing column. Raises FileError."""
-        column = self._table.columns.get(name)
+        column = self.table.columns.get(name)
         if column is None:
-            return array("q", [0]) * len(self._table.lines)
+            return array("q", [0]) * len(self.table.lines)
         scale = self._micros_per_unit(column)
         durations = array("q")
         for row, cell in enumerate(column.cells):
             if not cell:
                 durations.append(0)
                 continue
-            number, unit = self._split_quantity(name, row, cell)
+            number, unit = self.split_quantity(name, row, cell)
             if float(number) <= 0:
                 raise self.error(name, row, "it must be a number of seconds above 0")
             durations.append(max(1, self._to_micros(name, row, number, unit, scale)))
@@ -100,8 +91,8 @@ class TimeColumns:
 
     def error(self, name: str, row: int, problem: str) -> FileError:
         """Return the error for a cell: its line, column and text, followed by `problem`."""
-        cell = self._table.columns[name].cells[row]
-        return FileError(f"{self._label}, line {self._table.lines[row]}: {name} is {cell[:40]!r}; {problem}")
+        cell = self.table.columns[name].cells[row]
+        return FileError(f"{self._label}, line {self.table.lines[row]}: {name} is {cell[:40]!r}; {problem}")
 
     def _micros_per_unit(self, column: TableColumn) -> Decimal:
         """Return the µs per unit of a column's bare numbers."""
@@ -109,11 +100,11 @@ class TimeColumns:
             raise FileError(f"{self._label}: the unit in the header {column.header[:40]!r} is unknown; use s, ms or us")
         return _SCALES.get(column.unit, _SCALES["s"])
 
-    def _quantities(self, name: str) -> Iterator[tuple[str, str]]:
+    def quantities(self, name: str) -> Iterator[tuple[str, str]]:
         """Yield the number and the unit of each cell in a column."""
-        return (self._split_quantity(name, row, cell) for row, cell in enumerate(self._table.columns[name].cells))
+        return (self.split_quantity(name, row, cell) for row, cell in enumerate(self.table.columns[name].cells))
 
-    def _split_quantity(self, name: str, row: int, cell: str) -> tuple[str, str]:
+    def split_quantity(self, name: str, row: int, cell: str) -> tuple[str, str]:
         """Return a cell's number in Python's notation, and the unit that follows it."""
         if self._is_point_decimal and _to_float(cell) is not None:  # the common case
             return cell, ""
@@ -122,7 +113,7 @@ class TimeColumns:
             raise self.error(name, row, ambiguity_advice(number, unit))
         number = normalize_number(number, self._mark)
         if unit not in _SCALES or _to_float(number) is None:
-            raise self.error(name, row, "it must be a number of seconds, such as 1.5")
+            raise self.error(name, row, _why_not_a_number(cell))
         return number, unit
 
     def _to_micros(self, name: str, row: int, number: str, unit: str, scale: Decimal) -> int:
@@ -131,17 +122,21 @@ class TimeColumns:
             raise self.error(name, row, f"it must be at most {MAX_SECONDS:,} seconds")
         return round(micros) if micros >= 0 else -1
 
-    def _read_unix_times(self, name: str, column: TableColumn) -> Sequence[int]:
+    def unix_scale(self, name: str) -> Decimal:
+        """Return the µs per unit of a column of Unix times. Without a unit, the number of digits tells which it is."""
+        column = self.table.columns[name]
+        if names_unit(column):
+            return self._micros_per_unit(column)
+        digits = Decimal(next(self.quantities(name))[0]).adjusted() - Decimal(MIN_UNIX_TIME).adjusted()
+        return _SCALES[("s", "ms", "us", "ns")[min(3, max(0, digits // 3))]]
+
+    def _read_unix_times(self, name: str) -> Sequence[int]:
         """Return the µs since the earliest Unix time. Floats are too coarse for this, so it uses decimals."""
         with localcontext(DECIMALS):
-            scale = self._micros_per_unit(column)
-            if not _names_unit(column):
-                # Without a unit, the number of digits tells seconds from milliseconds, microseconds and nanoseconds.
-                digits = Decimal(next(self._quantities(name))[0]).adjusted() - Decimal(MIN_UNIX_TIME).adjusted()
-                scale = _SCALES["s"] / 1000 ** min(3, max(0, digits // 3))
+            scale = self.unix_scale(name)
 
             def times() -> Iterator[Decimal]:
-                return (Decimal(number) * (_SCALES[unit] if unit else scale) for number, unit in self._quantities(name))
+                return (Decimal(number) * (_SCALES[unit] if unit else scale) for number, unit in self.quantities(name))
 
             earliest = min(times())
             elapsed = array("q")
@@ -158,8 +153,17 @@ class TimeColumns:
             raise self.error(name, error.row, str(error)) from None
 
 
-def _names_unit(column: TableColumn) -> bool:
+def names_unit(column: TableColumn) -> bool:
+    """Return whether the header of `column` names a unit of time."""
     return bool(column.unit) and column.unit not in _NOT_UNITS
+
+
+def _why_not_a_number(cell: str) -> str:
+    if re.fullmatch(r"\d\d:\d\d[.,]\d", cell):
+        return f"a spreadsheet has lost the date and the hour; use the original file, or {WRITE_AS_TIMESTAMP}"
+    if re.match(r"\d{8}[T_ -]\d\d", cell):
+        return f"it looks like a date without separators; {WRITE_AS_TIMESTAMP}"
+    return "it must be a number of seconds, such as 1.5"
 
 
 @lru_cache(maxsize=4096)

@@ -49,6 +49,12 @@ def is_timestamp(text: str) -> bool:
     return _match_timestamp(text) is not None
 
 
+def lacks_seconds(text: str) -> bool:
+    """Return whether `text` is a timestamp without seconds."""
+    match = _match_timestamp(text)
+    return match is not None and not match["second"]
+
+
 def elapsed_times(cells: Iterable[str]) -> Sequence[int]:
     """Return the time of each timestamp in µs since the earliest one. Raises TimestampError."""
     readings = {0: array("q"), 1: array("q")}  # the times with dates read day first and month first, while valid

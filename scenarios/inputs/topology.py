@@ -20,7 +20,7 @@ from engine.runtime.topology.from_file import NetworkGraph
 from scenarios.inputs.edge_list import parse_edge_list
 from scenarios.inputs.link_latency import is_latency_name, read_latency
 from scenarios.inputs.table import format_numbered_list
-from scenarios.inputs.text import MEGABYTE, FileType, decode, read_bytes
+from scenarios.inputs.text import MEGABYTE, FileType, IgnoredData, decode, read_bytes
 
 TOPOLOGY_FILE = FileType("topology file", 5 * MEGABYTE)  # a recording embeds up to 5 MB
 MAX_NODES = 10_000
@@ -85,7 +85,7 @@ def _parse(data: bytes, label: str) -> NetworkGraph:
         warnings.append(f"{label} is disconnected: no link joins its {parts:,} components")
     warnings += _similar_names(map(str, graph), label)
     if any(is_latency_name(str(name)) for _, values in graph.nodes(data=True) for name in values):
-        warnings.append(f"{label}: ignored the latencies of nodes; only links have a latency")
+        warnings.append(IgnoredData(f"{label}: ignored the latencies of nodes; only links have a latency"))
     links = _merge_links(graph, label, warnings)
     return NetworkGraph([str(values.get("label", node)) for node, values in graph.nodes(data=True)], links, warnings)
 
@@ -230,6 +230,8 @@ def _merge_links(graph: Any, label: str, warnings: list[str]) -> dict[tuple[int,
     if names := [name for name in ignored if is_edge_list or not _DESCRIPTIVE_ATTRIBUTE.fullmatch(name)]:
         advice = "" if any(latencies.values()) else "; to use one as the delay, name it latency or latency_ms"
         warnings.append(
-            f"{label}: ignored {_list_names('column' if is_edge_list else 'edge attribute', names)}{advice}"
+            IgnoredData(
+                f"{label}: ignored {_list_names('column' if is_edge_list else 'edge attribute', names)}{advice}"
+            )
         )
     return {link: min(found, default=None) for link, found in sorted(latencies.items())}

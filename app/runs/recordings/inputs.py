@@ -117,10 +117,13 @@ def _extract(stored: StoredInput, name: str, file: str) -> Path:
     return cache_input(content, name, file)
 
 
-def cache_input(content: bytes, name: str, file: str) -> Path:
-    """Write an input of the recording `file` to the cache as `name`, and return its path. Raises RecordingError."""
+def cache_input(content: bytes, name: str, file: str, folder: str = "") -> Path:
+    """Write an input of the recording `file` to the cache as `folder/name`, and return its path.
+
+    Raises RecordingError.
+    """
     stored = StoredInput(hashlib.sha256(content).hexdigest(), len(content))
-    relative = Path(stored.sha256[:16], re.sub(r"[^\w.-]", "_", name)[-60:].lstrip(".") or "input")
+    relative = Path(stored.sha256[:16], folder, re.sub(r"[^\w.-]", "_", name)[-60:].lstrip(".") or "input")
     path = user_cache_path("swarmscope") / "inputs" / relative
     if _has_contents(path, stored):
         return path

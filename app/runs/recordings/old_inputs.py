@@ -1,25 +1,27 @@
-"""Converts the input files of recordings from before 2.0.0, whose readers accepted files that today's refuse."""
+"""Converts the input files of stored runs that an earlier release accepted, and that today's readers refuse."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+import os
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
 from app.base.storage.old_encodings import convert_utf16_or_32, convert_windows_1252
 from app.runs.recordings.inputs import cache_input
 from app.runs.recordings.recording import Recording, is_older_release
-from engine.base.errors import ParameterError
+from engine.base.errors import FileError, ParameterError
+from engine.declarations.scenario import Scenario
 from engine.protocols.workload import LoadParams
 from engine.runtime.topology.from_file import read_graph
 from scenarios.common import tasks, traces
-from scenarios.inputs.cells import Cells
+from scenarios.inputs.authors_code import is_read_by_author
+from scenarios.inputs.doubtful_times import STORED_TIMES
 from scenarios.inputs.edge_rows import guess_separator, has_open_quote, is_content, parse_row
 from scenarios.inputs.header_search import BLANK, iterate_lines, split_line
-from scenarios.inputs.table import SEPARATORS, Table, TableSchema, format_table, read_table
-from scenarios.inputs.text import MEGABYTE, FileType, decode, read_bytes
-from scenarios.inputs.time_columns import TimeColumns
-from scenarios.inputs.timestamps import is_timestamp
+from scenarios.inputs.table import SEPARATORS, TableSchema, format_table, read_table
+from scenarios.inputs.text import MEGABYTE, FileType, decode, read_bytes, user_path
 from scenarios.inputs.totals import is_totals_label
 from scenarios.registry import BUILT_IN
 
@@ -27,30 +29,59 @@ OLD_INPUT = FileType("input file", 100 * MEGABYTE)
 
 
 class _OldTable(NamedTuple):
-    """A type of table: today's reader, the columns that earlier releases knew, and the column of arrival times."""
+    """A type of table: two functions of today's reader, which take a path, and the columns known before 2.0.0."""
 
-    read: Callable[[str], object]
+    doubt: Callable[[str], str]
+    excerpt: Callable[[str], str]
     schema: TableSchema
-    arrival: str
 
 
 _OLD_TRACE = _OldTable(
-    traces.read_trace_file,
+    traces.trace_doubt,
+    traces.trace_excerpt,
     traces.SCHEMA._replace(columns={**traces.SCHEMA.columns, "service": ("service", "service time")}),
-    "time",
 )
-_OLD_TASKS = _OldTable(tasks.read_tasks, tasks.SCHEMA, "arrival")
+_OLD_TASKS = _OldTable(tasks.tasks_doubt, tasks.tasks_excerpt, tasks.SCHEMA)
 
 
 def migrate_inputs(recording: Recording, file: str) -> Recording:
-    """Return `recording`, whose inputs are restored, with a converted copy of each input that needs one.
+    """Return `recording`, whose inputs are restored, with a copy of each input that today's readers refuse.
 
-    A file that a user's own code reads stays as it is. Raises SwarmscopeError.
+    Raises SwarmscopeError.
     """
-    if not is_older_release(recording.program, "2.0.0"):
-        return recording
+    if is_older_release(recording.program, "2.0.0"):
+        recording = _convert_inputs(recording, file)
+    return recording._replace(params=with_stored_times(recording.kind, recording.params, file))
+
+
+def refused_times(kind: type[Scenario], params: Mapping[str, object]) -> dict[str, str]:
+    """Return why a new run of `kind` refuses the times in a table, by the parameter that names the table."""
+    doubts = {}
+    for name, table in _tables(kind):
+        with suppress(FileError, ParameterError):  # The run reports an invalid file, if it reads it.
+            if name in params and os.path.isfile(user_path(str(params[name]))):  # noqa: PTH113 - never raises
+                doubts[name] = table.doubt(str(params[name]))
+    return {name: doubt for name, doubt in doubts.items() if doubt}
+
+
+def with_stored_times[T](kind: type[Scenario], params: Mapping[str, T], file: str) -> dict[str, T | str]:
+    """Return the `params` of a run that `file` stores, with a copy of each table whose times a new run refuses.
+
+    The readers take the times of such a copy as the release did that stored the run. Raises SwarmscopeError.
+    """
+    copies: dict[str, str] = {}
+    for name in refused_times(kind, params):
+        path = str(params[name])
+        is_whole = is_read_by_author(kind, name)
+        content = read_bytes(path, OLD_INPUT) if is_whole else dict(_tables(kind))[name].excerpt(path).encode()
+        copies[name] = str(cache_input(content, Path(path).name, file, folder=STORED_TIMES))
+    return {**params, **copies}
+
+
+def _convert_inputs(recording: Recording, file: str) -> Recording:
+    """Convert the inputs of a release before 2.0.0. A file that only a user's own code reads stays as it is."""
     params = dict(recording.params)
-    tables = dict(_tables(recording))
+    tables = dict(_tables(recording.kind))
     for name in recording.inputs:
         if name not in params or not (recording.scenario in BUILT_IN or name == "topology" or name in tables):
             continue
@@ -59,26 +90,33 @@ def migrate_inputs(recording: Recording, file: str) -> Recording:
         data = convert_windows_1252(convert_utf16_or_32(stored))
         if data != stored:
             params[name] = str(cache_input(data, Path(path).name, file))
-        if name in tables and not _is_readable(params[name], tables[name].read):
+        if name in tables and _needs_rewriting(recording.kind, name, params[name], tables[name]):
             text = _rewrite_table(decode(data, OLD_INPUT, path), tables[name], f"{name}={path}")
             params[name] = str(cache_input(text.encode(), Path(path).name, file))
-        elif name == "topology" and b'"' in data and not _is_readable(params[name], read_graph):
+        elif name == "topology" and b'"' in data and not _is_graph(params[name]):
             text = "\n".join(map(_close_quote, iterate_lines(decode(data, OLD_INPUT, path))))
             params[name] = str(cache_input(text.encode(), Path(path).name, file))
     return recording._replace(params=params)
 
 
-def _tables(recording: Recording) -> Iterator[tuple[str, _OldTable]]:
+def _tables(kind: type[Scenario]) -> Iterator[tuple[str, _OldTable]]:
     """Yield each parameter of the scenario that names a table, with the type of that table."""
-    if issubclass(recording.kind.Params, LoadParams):
+    if issubclass(kind.Params, LoadParams):
         yield "trace", _OLD_TRACE
-    if issubclass(recording.kind.Params, tasks.TaskParams):
+    if issubclass(kind.Params, tasks.TaskParams):
         yield "tasks", _OLD_TASKS
 
 
-def _is_readable(path: str, read: Callable[[str], object]) -> bool:
+def _needs_rewriting(kind: type[Scenario], name: str, path: str, table: _OldTable) -> bool:
     try:
-        read(path)
+        return bool(table.doubt(path)) and not is_read_by_author(kind, name)
+    except ParameterError:
+        return True
+
+
+def _is_graph(path: str) -> bool:
+    try:
+        read_graph(path)
     except ParameterError:
         return False
     return True
@@ -95,12 +133,9 @@ def _close_quote(line: str) -> str:
 def _rewrite_table(text: str, old: _OldTable, label: str) -> str:
     """Return a table with only what earlier releases read from `text`. Raises FileError.
 
-    They ignored a trace's `duration` and any last row labelled as totals, and read serial dates as seconds.
+    They ignored a trace's `duration` and any last row labelled as totals.
     """
-    table = read_table(_without_totals(text), old.schema._replace(has_totals=False), label)
-    if _has_serial_dates(table, old.arrival, label):
-        table.columns[old.arrival] = table.columns[old.arrival]._replace(unit="s")
-    return format_table(table)
+    return format_table(read_table(_without_totals(text), old.schema._replace(has_totals=False), label))
 
 
 def _without_totals(text: str) -> str:
@@ -118,11 +153,3 @@ def _without_totals(text: str) -> str:
 def _starts_with_totals_label(line: str) -> bool:
     separators = [mark for mark in SEPARATORS if mark != " " and mark in line] or [" "]
     return any(is_totals_label(cell) for mark in separators for cell in split_line(line.strip(" "), mark)[:1])
-
-
-def _has_serial_dates(table: Table, name: str, label: str) -> bool:
-    if name not in table.columns:
-        return False
-    column = table.columns[name]._replace(cells=Cells(filter(None, table.columns[name].cells)))
-    times = TimeColumns(table._replace(columns=table.columns | {name: column}), table.columns, label)
-    return len(column.cells) > 0 and not is_timestamp(column.cells[0]) and times.may_be_serial_dates(name)

@@ -16,6 +16,7 @@ from app.base.reports.progress import ProgressLine
 from app.base.storage.files import FileError, shell_quote
 from app.base.system.platforms import program_command
 from app.base.system.worker_pool import WorkerError, WorkerPool, available_cores, workers_can_load
+from app.runs.recordings.old_inputs import refused_times, with_stored_times
 from app.runs.sweeps.cluster import DaskPool
 from app.runs.sweeps.execution import Sweep
 from app.runs.sweeps.fingerprint import files_fingerprint, hash_input_file, module_hashes
@@ -144,7 +145,8 @@ class SweepRunner:
         """Raise StaleRowsError unless `sweep` would give the stored rows again."""
         if stored is None:
             return
-        if reason := self._describe_changed_input(sweep, stored) or self._check_sample(sweep, stored):
+        reason = self._describe_changed_input(sweep, stored) or self._check_sample(sweep, stored)
+        if reason := reason or self._describe_refused_times(sweep):
             folder = self._folder
             rerun_hint = self._rerun_hint(sweep.spec, folder, folder.unused_name())
             raise StaleRowsError(
@@ -219,16 +221,25 @@ class SweepRunner:
                 return f"the input file {error}"
         return ""
 
+    def _describe_refused_times(self, sweep: Sweep) -> str:
+        """Return why the missing runs refuse times that an earlier release accepted, or ""."""
+        kind = sweep.scenario_class
+        doubts = [doubt for point in _non_numeric_points(sweep) for doubt in refused_times(kind, point).values()]
+        has_missing_runs = doubts and sum(map(len, sweep.find_finished_runs(self._folder).values())) < sweep.plan.runs
+        return doubts[0] if has_missing_runs else ""
+
     def _check_sample(self, sweep: Sweep, stored: SweepSpec) -> str:
         """Run a sample of the stored rows again, and return how one of them differs, or ""."""
         rows = _choose_rows_to_repeat(sweep, stored, self._folder)
-        jobs = [Job(row["params"], row["seed"]) for row in rows]
+        kind, file = sweep.scenario_class, str(self._folder.path)
+        jobs = [Job(with_stored_times(kind, row["params"], file), row["seed"]) for row in rows]
         self._progress.update(0.0, f"checking {len(rows)} of the stored runs")
         try:
             with self._pool_for(sweep, len(jobs)) as pool:
                 for job, fresh in pool.map(jobs):
-                    if difference := _describe_difference(rows[jobs.index(job)], fresh):
-                        return f"the run with {format_params(job.params)}, seed {job.seed} {difference}"
+                    row = rows[jobs.index(job)]
+                    if difference := _describe_difference(row, fresh):
+                        return f"the run with {format_params(row['params'])}, seed {job.seed} {difference}"
         except (ScenarioError, CommandError) as error:
             return f"a stored run cannot be repeated ({error})"
         return ""

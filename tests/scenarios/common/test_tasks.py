@@ -212,3 +212,17 @@ def test_a_task_needs_all_its_capabilities_and_may_finish_at_its_deadline():
     assert not train.is_late(12_500_000)
     assert train.is_late(12_500_001)
     assert not fetch.is_late(10**12)
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("size,arrival\n1,1.74108E+12\n1,1.74108E+12\n", "line 2: arrival .* lost the last digits"),
+        ("size,arrival\n1,\n1,20250304090059\n1,20250304090101\n", "line 3: arrival .* without separators"),
+        ("size,deadline\n1,20250304\n", "line 2: deadline .* without separators"),
+        ("size,deadline\n1,45674.5\n", "line 2: deadline .* a spreadsheet's date"),
+    ],
+)
+def test_rounded_times_and_dates_that_look_like_numbers_are_refused(write, text, message):
+    with pytest.raises(ParameterError, match=message):
+        read_tasks(write("tasks.csv", text))

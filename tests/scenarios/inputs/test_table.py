@@ -126,3 +126,61 @@ def test_whatever_is_skipped_is_reported(read, text, count, warning):
 def test_ambiguous_and_damaged_tables_are_refused_with_the_cause(read, text, message):
     with pytest.raises(ParameterError, match=message):
         read(text)
+
+
+@pytest.mark.parametrize(
+    ("text", "message"),
+    [
+        ("time\n1.74108E+12\n1.74108E+12\n", r"line 2: time is '1.74108E\+12'; a spreadsheet has lost the last digits"),
+        ("time;service\n1,74108E+12;1\n1,74109E+12;2\n", "line 2: .* lost the last digits"),
+        ("time\n1741080000123\n1.74108E+12\n", "line 3: .* lost the last digits"),
+        ("time (s)\n1.74E+09\n1.74E+09\n", "lost the last digits"),
+        ("time (ns)\n1.23457E+15\n1.23458E+15\n", "lost the last digits"),
+        ("time\n1.74108e+12\n1.74108e+12\n", "lost the last digits"),
+        ("time\n1741080000000\n1741080000000\n1741090000000\n", "lost the last digits"),
+        (
+            "time\n3/24/2025 9:00\n3/24/2025 9:00\n3/24/2025 9:01\n",
+            "line 3: .* a spreadsheet may have lost the seconds",
+        ),
+        ("date,time\n2025-03-04,09:00\n2025-03-04,09:00\n", "line 3: .* may have lost the seconds"),
+        ("time\n2025-03-04\n2025-03-04\n", "line 3: .* may have lost the seconds"),
+        ("time (days)\n45740.38\n45740.38\n", "line 3: .* may have lost the seconds"),
+        ("time\n00:59.1\n01:01.3\n", "line 2: .* a spreadsheet has lost the date and the hour"),
+        ("time\n20250304090059\n20250304090101\n", "line 2: .* without separators; write it as 2026-03-02 09:00:01"),
+        ("time\n20250304090059.25\n20250304090101.5\n", "without separators"),
+        ("time\n20250304090059250\n20250304090101500\n", "without separators"),
+        ("time\n202503040959\n202503041001\n", "without separators"),
+        ("time\n250304090059\n250304090101\n", "without separators"),
+        ("time\n2025030423\n2025030500\n", "without separators"),
+        ("time\n20250331\n20250401\n", "without separators"),
+        ("time\n24032025090059\n24032025090101\n", "name the unit"),
+        ("time\n20250304T090059Z\n20250304T090101Z\n", "without separators"),
+        ("time\n090059\n090101\n", "without separators"),
+        ("date,time\n20250304,90059\n20250304,90101\n", "without separators"),
+    ],
+    ids=lambda value: value[:30],
+)
+def test_rounded_times_and_compact_dates_are_refused(read, text, message):
+    with pytest.raises(ParameterError, match=message):
+        read(text)
+
+
+@pytest.mark.parametrize(
+    ("text", "last"),
+    [
+        ("time\n1.741080000000000000e+12\n1.741080001500000000e+12\n", 1.5),
+        ("time\n1.74108e+12\n1741080001500\n", 1.5),
+        ("time\n1.74108000000000E+018\n1.74108000150000E+018\n", 1.5),
+        ("time\n0\n1E+03\n", 1000),
+        ("time\n1700000000\n1700010000\n", 10_000),
+        ("time (ms)\n20250304090059\n20250304090101\n", 0.042),
+        ("time\n1701011200\n1701011201\n", 1),
+        ("time\n1701011200000\n1701011201000\n", 1),
+        ("time (days)\n45740.37506\n45740.37506\n", 0),
+        ("time\n000001\n000002\n", 2),
+        ("time\n2025-03-04 09:00\n2025-03-04 09:01\n", 60),
+        ("time\n2025-03-04 09:00:00\n2025-03-04 09:00:00\n", 0),
+    ],
+)
+def test_exact_times_that_resemble_rounded_ones_or_dates_are_read(read, text, last):
+    assert read(text)[0][-1].time == last * 1_000_000

@@ -12,7 +12,7 @@ from app.runs.recordings.inputs import snapshot_inputs
 from app.runs.recordings.loader import open_recording
 from app.runs.recordings.reader import read
 from app.runs.recordings.trust import Trust
-from scenarios.common.tasks import read_tasks
+from scenarios.common.tasks import MAX_LINES, TaskParams, read_tasks
 from scenarios.common.traces import read_trace_file
 from scenarios.inputs.excerpts import input_excerpts
 from scenarios.inputs.topology import read_topology
@@ -190,12 +190,104 @@ class Mine(Scenario):
 """
 
 
-def test_a_users_scenario_keeps_its_own_file_whole_and_the_labels_of_its_topology(write):
+def own_scenario(statement, top=""):
+    return f"{top}\n{OWN_SCENARIO}\n    def begin(self, sim):\n        {statement}\n"
+
+
+def stored_inputs(sim):
+    return {name: zlib.decompress(b64decode(file.data)) for name, file in snapshot_inputs(sim.scenario).files.items()}
+
+
+WITH_ADDRESSES = {
+    "trace": "time,service,email\n1,1,ann@example.com\n",
+    "topology": "from,to,email\na,b,ann@example.com\nb,c,\n",
+}
+
+
+@pytest.mark.parametrize(
+    ("statement", "top"),
+    [
+        ("read_trace(self.params)", ""),
+        ("print(f'{self.params.trace} on {self.params.topology}')", "import math"),
+        ("read_trace(self.params) if self.params.trace else open", ""),
+        ("open, read_trace(self.params), sim.trace, sim.topology", "import networkx"),
+    ],
+)
+def test_a_users_scenario_stores_only_what_the_built_in_readers_used(write, statement, top):
+    params = {name: write(f"{name}.csv", text) for name, text in WITH_ADDRESSES.items()}
+    sim = launch(write("mine.py", own_scenario(statement, f"from swarmscope import read_trace\n{top}")), params, 1)
+    stored = stored_inputs(sim)
+    assert stored.keys() == params.keys() and b"example.com" not in b"".join(stored.values())
+    assert " ".join(sim.input_warnings).count("ignored column 'email'") == 2
+
+
+@pytest.mark.parametrize("name", WITH_ADDRESSES)
+@pytest.mark.parametrize(
+    ("statement", "top"),
+    [
+        ("open(self.params.NAME, 'rb').close()", ""),
+        ("path = f'{self.params.NAME}'; Path(path).read_bytes()", "from pathlib import Path"),
+        ("Path(getattr(self.params, 'NAME')).read_bytes()", "from pathlib import Path"),
+        ("linecache.getline(self.params.NAME, 1)", "import linecache"),
+        ("pass", "def later(params):\n    import pandas\n    return pandas.read_csv(params.NAME)"),
+    ],
+)
+def test_a_file_that_the_author_also_reads_stays_whole_and_has_no_ignored_column(write, name, statement, top):
+    params = {name: write(f"{name}.csv", text) for name, text in WITH_ADDRESSES.items()}
+    sim = launch(write("mine.py", own_scenario(statement, top).replace("NAME", name)), params, 1)
+    whole = [one for one, content in stored_inputs(sim).items() if content == WITH_ADDRESSES[one].encode()]
+    [warning] = [text for text in sim.input_warnings if "ignored column" in text]
+    assert whole == [name] and not warning.startswith(name)
+
+
+SECOND_TRACE = """\
+from typing import Annotated
+from msgspec.structs import replace
+from swarmscope import LoadParams, param, read_trace
+
+class Params(LoadParams, frozen=True, kw_only=True):
+    night: Annotated[str, param("a second trace")] = ""
+
+    def file_parameters(self):
+        return (*super().file_parameters(), "night")
+"""
+
+
+def test_a_parameter_of_the_authors_that_goes_to_a_built_in_reader_stores_only_what_that_used(write):
+    source = own_scenario("read_trace(replace(self.params, arrivals='trace', trace=self.params.night))", SECOND_TRACE)
+    path = write("mine.py", source.replace("Params = LoadParams", "Params = Params"))
+    stored = stored_inputs(launch(path, {"night": write("night.csv", WITH_ADDRESSES["trace"])}, 1))
+    assert stored == {"night": b"time (s),service (s),priority\n1,1\n"}
+
+
+def test_a_large_file_of_the_authors_does_not_make_the_trace_whole(write, monkeypatch):
+    monkeypatch.setattr("app.runs.recordings.inputs.MAX_EMBEDDED_BYTES", 100)
+    source = own_scenario("open(self.params.night, 'rb').close()", SECOND_TRACE)
+    path = write("mine.py", source.replace("Params = LoadParams", "Params = Params"))
+    params = {"trace": write("t.csv", WITH_ADDRESSES["trace"]), "night": write("night.txt", "x" * 200)}
+    files = snapshot_inputs(launch(path, params, 1).scenario).files
+    assert files["night"].path and b"example.com" not in zlib.decompress(b64decode(files["trace"].data))
+
+
+def test_a_variant_that_reads_its_task_file_keeps_it_whole(write):
+    source = "from scenarios.scheduling.scenario import Scheduling\nclass Mine(Scheduling):\n"
+    source += "    def owners(self):\n        return open(self.params.tasks).read()\n"
+    text = "id,size,owner\na,1,ann\n"
+    sim = launch(write("variant.py", source), {"tasks": write("t.csv", text)}, 1)
+    assert (stored_inputs(sim), sim.input_warnings) == ({"tasks": text.encode()}, ())
+
+
+def test_the_longest_task_file_is_stored_without_its_ignored_columns(write):
+    text = "size,owner\n" + "1,ann\n" * (MAX_LINES - 1)
+    excerpt = TaskParams(tasks=write("t.csv", text)).input_excerpts()["tasks"]
+    assert "ann" not in excerpt and len(read_tasks(write("excerpt.csv", excerpt))) == MAX_LINES - 1
+
+
+def test_a_users_scenario_keeps_the_labels_of_its_topology_if_it_asks_for_them(write):
     edges = '# PRIVATE\na,"Zürich & ""b"""\na,c\n'
-    params = {"trace": str(write("t.csv", TRACE)), "topology": str(write("net.csv", edges))}
-    sim = launch(write("mine.py", OWN_SCENARIO), params, 1)
-    stored = {name: zlib.decompress(b64decode(file.data)) for name, file in snapshot_inputs(sim.scenario).files.items()}
-    assert stored["trace"] == Path(params["trace"]).read_bytes()
+    params = {"topology": str(write("net.csv", edges))}
+    assert b"rich" not in stored_inputs(launch(write("mine.py", OWN_SCENARIO), params, 1))["topology"]
+    stored = stored_inputs(launch(write("asks.py", own_scenario("sim.topology.label(0)")), params, 1))
     assert b"PRIVATE" not in stored["topology"]
     assert read_topology(str(write("copy.csv", stored["topology"].decode()))).labels == ("a", 'Zürich & "b"', "c")
 
