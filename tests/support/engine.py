@@ -14,7 +14,7 @@ from engine.declarations.decorators import Experiment, InvariantSpec, MetricSpec
 from engine.declarations.misbehaviour import Misbehaviour
 from engine.declarations.params import NetworkParams, param
 from engine.declarations.scenario import Scenario
-from engine.runtime.checkpoints.encoding import Checkpoint
+from engine.runtime.checkpoints.encoding import Checkpoint, to_chunks
 from engine.runtime.events import IN_FLIGHT, Event, Kind
 from engine.runtime.messaging import IncomingRequest
 from engine.runtime.trace.trace import Noted, TraceEvent
@@ -387,7 +387,7 @@ def observable_state(sim: Simulation) -> dict[str, Any]:
 
 def copy_of(checkpoint: Checkpoint) -> Checkpoint:
     """Return a copy of a checkpoint, as if it had been read from a file."""
-    return Checkpoint(checkpoint.index, checkpoint.time, bytes(checkpoint.data), commands=checkpoint.commands)
+    return Checkpoint(checkpoint.index, checkpoint.time, to_chunks(checkpoint.data), commands=checkpoint.commands)
 
 
 def in_flight(sim: Simulation) -> list[Event]:

@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 MAX_DELTA_DEPTH = 5  # deltas in a chain; each takes a tenth as long to decompress as the state takes to read
 CONTAINERS = frozenset({dict, list, set})
 POINTER_BYTES = 8
+CHUNK_BYTES = 32_768
 
 
 class Checkpoint(Struct, frozen=True):
@@ -35,7 +36,8 @@ class Checkpoint(Struct, frozen=True):
 
     index: int
     time: int
-    data: bytes
+    chunks: tuple[bytes, ...]
+    """The result of `to_chunks(data)`."""
     is_packed: bool = False
     base: Checkpoint | None = None
     """The earlier checkpoint that this one is a delta of, if any."""
@@ -47,9 +49,15 @@ class Checkpoint(Struct, frozen=True):
     """The rows of the call log, which are shared in the same way."""
 
     @property
+    def data(self) -> bytes:
+        """The stored bytes, in one block."""
+        return b"".join(self.chunks)
+
+    @property
     def size(self) -> int:
         """Its size in bytes, without its base."""
-        return len(self.data) + POINTER_BYTES * (len(self.commands) + 2 * len(self.calls[0]))
+        stored = CHUNK_BYTES * (len(self.chunks) - 1) + len(self.chunks[-1])
+        return stored + POINTER_BYTES * (len(self.commands) + 2 * len(self.calls[0]))
 
     @property
     def delta_depth(self) -> int:
@@ -71,8 +79,8 @@ class Checkpoint(Struct, frozen=True):
             return self
         bases = (near, near._chain_head) if near and near.is_packed else ()
         base = next((one for one in bases if one.delta_depth < MAX_DELTA_DEPTH), None)
-        data = compress(self.data, base.unpacked() if base else None)
-        return replace(self, data=data, is_packed=True, base=base, is_head=not base or base is not near)
+        chunks = to_chunks(compress(self.data, base.unpacked() if base else None))
+        return replace(self, chunks=chunks, is_packed=True, base=base, is_head=not base or base is not near)
 
     def unpacked(self) -> bytes:
         """Return the uncompressed pickle."""
@@ -84,6 +92,16 @@ class Checkpoint(Struct, frozen=True):
         """Return the unpickled state."""
         state: dict[str, Any] = pickle.loads(self.unpacked())
         return state
+
+
+def to_chunks(data: bytes) -> tuple[bytes, ...]:
+    """Copy `data` into chunks of `CHUNK_BYTES`, of which only the last may be shorter.
+
+    Whole checkpoints would fragment the heap: while a run's state grows, none fits into the space that an earlier one
+    has freed, and the allocator cannot return that space to the system. A chunk fits wherever another has been.
+    """
+    view = memoryview(data)
+    return tuple([bytes(view[start : start + CHUNK_BYTES]) for start in range(0, len(data), CHUNK_BYTES)])
 
 
 def pickle_state(state: object) -> bytes:

@@ -17,6 +17,7 @@ from engine.runtime.checkpoints.encoding import (
     gather_attributes,
     pickle_state,
     restore_attributes,
+    to_chunks,
     to_columns,
     to_rows,
 )
@@ -41,8 +42,8 @@ def take_checkpoint(sim: Simulation) -> Checkpoint:
     """Return a checkpoint of `sim`. If some state cannot be pickled, raise an error that names its owner."""
     with gc_paused():
         try:
-            data = pickle_state(_collect_state(sim))
-            return Checkpoint(sim.events, sim.now, data, commands=tuple(sim.commands), calls=sim.calls.state())
+            chunks = to_chunks(pickle_state(_collect_state(sim)))
+            return Checkpoint(sim.events, sim.now, chunks, commands=tuple(sim.commands), calls=sim.calls.state())
         except SwarmscopeError:
             raise
         except Exception:

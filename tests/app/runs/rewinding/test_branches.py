@@ -22,7 +22,7 @@ def indexes(events):
 
 
 def saved(index, time=0, branch=1, given=0, base=None):
-    return SavedCheckpoint(Checkpoint(index, time, bytes(100), is_packed=True, base=base), branch, given)
+    return SavedCheckpoint(Checkpoint(index, time, (bytes(100),), is_packed=True, base=base), branch, given)
 
 
 @pytest.fixture

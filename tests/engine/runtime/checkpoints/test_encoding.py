@@ -15,7 +15,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from engine.base.errors import StateError
-from engine.runtime.checkpoints.encoding import Checkpoint
+from engine.runtime.checkpoints.encoding import Checkpoint, to_chunks
 from engine.simulation import Simulation
 from scenarios.launch import launch
 from tests.support.cases import cases
@@ -469,7 +469,7 @@ def test_frequently_restored_runs_are_garbage_collected() -> None:
 
 
 def test_a_compressed_checkpoint_takes_no_more_memory_than_its_size():
-    checkpoint = Checkpoint(0, 0, bytes(1_000_000))
+    checkpoint = Checkpoint(0, 0, to_chunks(bytes(1_000_000)))
     checkpoint.packed()  # imports the compression library
     tracemalloc.start()
     try:
