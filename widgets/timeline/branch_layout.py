@@ -58,19 +58,21 @@ def branch_rows(view: TimelineView, max_rows: int) -> list[BranchRow]:
     ancestry = [branch.number for branch in lineage(view)]
     newest = sorted((number for number in by_number if number not in ancestry), reverse=True)
     visible = set([*ancestry, *newest][: max(1, max_rows)])
-    children: dict[int, list[tuple[int, int, tuple[Segment, ...]]]] = {}
-    for number in visible:
+    children: dict[int, list[BranchRow]] = {}
+    for number in sorted(visible):
         parent_number, start, segments = _visible_history(by_number, by_number[number], visible)
-        children.setdefault(parent_number, []).append((-start, number, segments))
+        children.setdefault(parent_number, []).append(BranchRow(by_number[number], -1, start, segments))
     rows: list[BranchRow] = []
-
-    def add(parent_number: int, parent_row: int) -> None:
-        for negative_start, number, segments in sorted(children.get(parent_number, ()), key=lambda item: item[:2]):
-            rows.append(BranchRow(by_number[number], parent_row, -negative_start, segments))
-            add(number, len(rows) - 1)
-
-    add(0, -1)
+    _add_descendants(rows, children, 0)
     return rows
+
+
+def _add_descendants(rows: list[BranchRow], children: dict[int, list[BranchRow]], parent_number: int) -> None:
+    """Append the `children` of the branch in the last of `rows`, each followed by its own descendants."""
+    parent_row = len(rows) - 1
+    for child in sorted(children.get(parent_number, ()), key=lambda row: -row.start):
+        rows.append(child._replace(parent_row=parent_row))
+        _add_descendants(rows, children, child.number)
 
 
 def _visible_history(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from typing import Any
@@ -118,6 +119,13 @@ def test_commands_are_written_where_there_is_room_between_the_glyphs() -> None:
 def test_a_command_that_left_no_key_event_has_a_glyph_of_its_own() -> None:
     view = replace(TREE, branches=(FIRST_BRANCH, replace(SECOND_BRANCH, key_events=())), current=1, now=at(184.2))
     assert "╰› crash m-4" in drawn(view, 200)[1]
+
+
+def test_a_drawing_leaves_no_garbage_that_holds_the_key_events() -> None:
+    """A long run has a new tuple of thousands in each frame, and the application rarely collects garbage."""
+    references = sys.getrefcount(FIRST_BRANCH)
+    drawn(TREE, 80)
+    assert sys.getrefcount(FIRST_BRANCH) <= references
 
 
 def test_the_current_branch_its_ancestors_and_the_newest_get_rows_first() -> None:
