@@ -6,7 +6,7 @@ shortest, and adds compressed checkpoints. This work stops once it has cost a li
 
 from __future__ import annotations
 
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
@@ -25,15 +25,15 @@ MIN_RUN_EVENTS = 5_000  # shorter runs need no extra checkpoints
 
 
 class _Gap(NamedTuple):
-    """The events from the checkpoint `first` to the event `last`. `size` is the bytes of a full checkpoint there."""
+    """The events from a checkpoint at `first` to the event `last`. `size` is the bytes of a full checkpoint there."""
 
-    first: Checkpoint
+    first: int  # not the checkpoint itself, which may be evicted while the gap waits
     last: int
     size: float
 
     def count_parts(self, spacing: int) -> int:
         """Return the number of equal parts of about `spacing` events into which the gap divides."""
-        return max(1, round((self.last - self.first.index) / spacing + 0.25))
+        return max(1, round((self.last - self.first) / spacing + 0.25))
 
 
 class CheckpointPrefetcher:
@@ -96,18 +96,19 @@ class CheckpointPrefetcher:
         tree = self._history.tree
         walker = self._walker = self._walker or self._history.clone()
         gaps = _checkpoint_gaps([one.checkpoint for one in tree.usable_checkpoints(branch)], branch.events)
-        gaps.sort(key=lambda gap: gap.last - gap.first.index)
+        gaps.sort(key=lambda gap: gap.last - gap.first)
         spacing = self._affordable_spacing(gaps)
         while gaps:
             if gaps[-1].count_parts(spacing) > 1:
                 spacing = self._affordable_spacing(gaps)  # the estimates have improved
             gap = gaps.pop()
-            before, parts = gap.first, gap.count_parts(spacing)
+            parts = gap.count_parts(spacing)
             for part in range(1, parts):
-                index = gap.first.index + (gap.last - gap.first.index) * part // parts
+                index = gap.first + (gap.last - gap.first) * part // parts
                 if not self._free_memory:
                     return
                 if part == 1:
+                    before = self._checkpoint_up_to(branch, gap.first)
                     walker.seek_start(branch, index=index)
                 while walker.sim.events < index and walker.advance(NEVER, min(CHUNK, index - walker.sim.events)):
                     yield
@@ -115,6 +116,11 @@ class CheckpointPrefetcher:
                 self._share += (before.size / gap.size - self._share) / SMOOTHING
                 yield
             yield
+
+    def _checkpoint_up_to(self, branch: Branch, index: int) -> Checkpoint:
+        """Return the latest checkpoint of `branch` up to the event `index`."""
+        usable = self._history.tree.usable_checkpoints(branch)
+        return usable[bisect_right(usable, index, key=lambda one: one.checkpoint.index) - 1].checkpoint
 
     @property
     def _ideal_spacing(self) -> int:
@@ -137,13 +143,13 @@ class CheckpointPrefetcher:
 
         closest = self._ideal_spacing
         gaps = [gap for gap in gaps if gap.count_parts(closest) > 1]
-        longest = max((gap.last - gap.first.index for gap in gaps), default=closest)
+        longest = max((gap.last - gap.first for gap in gaps), default=closest)
         return bisect_left(range(longest), True, closest, key=is_affordable)
 
     def _time_to_divide(self, gap: _Gap, parts: int) -> float:
         """Estimate the seconds to restore the start of `gap`, and to replay and checkpoint all `parts` but the last."""
         history = self._history
-        replayed = (gap.last - gap.first.index) * (parts - 1) / parts
+        replayed = (gap.last - gap.first) * (parts - 1) / parts
         return parts * history.usually_spent + (replayed / history.rate if history.rate else 0.0)
 
 
@@ -153,7 +159,7 @@ def _checkpoint_gaps(saved: Sequence[Checkpoint], end: int) -> list[_Gap]:
     Each uses its later checkpoint's size, since sizes mostly grow.
     """
     ends = [*[(one.index, one) for one in saved[1:]], (end, saved[-1])]
-    return [_Gap(first, last, _full_checkpoint_size(one)) for first, (last, one) in zip(saved, ends, strict=True)]
+    return [_Gap(first.index, last, _full_checkpoint_size(one)) for first, (last, one) in zip(saved, ends, strict=True)]
 
 
 def _full_checkpoint_size(checkpoint: Checkpoint) -> int:
