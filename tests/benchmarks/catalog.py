@@ -25,7 +25,7 @@ BENCHMARKS = {
     "start": "startup time",
     "static_site": "the static site; needs Node.js, Chromium and the extra test-external",
     "memory": "memory growth in a long run",
-    "screen_memory": "demos at max speed on the screen; takes about 15 CPU minutes",
+    "screen_memory": "six demos at max speed on the screen, under lasting faults; takes an hour of CPU time",
     "slow_terminal": "quitting on a terminal that accepts 60 kB/s",
     "small": "many small runs in one process",
     "sweeps": "many runs on several processes",

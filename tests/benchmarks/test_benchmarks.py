@@ -372,26 +372,25 @@ def test_idle() -> None:
 
 
 @pytest.mark.terminal
-def test_screen_memory(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(screen_memory, "MAX_WARM_UP_SAMPLES", 2)
-    monkeypatch.setattr(screen_memory, "MEASURED_SAMPLES", 3)
-    warm_up, peak, _growth = screen_memory.measure(interval=0.2, scenarios=("gossip",))
-    assert warm_up.value >= 0.39
-    assert 20 < peak.value < screen_memory.LIMIT_MB
+def test_screen_memory() -> None:
+    figures = screen_memory.measure(seconds=0.5, names=("gossip",))
+    peaks = [figure for figure in figures if figure.name.endswith("peak memory")]
+    assert len(peaks) == 2
+    assert all(20 < peak.value < screen_memory.LIMIT_MB for peak in peaks)
 
 
 @pytest.mark.parametrize(
     ("megabytes", "verdicts"),
     [
-        (lambda second: min(70 + second, 260), [True, True]),
-        (lambda second: min(70 + 3 * second, 600), [False, True]),
+        (lambda second: min(70 + 2 * second, 260), [True, True]),
+        (lambda second: min(70 + 4 * second, 600), [False, True]),
         (lambda second: 70 + second / 5, [True, False]),
         (lambda second: max(70, second - 70), [True, False]),
     ],
     ids=["levels-off", "levels-off-too-high", "keeps-growing", "grows-after-a-pause"],
 )
 def test_screen_memory_must_level_off_below_the_limit(megabytes, verdicts) -> None:
-    samples = (screen_memory.Sample(second, megabytes(second)) for second in range(2, 2000, 2))
+    samples = [screen_memory.Sample(second, megabytes(second)) for second in range(0, 301, 2)]
     assert [figure.met for figure in screen_memory.figures_of("demo", samples)[1:]] == verdicts
 
 
