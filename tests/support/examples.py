@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from tests.support.paths import ROOT
+from tests.support.paths import RELEASES, ROOT
 
 COMMIT = ROOT / "docs" / "examples" / "two_phase_commit.py"
+BULLY = RELEASES / "c3a8b3b4" / "scenarios" / "bully.py"
 
 RELAY = '''\
 """A ring of runners that hand a baton on, faster than they are allowed to once `limit` is reached."""

@@ -39,7 +39,7 @@ class StepNarrator:
     def headline(self) -> StoryHeadline | None:
         """Return the sentence about the latest step, if that or its effect is recent and no command has followed."""
         turn, sim = self._walkthrough.turn, self._sim
-        if turn is None or turn.step is None or turn.trial is None:
+        if turn is None or turn.step is None or turn.trial is None or self._walkthrough.effect is None:
             return None
         verdict = turn.trial.verdict_at(sim.now)
         since = turn.now if verdict == "waiting" else turn.trial.now

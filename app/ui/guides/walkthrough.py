@@ -73,8 +73,9 @@ class StoryTurn(NamedTuple):
 class Walkthrough:
     """The progress through the suggested faults in the runs of `driver`.
 
-    If the run tells the story of a fault, that has the stops. Any other fault has up to four: the fault, its effect,
-    the repair, and the return to normal, which `controls` judge if there are any. The next fault follows those.
+    If the run tells the story of a fault, that has the stops, and an effect that comes later has one more. Any other
+    fault has up to four: the fault, its effect, the repair, and the return to normal, which `controls` judge if there
+    are any. The next fault follows those.
 
     It follows from the commands before the current position, so it is right after a rewind and on every branch.
     A command of the user's own ends the steps of the current fault. The story then continues with whatever is active.
@@ -125,11 +126,23 @@ class Walkthrough:
 
     @property
     def effect(self) -> tuple[FaultToTry, Verdict] | None:
-        """The step that gave the latest command, and whether it has had its effect. None after any other command."""
+        """The step that gave the latest command, and whether it has had its effect.
+
+        It is None after any other command, during a story, and if the effect has come by the story's end.
+        """
         turn = self.turn
         if turn is None or turn.step is None or turn.trial is None:
             return None
+        if self._stories.has_conclusion:
+            is_told = isinstance(turn.step, StoryStep) or turn.trial.verdict_at(self._story_end) != "waiting"
+            if is_told or self._stories.next_stage:
+                return None
         return turn.step, turn.trial.verdict_at(self._driver.sim.now)
+
+    @property
+    def _story_end(self) -> int:
+        """The time (µs) by which a trial has seen all that happened up to the latest stop, or 0 without a story."""
+        return self._stories.stops[-1].time + self.poll_interval if self._stories.has_conclusion else 0
 
     @property
     def is_waiting(self) -> bool:
@@ -198,7 +211,7 @@ class Walkthrough:
             return _Skip(title, lambda _: self._driver.sim.now if has_arrived() else stories.next_time + 1, has_arrived)
         if stories.has_stories and not self._has_crashed():
             return self._ending_at_stop(_Skip(SKIP_TO_CRASH, self._run_until(self._has_crashed), self._has_crashed))
-        if turn and turn.trial and self.is_waiting and not stories.has_conclusion:
+        if turn and turn.trial and self.is_waiting:
             title = CHECK_EFFECT if turn.trial.may_show_early else SKIP_TO_EFFECT
             skip = _Skip(title, partial(self._find_verdict, turn.trial), lambda: not self.is_waiting)
             return self._ending_at_stop(skip)
@@ -260,7 +273,7 @@ class Walkthrough:
     def follow(self, has_time: Callable[[], bool] = lambda: True) -> bool:
         """Bring the story up to the current position. Return False if `has_time` ended that early."""
         turn = self.turn
-        if turn and turn.trial and not turn.trial.follow(self._driver.sim.now, has_time):
+        if turn and turn.trial and not turn.trial.follow(max(self._driver.sim.now, self._story_end), has_time):
             return False
         if ending := self.ending:
             ending.check()
@@ -402,7 +415,7 @@ class Walkthrough:
         except CommandError as error:
             self._record(started)
             raise CommandError(f"Skipped “{step.title}”: {error.message}") from None
-        is_told = self._stories.count > stops and self._stories.has_conclusion
+        is_told = isinstance(step, StoryStep) and self._stories.count > stops and self._stories.has_conclusion
         self._record(started, step, None if is_told else trial, target=target, report=report_faults(self._sims, before))
         skipped = self._describe_skip(asked_at)
         waited = f"The fault waited for {goal}" if skipped and goal else ""

@@ -19,8 +19,9 @@ class FaultToTry(Struct, frozen=True):
     """A fault for the user to inject, and its effect in the `demo` preset, or with the defaults if there is none.
 
     On the live screen, `N` runs the faults of a guide in order in one run. Once `effect` has occurred, the status line
-    shows it, or its first sentence. After a fault's last step, `N` repairs the common commands, such as `crash`, and
-    skips to the recovery. Repair a command of your own with `then`.
+    shows it, or its first sentence. If the fault has a story, `N` goes to its stops first, and then to the effect if
+    that has not occurred yet. After a fault's last step, `N` repairs the common commands, such as `crash`, and skips to
+    the recovery. Repair a command of your own with `then`.
 
     `swarmscope check` tests each fault in a run of its own, with seed 7. It gives the command when the run would have
     been on the screen for 10 s, and watches for another 30 s. What the fault `stops` must be absent from the last 15 s.

@@ -23,7 +23,7 @@ def faults_to_try(sim: GossipRun) -> Iterator[FaultToTry]:
         return
     source, faulty = agents[0], nth_name(sim, "gossiper", 5)
     timeout = max(MIN_CYCLES, 2 * len(agents)) * params.interval  # on a ring, an update moves one agent at a time
-    heal = FaultToTry(
+    heal = StoryStep(
         title="Heal",
         command="heal",
         effect="The update crosses over to every agent.",

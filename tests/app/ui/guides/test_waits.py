@@ -1,8 +1,9 @@
-"""`N` stops at the crash of a crash point, and offers to check an effect that takes time to confirm."""
+"""`N` stops at the crash of a crash point, and reaches the effect of a suggested fault before it repairs that."""
 
 import pytest
 
 from app.runs.control_run.faults import name_faults
+from app.ui.guides.narration import StepNarrator
 from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import NEVER, SECOND
 from engine.views.commands import command_headline
@@ -10,7 +11,7 @@ from scenarios.launch import read_script
 from scenarios.registry import find
 from swarmscope import FaultToTry
 from tests.support.commentary import set_stories
-from tests.support.examples import COMMIT
+from tests.support.examples import BULLY, COMMIT
 from tests.support.told_stories import start_demo
 
 pytestmark = pytest.mark.integration
@@ -37,6 +38,9 @@ def test_each_press_reaches_the_next_stop_and_the_repair_follows_the_last(seed, 
     for number in (1, 2, 3):
         walkthrough.advance()
         assert (log.count, log.stops[-1].number) == (number, number)
+    if not is_typed:  # the story ends when one database is blocked, and the guide promises that all are
+        assert walkthrough.offer == "Skip to the effect"
+        walkthrough.advance()
     assert walkthrough.offer == "Restart coordinator"
     crash = next(note for note in driver.sim.trace.notes if note.kind == "crash")
     assert 0 <= log.stops[0].time - crash.time <= log.interval
@@ -65,3 +69,50 @@ def test_an_effect_that_may_be_on_the_screen_already_is_checked_and_not_skipped_
     walkthrough = Walkthrough(start_demo("gossip", 1))
     walkthrough.start(FaultToTry("Lose everything", "loss 100%", "Nothing spreads.", **condition))
     assert walkthrough.offer == offer
+
+
+def after_the_story(fault, seed=7):
+    """Return the Bully election and its walkthrough, at the last stop of the story of `fault`."""
+    driver = start_demo(str(BULLY), seed)
+    driver.go_to_time(8 * SECOND)
+    walkthrough = Walkthrough(driver)
+    walkthrough.start(fault)
+    while driver.sim.fault_log.stories.offer:
+        walkthrough.advance()
+    walkthrough.follow()
+    return driver.sim, walkthrough
+
+
+def sentence_on_effect(sim, walkthrough):
+    headline = StepNarrator(walkthrough, sim, str, lambda verdict: "").headline()
+    return headline and headline.texts[0]
+
+
+@pytest.mark.parametrize("seed", [1, 2, 7])
+def test_a_promised_violation_comes_before_the_repair_even_if_the_story_ends_earlier(seed):
+    sim, walkthrough = after_the_story(find(str(BULLY)).guide.faults[-1], seed)
+    while walkthrough.offer != "Heal":
+        walkthrough.advance()
+    assert list(sim.invariant_checker.broken) == ["one-leader"]
+
+
+@pytest.mark.parametrize(
+    ("condition", "sentence"),
+    [
+        ({"causes": "n4 served 9 times"}, "✓ n4 serves."),
+        ({"stops": "n5 served"}, "✓ n4 serves."),
+        ({"causes": "n1 served"}, "✗ Not seen: Expected: n4 serves."),
+    ],
+)
+def test_an_effect_that_follows_the_story_gets_a_stop_of_its_own(condition, sentence):
+    sim, walkthrough = after_the_story(FaultToTry("Crash", "crash leader", "n4 serves.", **condition))
+    assert walkthrough.offer.endswith("the effect")
+    walkthrough.advance()
+    assert (sentence_on_effect(sim, walkthrough), walkthrough.offer) == (sentence, "Restart n5")
+
+
+@pytest.mark.parametrize("causes", ["", "n4 won", "switched"])
+@pytest.mark.parametrize("seed", [1, 2, 7])
+def test_an_effect_that_the_story_has_reached_gets_no_further_stop(causes, seed):
+    sim, walkthrough = after_the_story(FaultToTry("Crash", "crash leader", "n4 serves.", causes=causes), seed)
+    assert (sentence_on_effect(sim, walkthrough), walkthrough.offer) == (None, "Restart n5")
