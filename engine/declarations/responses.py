@@ -128,8 +128,8 @@ class Response:
 
     Args:
         stops: The stops, in the order of their notes.
-        after: Another response. This one is then told only for a repair that follows that one, and about its item,
-            unless that story has ended with the tone `good`. Its notes may also occur without faults.
+        after: Another response. This one is then told only for a repair that follows the story of that one, and about
+            its item. Its notes may also occur without faults.
         opening: A function `(sim, change)` that returns a sentence to add to the first stop, or an empty string. The
             response is then told at once for each fault or repair that gets a sentence, and for no other. Its notes
             may also occur without faults. `change` has `is_repair`, and the methods `separates` and `reconnects`,

@@ -77,7 +77,14 @@ def response_mistakes(kind: type[Scenario], seed: int) -> Iterator[ResponseMista
             return
     for stop in unreached:
         advice = "check its note and `only_if`, or add a fault to the guide that provokes it"
-        if (id(stop), False) in matches and (id(stop), True) not in matches:
+        if any(response.after and stop is response.stops[0] for response in responses):
+            advice = (
+                "its note must follow a repair that comes directly after the story of its `after`, be about that "
+                "story's item, and pass `only_if`"
+            )
+        elif any(response.opening and stop is response.stops[0] for response in responses):
+            advice = f"check that `opening` returns a sentence, {advice}"
+        elif (id(stop), False) in matches and (id(stop), True) not in matches:
             advice = "its note is about another item than the response's first note. Give both the same `about`"
         yield _mistake(kind, stop, f"is reached by no fault that was tried; {advice}")
 

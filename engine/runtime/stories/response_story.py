@@ -109,10 +109,10 @@ class ResponseListener:
         if not (change.is_repair and isinstance(previous, ResponseStory)):
             return after is None
         told = previous.response(sim)
-        has_sequel = any(isinstance(one, Response) and one.after is told for one in _stories(sim).responses)
-        if has_sequel and not previous.has_ended_well:
+        if after is not None:
             return after is told and is_about(sim, cue, previous.item)
-        return after is None and told is not self._response
+        has_sequel = any(isinstance(one, Response) and one.after is told for one in _stories(sim).responses)
+        return told is not self._response and (previous.has_ended_well or not has_sequel)
 
 
 def listeners_of(responses: Sequence[type[Story] | Response]) -> list[type[Story] | ResponseListener]:

@@ -98,3 +98,12 @@ def test_a_stop_whose_note_is_about_another_item_is_reported_with_that_cause(mon
     )
     description = next(response_mistakes(Requests, 0)).description
     assert "is about another item" in description and "only_if" not in description
+
+
+def test_a_response_to_a_repair_that_is_never_told_is_reported_with_what_it_waits_for(monkeypatch):
+    monkeypatch.setattr("app.ui.guides.response_check.SEEDS", 1)
+    monkeypatch.setattr("app.ui.guides.response_check._fault_sequences", lambda kind, sim: [["crash server-1"]])
+    retry = Response(StopAt(Retries, "It retries."))
+    set_stories(monkeypatch, Requests, Stories((retry, Response(StopAt(GivesUp, "It ends."), after=retry))))
+    description = next(response_mistakes(Requests, 0)).description
+    assert "its note must follow a repair that comes directly after the story of its `after`" in description

@@ -10,7 +10,7 @@ from scenarios.registry import find
 from swarmscope import Note, Quiet, Response, ScenarioError, StopAt, Stories
 from tests.engine.runtime.stories.support import CLIENT, SERVER, GivesUp, Requests, Retries, run, status, told
 from tests.support.commentary import set_stories
-from tests.support.examples import COMMIT
+from tests.support.examples import BULLY, COMMIT
 
 
 def commit_run(script, seconds, seed=1, refusals=0.0):
@@ -40,10 +40,23 @@ def test_each_fault_that_provokes_a_response_tells_it_and_its_repair_tells_the_n
     assert not any(1 in one.contacts for one in sim.agents[1:])
 
 
-def test_a_run_that_bypasses_the_ending_reaches_a_later_stop_and_its_repair_has_nothing_to_resolve():
+def test_a_run_that_bypasses_the_ending_reaches_a_later_stop_and_its_repair_continues_with_that_item():
     sim = commit_run("at 0.505s crash coordinator; at 2s restart *", 4, refusals=0.3)
     assert told(sim)[2].startswith("3/3 T3 is aborted, and no running database is in doubt about it.")
-    assert "2/2 No process committed what another one aborted." in told(sim)[-1] and len(told(sim)) == 5
+    assert told(sim)[4].startswith("2/3 coordinator logs T3 as aborted.") and len(told(sim)) == 6
+
+
+@pytest.mark.parametrize(
+    ("fault", "repair"), [("crash n5", "restart n5"), ("freeze n5", "thaw n5")], ids=["restart", "thaw"]
+)
+def test_a_repair_tells_its_response_after_a_story_that_has_ended_well(monkeypatch, fault, repair):
+    kind = find(str(BULLY))
+    failover, step_down = kind.stories.responses
+    set_stories(monkeypatch, kind, Stories((failover, Response(*step_down.stops, after=failover))))
+    sim = launch(kind, {}, 7, f"at 4s {fault}\nat 9s {repair}", record=True)
+    sim.run(until=12)
+    ending, _, sequel = [one.stop for one in sim.fault_log.stories.stops[-3:]]
+    assert ending.tone == "good" and sequel.text.startswith("n4 hears from n5 and steps down.")
 
 
 @pytest.mark.parametrize("fault", ["crash db-1", "freeze db-1", "partition db-1 | *", "partition coordinator | *"])
