@@ -20,10 +20,10 @@ class Message(Struct, frozen=True):
 
     A message is immutable, because the sender and the receiver share one object. `but` returns a changed copy.
 
-    A message class cannot be called `Start`, `Restart`, `Crash`, `Timer`, `Misbehave` or `Message`, because its handler
-    would replace a hook. `Request` and `Reply` work with `on_request(self, sender, message)` and
-    `on_reply(self, sender, message)`, unless you also use `ctx.request`, which calls these hooks with their own
-    arguments. Beside your own `Reply`, write the rule of that name as `swarmscope.Reply`.
+    Choose a name whose handler is not a hook of `Agent`, such as `LockRequest` instead of `Request`. A message class
+    cannot be called `Start`, `Restart`, `Crash`, `Timer`, `Misbehave` or `Message`. One called `Request`, `Reply`,
+    `NoReply`, `Acknowledged`, `Unacknowledged`, `Topic` or `Reseed` runs as long as nothing calls that hook, as
+    `ctx.request` calls `on_request`. Type checkers reject its handler, so `swarmscope check` asks for another name.
 
     Attributes:
         display: The label, the fields and the receiver's rule. Without it, the screen shows the class name and all

@@ -7,6 +7,7 @@ from typing import Any
 
 from app.entry.commandline.check.subject import MAX_EVENTS, Problem, Subject, problem_of
 from engine.base.errors import ParameterError, ScenarioError
+from engine.declarations.authoring.mistakes import hooks_taken_by_messages
 from engine.declarations.params import specs
 from engine.runtime.liveness.hangs import unexplained_hang
 from engine.runtime.topology.topology import TOPOLOGIES
@@ -18,6 +19,8 @@ def check_fault_free_run(subject: Subject) -> Problem | None:
     """Check that a run without faults has events, raises no exception, violates no invariant and does not hang."""
     sim = subject.start_run()
     sim.finish(events=MAX_EVENTS)
+    for kind in dict.fromkeys(map(type, sim.agents)):
+        subject.warnings.update(hooks_taken_by_messages(kind))
     if not sim.events:
         return Problem("the run has no events: no agent sends a message or sets a timer when it starts", sim.seed)
     if problem := problem_of(sim, subject):

@@ -34,7 +34,7 @@ class Subject(Struct, frozen=True):
     seed: int = 0
     current_run: list[Simulation] = []  # The current run, if there is one.
     judged_runs: list[Evidence] = []  # The runs in which a safety violation would have failed a check.
-    warnings: dict[str, str] = {}  # The mistakes that fail no check, by the role or the placeholder that has each.
+    warnings: dict[str, str] = {}  # The mistakes that fail no check, by the role, hook or placeholder that has each.
 
     @property
     def evidence(self) -> Evidence:

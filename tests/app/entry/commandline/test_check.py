@@ -14,6 +14,7 @@ from app.entry.commandline.check.checks import CHECKS, Check
 from app.entry.commandline.check.subject import Subject
 from app.entry.commandline.cli import main
 from app.ui.screens.help.scenario_sections import Topic, reference_section
+from engine.declarations.agent import HANDLERS
 from scenarios.registry import find
 from swarmscope import Agent, Role, Scenario
 from tests.support.endless_loop import ENDLESS_LOOP
@@ -385,3 +386,40 @@ def test_an_error_in_a_view_under_faults_fails_only_the_check_of_views(write: Wr
     chosen = [one for one in CHECKS if one.name in ("looking", "faults", "safety", "invariants")]
     results = checks.run_checks(Subject(file, find(file), {}), chosen)
     assert [one.name for one, problem in results if problem] == ["looking"]
+
+
+GREETING = '''\
+import swarmscope
+
+
+class {name}(swarmscope.Message):
+    pass
+
+
+class Peer(swarmscope.Agent):
+    def on_start(self):
+        self.ctx.broadcast({name}())
+
+    def {handler}(self, sender, message):
+        pass
+
+
+class Greeting(swarmscope.Scenario):
+    """Each peer greets the other."""
+
+    name, title = "greeting", "Greeting"
+    roles = (swarmscope.Role("p{{}}", Peer, 2),)
+'''
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("handler", sorted(HANDLERS - {"on_message"} | {"on_hello"}))
+def test_a_message_class_with_the_name_of_a_hook_is_asked_to_change_it(handler, tmp_path, monkeypatch, capsys):
+    monkeypatch.setattr(checks, "CHECKS", [check for check in CHECKS if check.name == "undisturbed"])
+    name, path = handler.removeprefix("on_").title().replace("_", ""), tmp_path / "greeting.py"
+    path.write_text(GREETING.format(name=name, handler=handler), "utf-8")
+    status, output = main(["check", str(path)]), " ".join("".join(capsys.readouterr()).split())
+    if name in ("Crash", "Misbehave", "Restart", "Start", "Timer"):
+        assert status != 0 and f"no message class can be called {name}" in output
+    else:
+        assert status == 0 and (f"rename the message class {name} " in output) == (name != "Hello")
