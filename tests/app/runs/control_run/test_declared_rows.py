@@ -4,7 +4,11 @@ import pytest
 
 from engine.base.errors import ScenarioError
 from swarmscope import Agent, AgentMargin, Role, Row, Scenario, Work, live_metric, liveness, metric, simulate
-from tests.support.scoreboard import row_values, summary_of
+from tests.support.examples import BULLY
+from tests.support.scoreboard import row_values, summarize, summary_of
+from tests.support.told_stories import start_demo
+from tests.support.traffic import texts
+from widgets.metrics.scoreboard import draw_scoreboard
 
 
 class Idle(Agent):
@@ -96,6 +100,23 @@ def test_a_live_metric_outside_the_table_may_be_a_margin_or_a_text():
     assert rows == [("workers up (need 3)", "2 of 3", True), ("leader", "w2", False)]
     assert not {"leader", "voters"} & {row.name for row in sim.scenario.metric_views(sim)}
     assert (sim.metrics(), sim.sample_error) == ({}, None)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "value", "line"),
+    [
+        ("current_leader", '"n4"', "current leader n4"),
+        ("the_node_that_leads_at_present", '"n4"', "the node that lea… n4"),
+        ("margin", 'swarmscope.AgentMargin(("nodes up",), len(sim.alive(Node)), 5, 3)', "nodes up (nee… 4 of 5"),
+    ],
+)
+def test_a_live_metric_outside_the_table_keeps_its_row_in_a_small_pane_during_a_fault(tmp_path, name, value, line):
+    method = f"    @swarmscope.live_metric(in_table=False)\n    def {name}(self, sim):\n        return {value}\n"
+    path = tmp_path / "mine.py"
+    path.write_text(f"import swarmscope\n{BULLY.read_text('utf-8')}\n{method}", "utf-8")
+    summary, snapshot = summarize(start_demo(str(path), 7, "at 4s crash n5").history, 5.5)
+    assert snapshot and " ".join(texts(draw_scoreboard(summary, 22, 6).lines)[-1].split()) == line
 
 
 def test_an_exception_in_such_a_metric_is_reported_and_the_other_rows_stay():
