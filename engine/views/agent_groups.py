@@ -21,7 +21,7 @@ MAX_NAMED_AGENTS = 4
 
 _PLURAL_PREDICATES = {
     "crash": "crashed and lost their volatile state",
-    "restart": "restarted from their durable state",
+    "restart": "restarted",
     "freeze": "are frozen and do not respond",
     "thaw": "thawed and handle their queued messages",
     "join": "joined",

@@ -163,8 +163,10 @@ class Inspector(LineList):
         If the agent's class declares no fields, the first section has all attributes.
         """
         down = inspection.row.health in _DOWN
-        legend = f" survived the crash, {LOST} lost" if down else " durable (survives a crash)"
-        note: Line = [(DURABLE, "plain"), (legend, "dim")] if inspection.durable or down else []
+        legend = " survived the crash, " if down else " durable (survives a crash)"
+        note: Line = [(DURABLE, "plain"), (legend, "dim")] if inspection.durable else []
+        if down:
+            note.append((f"{LOST} lost", "dim"))
         if beside is not None:
             note += [(f"   {DIFFERS}", "warn"), (" differs", "dim")]
         declared: list[_Compared] = []

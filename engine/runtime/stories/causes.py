@@ -80,7 +80,7 @@ def describe_repair(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[
     if span.kind is FaultKind.PARTITION:
         cause = "A partition has healed" if sim.network.cuts else "The network has healed"
     elif span.kind in DOWN_KINDS:
-        cause, detail = f"{who} restarted", f" from {'its' if len(agents) == 1 else 'their'} durable state"
+        cause = f"{who} restarted"
     elif span.kind is FaultKind.FREEZE:
         cause, detail = f"{who} thawed", ", and can handle the messages that waited"
     elif span.kind is FaultKind.BYZANTINE:

@@ -224,7 +224,7 @@ def test_log_lines_have_a_tone() -> None:
     ("command", "event_text", "tone"),
     [
         ("crash p-1", "p-1 crashed and lost its volatile state.", "bad"),
-        ("restart p-3", "p-3 restarted from its durable state.", "good"),
+        ("restart p-3", "p-3 restarted.", "good"),
         ("freeze p-1", "p-1 is frozen and does not respond.", "warn"),
         ("thaw p-4", "p-4 thawed and handles its queued messages.", "good"),
         ("join", "p-5 joined.", "accent"),

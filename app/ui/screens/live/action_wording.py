@@ -119,7 +119,7 @@ LAYOUT_KEYWORDS = {"hero": "lecture projector presentation present classroom bea
 """The search words of the layouts, by their keys."""
 
 AGENT_FAULTS = {
-    "crash": Wording("Crash {}", "Stop it; only its durable state survives", "agent node kill fail die offline"),
+    "crash": Wording("Crash {}", "Stop it; it loses its volatile state", "agent node kill fail die offline"),
     "crash several": Wording(
         "Crash several at once",
         "Stop a number or a share of the agents",
@@ -187,7 +187,7 @@ SWITCH_KEYWORDS = "switch protocol variant algorithm strategy another different"
 REPAIR_ALL = Wording("Repair all faults", "Repair every agent and the network", "fix recover heal restore")
 REPAIR_HELP = {
     FaultKind.PARTITION: "Reconnect the sides of every partition",
-    **dict.fromkeys(DOWN_KINDS, "Recover from the crash with the durable state"),
+    **dict.fromkeys(DOWN_KINDS, "Start again after the crash"),
     FaultKind.FREEZE: "Wake from the freeze, with all state",
     **dict.fromkeys((FaultKind.SLOWDOWN, FaultKind.SPEEDUP), "Return to the normal speed"),
     **dict.fromkeys(CLOCK_KINDS, "Remove the clock's error"),

@@ -25,7 +25,7 @@ def describe_stop(evidence: RunEvidence, agent: int) -> Iterator[str]:
             if span.kind is FaultKind.FREEZE:
                 effect = "It keeps its state, and its messages and timers wait until it thaws."
             else:
-                effect = "Messages to it are lost, and a restart keeps only its durable state."
+                effect = "Messages to it are lost, and so is its volatile state."
             yield f"{describe_own_fault(evidence, [agent], span)}. {effect}"
 
 

@@ -49,7 +49,7 @@ def test_play_runs_commands_and_reports_invalid_ones(capsys: pytest.CaptureFixtu
     lines = capsys.readouterr().out.splitlines()
     assert any(line.endswith("a-03 crashed and lost its volatile state.") for line in lines)
     assert [line for line in lines if line.startswith("Command failed: there is no command 'foo'")]
-    assert "2s  a-03 restarted from its durable state." in lines, "the last line needs no end"
+    assert "2s  a-03 restarted." in lines, "the last line needs no end"
     assert any("The run is over; " in line for line in lines)
 
 

@@ -26,7 +26,7 @@ FAULTS = {
     "slow server-2 10x": "server-2 is now 10× slower",
 }
 REPAIRS = {
-    ("crash server-2", "restart *"): "server-2 restarted from its durable state",
+    ("crash server-2", "restart *"): "server-2 restarted",
     ("freeze server-[23]", "thaw *"): "server-2 and server-3 thawed, and can handle the messages that waited",
     ("partition server-2 | *", "heal"): "The network has healed",
     ("loss 5%", "loss 0%"): "The message loss has ended",

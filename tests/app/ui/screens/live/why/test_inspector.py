@@ -24,6 +24,7 @@ from scenarios.registry import find, names
 from tests.app.ui.screens.live.support import click_network
 from tests.support.app import forward, live, open_live_screen, press, screen_text, settle
 from tests.support.engine import Parcel, puppet_run
+from tests.support.examples import BULLY
 from tests.support.paths import ROOT
 from widgets.inspector.pane import Inspector
 from widgets.inspector.value_diff import pair_items
@@ -186,6 +187,14 @@ async def test_state_lost_in_a_crash_is_marked() -> None:
         assert any("◆ survived the crash, ✕ lost" in row for row in there)
         assert any(re.search(r"◆ lastExecuted", row) for row in there)
         assert any(re.search(r"✕ pendingRequests", row) for row in there)
+
+
+@pytest.mark.integration
+async def test_nothing_is_said_to_survive_the_crash_of_an_agent_without_durable_state() -> None:
+    async with open_live_screen(scenario=str(BULLY)) as (screen, pilot):
+        await press(pilot, "c", "enter")
+        text = "\n".join(rows(screen))
+        assert "✕ lost" in text and "survived" not in text
 
 
 @pytest.mark.integration
