@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from engine.base.bounded import Recent
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import durability, liveness, one_of, safety
 from engine.declarations.scenario import Scenario
@@ -66,8 +67,10 @@ class PaxosInvariants(Scenario):
         """a correct acceptor never promises or accepts a ballot lower than one it has promised or accepted (P1a)"""
         slot = noted.data.slot
         ballot = noted.data.ballot, noted.data.owner
-        highest = memory[noted.agent, slot] = max(ballot, memory.get((noted.agent, slot), ballot))
-        memory.pop((noted.agent, slot - CHECKED_SLOTS), None)
+        if noted.agent not in memory:
+            memory[noted.agent] = Recent(CHECKED_SLOTS)
+        highest = max(ballot, memory[noted.agent].get(slot, ballot))
+        memory[noted.agent].put(slot, highest)
         if ballot == highest:
             return ""
         return (

@@ -134,9 +134,10 @@ class PbftInvariants(Scenario):
         memory[name] = step.view
         if not isinstance(step, notes.Accepts):
             return ""
-        view, digest = memory.get((name, step.number), (None, ""))
-        memory[name, step.number] = step.view, step.digest
-        memory.pop((name, step.number - self.params.log_size), None)
+        if noted.agent not in memory:
+            memory[noted.agent] = Recent(2 * self.params.log_size)  # all that it can accept while one is in its log
+        view, digest = memory[noted.agent].get(step.number, (None, ""))
+        memory[noted.agent].put(step.number, (step.view, step.digest))
         if view == step.view and digest != step.digest:
             return f"{name} accepted both {digest} and {step.digest} for seq {step.number} in view {view}"
         return ""
