@@ -1,4 +1,4 @@
-"""Tells the user how to install an optional package into the environment that is running."""
+"""Tells the user how to install what the running environment lacks, such as an optional package."""
 
 from __future__ import annotations
 
@@ -18,6 +18,17 @@ def require_extra(feature: str, extra: str, *modules: str) -> None:
     for module in modules:
         if not is_installed(module):
             raise SwarmscopeError(missing_package(feature, module, extra))
+
+
+def require_zstd() -> None:
+    """Raise SwarmscopeError if Python lacks the module that compresses checkpoints, as a self-compiled one may."""
+    try:
+        import compression.zstd  # noqa: F401
+    except ImportError:
+        raise SwarmscopeError(
+            f"{sys.executable} lacks the module compression.zstd, which Swarmscope needs; use another Python, or "
+            "install the headers of libzstd (libzstd-dev on Debian) and build this one again"
+        ) from None
 
 
 def is_installed(module: str) -> bool:

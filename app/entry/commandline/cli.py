@@ -25,6 +25,7 @@ from app.program import (
     OUT_OF_MEMORY_MESSAGE,
 )
 from engine.base.errors import SwarmscopeError
+from engine.base.install import require_zstd
 
 
 def main(args: Sequence[str] | None = None) -> int:
@@ -80,6 +81,7 @@ def _run_command(args: Sequence[str] | None) -> int:
 
 
 def _dispatch(args: list[str]) -> int:
+    require_zstd()
     if not args and COMPLETION_VARIABLE not in os.environ:
         return open_menu()  # Skipping the import of click makes the menu start faster.
     from app.entry.commandline.commands import dispatch

@@ -186,6 +186,15 @@ def test_unencodable_characters_are_replaced(relay: str, tmp_path: Path) -> None
 
 
 @pytest.mark.integration
+@pytest.mark.parametrize("arguments", [(), ("play", "gossip"), ("hunt", "gossip", "--budget", "1")])
+def test_a_python_without_zstd_is_refused_at_the_start(arguments: tuple[str, ...], tmp_path: Path) -> None:
+    start = ("-c", f"import sys; sys.modules['_zstd'] = None; {START}")
+    status, out, err = program(*arguments, cwd=tmp_path, start=start)
+    assert (status, out, err.count("\n")) == (2, "", 1)
+    assert "compression.zstd" in err and "libzstd" in err and sys.executable in err
+
+
+@pytest.mark.integration
 def test_ctrl_c_in_the_middle_of_a_run(relay: str, tmp_path: Path) -> None:
     started = tmp_path / "started"
     source = Path(relay).read_text(encoding="utf-8")
