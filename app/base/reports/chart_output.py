@@ -16,6 +16,7 @@ from rich.console import Console
 from rich.style import Style
 from rich.text import Text
 
+from app.base.reports.glyphs import for_stream
 from widgets.kit.palette import nearest_by_hue
 from widgets.kit.text import Line, line_cells
 
@@ -83,7 +84,7 @@ def print_lines(lines: Sequence[Line]) -> None:
     with console.capture() as captured:  # On a broken pipe, Rich would exit the process itself.
         for line in lines:
             console.print(_rich_text(_strip_trailing_spaces(line), ansi_only=ansi_only), end="\n")
-    sys.stdout.write(captured.get())
+    sys.stdout.write(for_stream(captured.get(), sys.stdout))
 
 
 def _strip_trailing_spaces(line: Line) -> Line:

@@ -6,12 +6,15 @@ so that legends, charts and texts still agree.
 
 from __future__ import annotations
 
+import os
 import unicodedata
 from collections.abc import Mapping
+from typing import TextIO
 
 FULL, PLAIN = "full", "plain"
 CHOICES = (FULL, PLAIN)
 LOCALE = ("LC_ALL", "LC_CTYPE", "LANG")  # the first that is set decides
+PORTABLE_LOCALES = ("C", "POSIX")  # scripts set them for a fixed sort order, and they name no encoding
 LIMITED_TERMINALS = ("linux", "vt100", "vt102", "vt220", "vt320")
 """The `TERM` values of terminals whose font lacks braille and most other glyphs."""
 NONE = "?"
@@ -51,12 +54,30 @@ def to_ascii(text: str) -> str:
 
 
 def needs_ascii(environment: Mapping[str, str]) -> bool:
-    """Return whether `environment` names a limited terminal or a locale that is not UTF-8.
+    """Return whether `environment` names a limited terminal or a locale that is not UTF-8."""
+    return not _is_utf8(_locale(environment)) or environment.get("TERM") in LIMITED_TERMINALS
 
-    A missing locale, as is common in containers, counts as UTF-8.
-    """
-    locale = next((environment[name] for name in LOCALE if environment.get(name)), "UTF-8")
-    return "utf8" not in locale.lower().replace("-", "") or environment.get("TERM") in LIMITED_TERMINALS
+
+def stream_needs_ascii(stream: TextIO) -> bool:
+    """Return whether the reader of `stream` needs ASCII. Python itself writes UTF-8 in every locale."""
+    if stream.isatty():
+        return needs_ascii(os.environ)
+    locale = _locale(os.environ)
+    return not _is_utf8(locale) and locale not in PORTABLE_LOCALES
+
+
+def for_stream(text: str, stream: TextIO) -> str:
+    """Return `text` with the glyphs that the reader of `stream` can display."""
+    return to_ascii(text) if stream_needs_ascii(stream) else text
+
+
+def _locale(environment: Mapping[str, str]) -> str:
+    """Return the name of the locale. A missing one, as is common in containers, counts as UTF-8."""
+    return next((environment[name] for name in LOCALE if environment.get(name)), "UTF-8")
+
+
+def _is_utf8(locale: str) -> bool:
+    return "utf8" in locale.lower().replace("-", "")
 
 
 def _ascii_fallback(glyph: str) -> str:

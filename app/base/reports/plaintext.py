@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 import sys
 from contextlib import suppress
 from typing import Any
 
-from app.base.reports.glyphs import needs_ascii, to_ascii
+from app.base.reports.glyphs import for_stream
 from app.program import PROGRAM
 from engine.base.printable import clean
 
@@ -21,14 +20,12 @@ def print_text(text: str, *, err: bool = False) -> None:
     """Print `text` on standard output, or on standard error if `err` is set.
 
     All command-line output goes through this function, because names and recordings can contain anything. It removes
-    the effect of every control character except newline. A terminal that needs plain glyphs gets those; files and pipes
-    get the original glyphs.
+    the effect of every control character except newline. A reader that needs ASCII gets ASCII.
     """
     import click  # imported late, so that the menu opens sooner
 
     text = "\n".join(map(clean, text.split("\n")))
-    is_terminal = (sys.stderr if err else sys.stdout).isatty()
-    click.echo(to_ascii(text) if is_terminal and needs_ascii(os.environ) else text, err=err)
+    click.echo(for_stream(text, sys.stderr if err else sys.stdout), err=err)
 
 
 def print_error(message: str) -> None:

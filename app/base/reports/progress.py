@@ -6,7 +6,9 @@ import shutil
 import sys
 import time
 from types import TracebackType
-from typing import TYPE_CHECKING, Self
+from typing import TYPE_CHECKING, Self, TextIO, cast
+
+from app.base.reports.glyphs import for_stream
 
 if TYPE_CHECKING:
     from rich.progress import Progress
@@ -56,6 +58,16 @@ class ProgressLine:
             self._bar = None
 
 
+class _StandardError:
+    """Standard error, with the glyphs that its terminal can display."""
+
+    def write(self, text: str) -> int:
+        return sys.stderr.write(for_stream(text, sys.stderr))
+
+    def __getattr__(self, name: str) -> object:
+        return getattr(sys.stderr, name)
+
+
 def _start_bar() -> Progress:
     """Start an empty display on standard error. Rich is imported here, so that short runs do not wait for it."""
     from rich.console import Console
@@ -68,7 +80,7 @@ def _start_bar() -> Progress:
         TimeRemainingColumn(),
         "left",
         TextColumn("· {task.description}", markup=False, table_column=Column(no_wrap=True, ratio=1)),
-        console=Console(file=sys.stderr),
+        console=Console(file=cast("TextIO", _StandardError())),
         auto_refresh=False,  # A thread must not hold a lock when the process forks.
         transient=True,
         redirect_stdout=False,  # Rich would send the command's output to standard error.
