@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any
 
@@ -94,7 +95,7 @@ def _summarize_value(value: Any) -> str:
         return value.hex() if len(value) <= 4 else f"{value[:2].hex()}…{value[-2:].hex()}"
     if isinstance(value, float):
         return f"{value:.4g}"
-    if isinstance(value, (tuple, list, dict, set, frozenset)) and len(value) > 3:
+    if isinstance(value, (tuple, list, Mapping, set, frozenset)) and len(value) > 3:
         return f"({len(value)} items)"
     if isinstance(value, (set, frozenset)):
         return f"({', '.join(sorted(map(_summarize_value, value)))})"

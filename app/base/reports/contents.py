@@ -64,8 +64,12 @@ def _fields_of(value: Any) -> Mapping[Any, Any] | None:
 
 
 def _has_own_text(value: Any) -> bool:
-    """Return whether the class of `value` defines `__str__`, as fractions and paths do."""
-    return any("__str__" in vars(base) for base in type(value).__mro__[:-1])
+    """Return whether the class of `value` defines `__str__`, as that of a path does, or only `__repr__` can show it.
+
+    The latter holds for built-in classes without attributes, such as those of sentinels and template strings.
+    """
+    members = {name for base in type(value).__mro__[:-1] for name in vars(base)}
+    return "__str__" in members or ("__repr__" in members and members.isdisjoint({"__dict__", "__slots__"}))
 
 
 def _key(key: Any, parents: tuple[int, ...]) -> str:

@@ -6,14 +6,15 @@ from collections.abc import Callable
 from dataclasses import fields as dataclass_fields
 from dataclasses import is_dataclass
 from functools import lru_cache
-from typing import Any, get_origin, get_type_hints
+from typing import Any, get_origin
 
 from msgspec import Struct, ValidationError, inspect, msgpack
 
 from engine.base.errors import abbreviate
+from engine.base.introspection import UNDEFINED_TYPE_ERRORS, declared_types
 
 _encode = msgpack.Encoder().encode
-_UNSUPPORTED = (TypeError, NameError, ValueError, OverflowError, RecursionError)
+_UNSUPPORTED = (TypeError, ValueError, OverflowError, RecursionError, *UNDEFINED_TYPE_ERRORS)
 """The errors of msgspec for an annotation or a value that it cannot represent."""
 
 _CONTAINERS: dict[type, tuple[type, ...]] = {dict: (dict,), list: (list, tuple, set, frozenset)}
@@ -32,15 +33,12 @@ _SIMPLE_TYPES: dict[type, str] = {
 
 @lru_cache(maxsize=512)
 def field_types(kind: type) -> dict[str, Any]:
-    """Return the annotation of each field of the class `kind`. They are all `Any` if one cannot be resolved."""
+    """Return the annotation of each field of the class `kind`."""
     if is_dataclass(kind):
         names = tuple([field.name for field in dataclass_fields(kind)])
     else:
         names = getattr(kind, "__struct_fields__", getattr(kind, "_fields", ()))
-    try:
-        hints = get_type_hints(kind, include_extras=True)
-    except _UNSUPPORTED:
-        hints = {}
+    hints = declared_types(kind, include_extras=True)
     return {name: hints.get(name, Any) for name in names}
 
 
@@ -64,7 +62,7 @@ def _name_of(info: inspect.Type) -> str:
             return f"list[{_name_of(info.item_type)}]"
         case inspect.TupleType():
             return f"({', '.join(map(_name_of, info.item_types))})"
-        case inspect.DictType():
+        case inspect.DictType() | inspect.FrozenDictType():
             return f"dict[{_name_of(info.key_type)}, {_name_of(info.value_type)}]"
     return _SIMPLE_TYPES.get(type(info)) or str(getattr(info, "cls", type(info)).__name__)
 

@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
+import builtins
 import dataclasses
 from collections.abc import Collection, Mapping
-from typing import Any, get_args, get_origin, get_type_hints
+from typing import Any, Union, get_args, get_origin, is_typeddict
 
 import msgspec
 
 from engine.base.errors import CommandError
+from engine.base.introspection import UNDEFINED_TYPE_ERRORS, declared_types, describe_undefined_type
 from engine.declarations.envelope import Envelope
 from engine.declarations.labels import field_named
+
+# The static site has Python 3.14, which lacks both classes. No value is an instance of an empty tuple.
+_FROZENDICT: Any = getattr(builtins, "frozendict", ())
+_SENTINEL: Any = getattr(builtins, "sentinel", ())
 
 
 def edit_message(message: Any, fields: dict[str, Any]) -> Any:
@@ -23,11 +29,13 @@ def edit_message(message: Any, fields: dict[str, Any]) -> Any:
     fields = {field_named(message, name): value for name, value in fields.items()}
     if isinstance(message, msgspec.Struct):
         _check_fields(message.__struct_fields__, fields)
-        hints = get_type_hints(type(message))
+        hints = declared_types(type(message))
         try:
-            typed = {name: _convert_unbounded(value, hints[name]) for name, value in fields.items()}
+            typed = {name: _convert_unbounded(value, hints.get(name, Any)) for name, value in fields.items()}
         except (msgspec.ValidationError, TypeError) as error:
             raise CommandError(f"invalid value for the message: {str(error)[:1].lower()}{str(error)[1:]}") from None
+        except UNDEFINED_TYPE_ERRORS as error:
+            raise CommandError(f"cannot read the type of the field: {describe_undefined_type(error)}") from None
         return msgspec.structs.replace(message, **typed)
     names = getattr(message, "_fields", None)
     if names is not None:  # a named tuple
@@ -37,7 +45,8 @@ def edit_message(message: Any, fields: dict[str, Any]) -> Any:
         numbered = {str(index): part for index, part in enumerate(message)}
         return tuple({**_check_fields(numbered, fields), **fields}.values())
     if isinstance(message, Mapping):
-        return {**_check_fields(message, fields), **fields}
+        edited = {**_check_fields(message, fields), **fields}
+        return _FROZENDICT(edited) if isinstance(message, _FROZENDICT) else edited
     if dataclasses.is_dataclass(message) and not isinstance(message, type):
         _check_fields([field.name for field in dataclasses.fields(message)], fields)
         return dataclasses.replace(message, **fields)
@@ -66,7 +75,7 @@ def editable_fields(message: Any) -> dict[str, Any]:
 def _is_plain(value: Any) -> bool:
     if isinstance(value, list | tuple):
         return all(map(_is_plain, value))
-    if isinstance(value, dict):
+    if isinstance(value, Mapping):
         return all(isinstance(key, str) and _is_plain(part) for key, part in value.items())
     return value is None or isinstance(value, str | int | float)
 
@@ -78,14 +87,19 @@ def _convert_unbounded(value: Any, kind: Any) -> Any:
     """
     parts = get_args(kind)
     if isinstance(kind, type) and issubclass(kind, msgspec.Struct) and isinstance(value, Mapping):
-        hints = get_type_hints(kind)
+        hints = declared_types(kind)
         return kind(**{name: _convert_unbounded(part, hints[name]) for name, part in value.items() if name in hints})
     if get_origin(kind) is tuple and parts and isinstance(value, (list, tuple)):
         parts = parts[:1] * len(value) if parts[-1] is Ellipsis else parts
         if len(parts) != len(value):
             raise TypeError(f"expected {len(parts)} values, got {len(value)}")
         return tuple([_convert_unbounded(*pair) for pair in zip(value, parts, strict=True)])
-    return msgspec.convert(value, kind)
+    if get_origin(kind) is Union and (sentinels := [part for part in parts if isinstance(part, _SENTINEL)]):
+        named = [one for one in sentinels if one.__name__ == value]
+        others = tuple([part for part in parts if part not in sentinels]) or (None,)
+        return named[0] if named else _convert_unbounded(value, Union[others])  # noqa: UP007
+    converted = msgspec.convert(value, kind)
+    return {**value, **converted} if is_typeddict(kind) else converted  # msgspec drops extra items
 
 
 def _check_fields[T: Collection[str]](names: T, fields: Mapping[str, Any]) -> T:

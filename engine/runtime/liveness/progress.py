@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pickle
 from collections import deque
-from collections.abc import Collection, Hashable, Iterable, Iterator
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 from enum import Enum
 from types import CodeType, FunctionType
 from typing import TYPE_CHECKING, Any
@@ -118,7 +118,7 @@ class _Freezer:
         return self._known[id(value)][1]
 
     def _freeze_content(self, value: Any, depth: int) -> Hashable:
-        if isinstance(value, dict):
+        if isinstance(value, Mapping):
             return frozenset(zip(self._items(value, depth), self._items(value.values(), depth), strict=True))
         if isinstance(value, set | frozenset):
             return frozenset(self._items(value, depth))

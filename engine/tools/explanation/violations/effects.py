@@ -120,7 +120,7 @@ def _describe_change(log: RunLog, agent: int, change: AttributeChange, path: str
         change = change_of(change.attribute, change.before, change.after, whole_items=0)
     before, after = (_value_text(log, agent, change.attribute, value) for value in (change.before, change.after))
     inner = _inner_changes(log, agent, change) if depth < MAX_DEPTH else []
-    is_record = not isinstance(change.after, dict)
+    is_record = not isinstance(change.after, Mapping)
     has_own_text = is_record and before != after and not after.startswith("(")
     if inner and not has_own_text:
         if len(inner) == 1 or not (is_record or depth):
@@ -153,7 +153,7 @@ def _inner_changes(log: RunLog, agent: int, change: AttributeChange) -> list[tup
     """
     if type(change.before) is not type(change.after) or isinstance(change.after, SCALARS):
         return []
-    is_dict = isinstance(change.after, dict)
+    is_dict = isinstance(change.after, Mapping)
     before, after = (one if is_dict else dict(record_fields(one) or ()) for one in (change.before, change.after))
     keys = [key for key in before if not is_equal(before[key], after[key])] if before.keys() == after.keys() else []
     if is_dict:
