@@ -51,7 +51,7 @@ def search_options(*, faults_help: str) -> Callable[[Callable[..., int]], Callab
             show_default=True,
             help="Search and minimize for this long, or search for this many runs.",
         ),
-        click.option("--faults", metavar="KIND,…", default="", help=faults_help),
+        click.option("--faults", metavar="KIND,...", default="", help=faults_help),
         click.option(
             "--jobs", type=click.IntRange(1, 1024), metavar="N", help="Number of processes. Default: one per core."
         ),

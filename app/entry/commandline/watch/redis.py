@@ -52,7 +52,7 @@ def redis(
     URL has the form redis://[[USER]:PASSWORD@]HOST[:PORT][/DB]. Nothing on the server is consumed or changed.
 
     With --workers, the usual keys and scripts crash, restart and freeze the processes. Each gets the URL in the
-    variable REDIS_URL, and its consumer name (w1, w2, …) in SWARMSCOPE_WORKER.
+    variable REDIS_URL, and its consumer name (w1, w2, ...) in SWARMSCOPE_WORKER.
     """
     from engine.base.install import require_extra
 

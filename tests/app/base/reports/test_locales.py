@@ -37,6 +37,12 @@ def test_a_command_prints_ascii_in_a_locale_that_is_not_utf_8(command, is_termin
     assert out and (out + err).isascii()
 
 
+@pytest.mark.parametrize("command", ["hunt", "node", "watch redis"])
+def test_help_is_ascii_because_click_prints_it_unchanged(command, capsys):
+    assert main([*command.split(), "--help"]) == 0
+    assert capsys.readouterr().out.isascii()
+
+
 @pytest.mark.parametrize(("locale", "is_terminal"), [(LATIN_1, False), (LATIN_1, True), ("C", True)])
 def test_json_keeps_every_character_in_ascii(locale, is_terminal, use_terminal, capsys, monkeypatch):
     monkeypatch.setenv("LC_ALL", locale)
