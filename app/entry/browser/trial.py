@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import sys
 
 from app.entry.browser.main import BrowserTab, site_scenarios
 from app.runs.live.launch import start_session
@@ -40,7 +41,8 @@ def run_trial() -> str:
         try:
             start_session(DemoLauncher(file).session(UNCHANGED).with_seed())
         except SwarmscopeError as error:
-            return f"{file} cannot run in a browser: {error}"
+            version = f"{sys.version_info.major}.{sys.version_info.minor}"
+            return f"{file} cannot run in the browser, which has Python {version}: {error}"
     host = _SilentHost()
     tab = BrowserTab(host, "", 120, 40)
     app = tab.app

@@ -10,13 +10,14 @@ from tempfile import TemporaryDirectory
 from platformdirs import user_cache_path
 
 from app.base.storage.files import replace_file
+from app.entry.site.browser_python import BROWSER_PYTHON
 from app.entry.site.tools import find_node_tool, pip_command, run_tool
 from app.program import PROGRAM
 
 HERE = Path(__file__).parent
 NPM_FILES = (HERE / "package.json", HERE / "package-lock.json")
 REQUIREMENTS = HERE / "requirements.txt"
-WHEEL_TAGS = ("--platform", "pyemscripten_2026_0_wasm32", "--python-version", "3.14")
+WHEEL_TAGS = ("--platform", "pyemscripten_2026_0_wasm32", "--python-version", BROWSER_PYTHON)
 """The platform and the Python version of the pinned Pyodide."""
 
 

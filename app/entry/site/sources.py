@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path, PurePosixPath
 from zipfile import ZipFile
 
+from app.entry.site.browser_python import BROWSER_PYTHON
 from app.runs.recordings.source import STORED_HASH, built_in_source_hash
 from engine.base.module_names import API_FILE, PACKAGES, ROOT, as_in_checkout
 
@@ -14,8 +15,8 @@ Files = dict[str, bytes]
 """Contents by path."""
 
 # Folders in the browser's file system
-STANDARD_LIBRARY = "/lib/python314.zip"
-SITE_PACKAGES = "/lib/python3.14/site-packages"
+STANDARD_LIBRARY = f"/lib/python{BROWSER_PYTHON.replace('.', '')}.zip"
+SITE_PACKAGES = f"/lib/python{BROWSER_PYTHON}/site-packages"
 SWARMSCOPE = "/swarmscope"
 HOME = "/home/visitor"
 IMPORTER = f"{STANDARD_LIBRARY}/swarmscope_importer.py"

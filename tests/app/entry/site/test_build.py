@@ -11,9 +11,11 @@ import pytest
 
 from app.base.storage.files import FileError, replace_file
 from app.entry.site import downloads, folder
+from app.entry.site.browser_python import BROWSER_PYTHON
 from app.entry.site.bytecode import CompiledFiles
 from app.entry.site.importer import PackImporter
 from app.entry.site.packs import build_packs
+from app.entry.site.site import collect_scenarios
 from app.entry.site.sources import PYODIDE_LICENCE_WHEEL, collect_sources
 from tests.support.cli import command_error
 from tests.support.endless_loop import ENDLESS_LOOP
@@ -103,6 +105,24 @@ def test_a_scenario_that_would_freeze_the_menu_is_refused(capsys, write):
     write("spin.py", re.sub(r"(def on_timer.*\n)", rf"\1        {ENDLESS_LOOP}\n", ELECTION.read_text("utf-8")))
     assert "spin.py would freeze the site" in command_error(capsys, "site", "public", "--scenario", "spin.py")
     assert not SITE.exists()
+
+
+@pytest.mark.parametrize("value", ["frozendict(a=1)", "sentinel('UNSET')"])
+def test_a_handler_may_not_use_a_builtin_that_the_browser_lacks(capsys, write, value):
+    write("mine.py", f"def on_rare_message():\n    return {value}\n{ELECTION.read_text('utf-8')}")
+    error = command_error(capsys, "site", "public", "--scenario", "mine.py")
+    assert error.startswith(f"mine.py, line 2: the browser has Python 3.14, which lacks {value.partition('(')[0]};")
+
+
+@pytest.mark.parametrize(
+    "head", ["def read(table: frozendict) -> frozendict: ...", "type Table = frozendict", "sentinel = 1\nsentinel + 1"]
+)
+def test_a_newer_builtin_may_be_an_annotation_or_a_name_of_the_author(write, head):
+    assert collect_scenarios([Path(write("mine.py", f"{head}\n{ELECTION.read_text('utf-8')}"))])
+
+
+def test_the_manual_names_the_python_of_the_browser():
+    assert f"Python {BROWSER_PYTHON}" in (ROOT / "docs" / "browser.md").read_text(encoding="utf-8")
 
 
 def test_the_wheels_have_hashes_and_the_versions_of_the_terminal():
