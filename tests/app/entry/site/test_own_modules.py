@@ -1,5 +1,7 @@
 """A site has only the file of a user's scenario, so it refuses a file that needs another of the user's modules."""
 
+import sys
+
 import pytest
 
 from app.entry.site.site import collect_scenarios
@@ -19,7 +21,9 @@ def collect(write, tmp_path, monkeypatch):
         write("site_office/tickets.py", f"{SOURCE}\n{statement}\n")
         return collect_scenarios([tmp_path / "site_office/tickets.py"])
 
-    return collect_with
+    yield collect_with
+    for name in ("site_office", "site_office.rules"):  # Loading the scenario completes a lazy import.
+        sys.modules.pop(name, None)
 
 
 @pytest.mark.parametrize("statement", ["lazy from . import rules", "def step():\n    from .rules import STEP"])
