@@ -20,7 +20,7 @@ from tests.support.visitor_tab import open_tab
 from tests.support.wheel import install_swarmscope, site_packages
 
 EXAMPLES = ROOT / "docs" / "examples"
-LATEST_RELEASE = RELEASES / "2678727d"
+LATEST_RELEASE = RELEASES / "c3a8b3b4"
 
 
 @pytest.fixture
