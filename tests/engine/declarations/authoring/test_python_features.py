@@ -13,7 +13,9 @@ from engine.declarations.compliance.fields import field_checker, field_types, ty
 from engine.declarations.describe import summary_of
 from engine.runtime.execution.message_edits import edit_message, editable_fields
 from engine.runtime.liveness.progress import state_marks
+from engine.runtime.trace.value_text import ValueFormatter
 from engine.tools.profile.runner import encoded_size
+from engine.views.state import value_item
 from scenarios.registry import find, module_of
 from swarmscope import simulate
 from tests.support.app import forward, open_live_screen, press, screen_text
@@ -191,6 +193,12 @@ async def test_the_screen_shows_the_value_after_rewinding(name, write):
 def test_a_search_explains_a_change_of_the_value(name, explanation, write, capsys):
     assert main(["hunt", write(name), "-p", "forgets=yes", "--budget", "20", "--jobs", "1"]) == 1
     assert explanation in capsys.readouterr().out.replace("p2 took an offer from p1", "p1 took an offer from p2")
+
+
+@pytest.mark.parametrize("name", ["sentinel", "template string", "type form"])
+def test_the_inspector_shows_the_text_of_an_attribute(name, load):
+    module = load(name)
+    assert value_item(ValueFormatter(()), "value", module.make(2)).text == FEATURES[name].shown
 
 
 def test_a_metric_may_be_a_frozendict(write, capsys):
