@@ -103,7 +103,7 @@ class QuorumStore(QuorumInvariants):
 
     def __init__(self, params: QuorumParams | None = None) -> None:
         super().__init__(params)
-        self.params.check_sizes()
+        self.params.validate()
         if not self.is_endless:
             self.horizon = FINITE_HORIZON
 

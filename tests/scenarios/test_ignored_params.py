@@ -117,4 +117,5 @@ def test_presets_and_experiments_give_no_warning(name):
         assert ignored_warnings(read_params(kind.Params, values)) == []
     for experiment in kind.experiments:
         commands = [line.split(maxsplit=2)[-1] for line in experiment.script.splitlines() if line.strip()]
-        assert ignored_warnings(read_params(kind.Params, experiment.params), (), commands) == [], experiment.name
+        values = read_params(kind.Params, experiment.params)
+        assert ignored_warnings(values, (), commands, experiment.params) == [], experiment.name

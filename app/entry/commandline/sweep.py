@@ -164,7 +164,10 @@ def sweep(
             is_script_stored = out is not None and results.spec.script and (script or not experiment)
             file = str(folder.script) if is_script_stored else script
             kind = results.scenario_class
-            _print_report(report, PlayCommand(results.spec.scenario, kind, file, experiment, named, preset))
+            play = PlayCommand(
+                results.spec.scenario, kind, file, experiment, named, preset, results.spec.has_old_values
+            )
+            _print_report(report, play)
         try:
             if out is not None and outcome.is_writable:
                 _write_outputs(results, None if as_json else report, parquet=parquet)

@@ -32,6 +32,7 @@ from engine.declarations.tutorials import ALWAYS_FALSE, ALWAYS_TRUE, Question, S
 from scenarios.common.side_by_side import require_one_side
 from scenarios.inputs.access import refusing_all_files
 from scenarios.inputs.text import decode, read_bytes
+from scenarios.old_values import within_limits
 from scenarios.presets import with_preset
 from scenarios.registry import SCENARIOS, canonical_name, find, is_file_name
 
@@ -80,18 +81,20 @@ def parse_exercise(text: str, source: str, kind: type[Scenario] | None = None) -
     header, steps = split_sections(text, source)
     kind = _read_scenario(header, kind)
     with refusing_all_files("an exercise"):
+        params, notice = within_limits(kind, _read_params(header, kind))
         tutorial = Experiment(
             name=source,
             title=header.text("title") or Path(source).stem,
             watch="",
-            params=_read_params(header, kind),
+            params=params,
             seed=_read_seed(header.one("seed")),
             speed=_read_speed(header.one("speed")),
             steps=tuple([_read_step(section, number, kind) for number, section in enumerate(steps, 1)]),
             then=header.text("next"),
             strict=True,
         )
-    return Exercise(kind, tutorial, header, steps, tuple(find_misreads(steps)))
+    warnings = [str(parameters_line(header).error(notice))] if notice else []
+    return Exercise(kind, tutorial, header, steps, (*warnings, *find_misreads(steps)))
 
 
 @contextmanager

@@ -6,6 +6,8 @@ from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qsl, unquote
 
+from msgspec.structs import replace
+
 from app.base.storage.link_address import LINK_LABEL, MAX_LINK_CHARACTERS, VERSION, LinkError, unpack
 from app.base.system.platforms import IS_BROWSER, program_command
 from app.runs.exercises.lookup import load_experiment
@@ -15,6 +17,7 @@ from engine.base.errors import ParameterError
 from engine.base.numbers import read_seed
 from engine.declarations.params import all_file_parameters, find_spec, match_name, read_params, specs
 from scenarios.inputs.access import refusing_all_files
+from scenarios.old_values import within_limits
 from scenarios.presets import DEMO, find_experiment, with_preset
 from scenarios.registry import SCENARIOS, canonical_name, find
 
@@ -63,6 +66,7 @@ def scenario_in_link(link: str) -> str:
 def _read_run(scenario: str, kind: type[Scenario], name: str, text: str) -> Session:
     """Return the session for `VERSION/DATA`, which holds a recording of the scenario that links call `name`."""
     from app.runs.recordings.old_definitions import migrate_definition
+    from app.runs.recordings.old_values import migrate_values
     from app.runs.recordings.reader import parse_recording
 
     def find_scenario(_file: str, recorded_name: str, _source: str) -> tuple[type[Scenario], str]:
@@ -79,7 +83,7 @@ def _read_run(scenario: str, kind: type[Scenario], name: str, text: str) -> Sess
     if not recording.whole or len(recording.branches) > 1 or recording.inputs or recording.attachments:
         raise LinkError("the link is invalid: it must hold one complete branch and no file; ask for a new link")
     recording = recording._replace(source="", found="", tutorial="")  # Without a source, the run is always checked.
-    recording = migrate_definition(recording)
+    recording = migrate_values(migrate_definition(recording))
     return Session(scenario, recording.params, recording.seed, paused=True, replay=Replay(recording, opens_at_end=True))
 
 
@@ -96,10 +100,11 @@ def _read_values(scenario: str, kind: type[Scenario], query: str, exercises: Map
     params: dict[str, Any] = {find_spec(kind.Params, name, kind.name).name: value for name, value in values.items()}
     name = experiment_name if tutorial_name is None else tutorial_name
     if name is None:
-        return Session(scenario, with_preset(kind, preset or DEMO, params), seed)
+        params, notice = within_limits(kind, with_preset(kind, preset or DEMO, params))
+        return Session(scenario, params, seed, notice=notice)
     experiment = exercises.get(name) or find_experiment(kind, name, must_be_tutorial=tutorial_name is not None)
-    params = with_preset(kind, preset, {**experiment.params, **params})
-    return experiment_session(scenario, kind, experiment, params, seed)
+    params, notice = within_limits(kind, with_preset(kind, preset, {**experiment.params, **params}))
+    return replace(experiment_session(scenario, kind, experiment, params, seed), notice=notice)
 
 
 def _parse_query(query: str, kind: type[Scenario]) -> dict[str, str]:

@@ -142,6 +142,11 @@ class Session(Struct, frozen=True):
         report = None if self.replay is None else self.replay.report
         return None if report is None or report.is_clean else report
 
+    @property
+    def run_params(self) -> Mapping[str, Any]:
+        """The parameters of the run. A resumed tutorial has those of its recording, which a migration may change."""
+        return self.replay.recording.params if self.replay and self.bookmark else self.params
+
     def with_seed(self) -> Session:
         """Return the session with a seed, choosing a random one if it has none."""
         return replace(self, seed=random_seed()) if self.seed is None else self

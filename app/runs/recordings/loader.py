@@ -8,6 +8,7 @@ from app.runs.recordings.format import split_branch_suffix
 from app.runs.recordings.inputs import restore_inputs
 from app.runs.recordings.old_definitions import migrate_definition
 from app.runs.recordings.old_inputs import migrate_inputs
+from app.runs.recordings.old_values import migrate_values
 from app.runs.recordings.reader import read
 from app.runs.recordings.recording import Recording, RecordingError, explaining_errors
 from app.runs.recordings.trust import Trust
@@ -26,7 +27,7 @@ def open_recording(name: str, trust: Trust) -> tuple[Recording, int]:
     if not 1 <= number <= len(recording.branches):
         raise RecordingError(f"{file} has no branch {number}; it has {len(recording.branches)}, counted from 1")
     with explaining_errors(recording.program, recording.edited_line):
-        return migrate_definition(migrate_inputs(restore_inputs(recording, file), file)), number
+        return migrate_values(migrate_definition(migrate_inputs(restore_inputs(recording, file), file))), number
 
 
 def is_branch_implied(name: str, recording: Recording) -> bool:

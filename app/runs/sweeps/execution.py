@@ -60,7 +60,7 @@ class Sweep:
         if scenario_class is not None and source is not None and _is_scenario_of_file(scenario_class, module, source):
             scenario = str(module.__file__)  # other processes cannot import the module of a scenario file
         locations = tuple([timed.location for timed in commands])
-        self.trial = JobRunner(scenario, source, spec.script, spec.until, locations)
+        self.trial = JobRunner(scenario, source, spec.script, spec.until, locations, spec.has_old_values)
 
     def find_finished_runs(self, rows: Iterable[Row]) -> FinishedSeeds:
         """Return which of the planned runs are among `rows`."""

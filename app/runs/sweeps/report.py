@@ -28,6 +28,7 @@ from engine.tools.sweep.ranges import format_value
 from engine.tools.sweep.samples import Comparison, PointSummary, Samples, SweepMetric, find_metric
 from engine.tools.sweep.statistics import Estimate
 from scenarios.changed_params import ChangedParams, changes_from_defaults
+from scenarios.old_values import with_old_values
 from scenarios.presets import DEFAULTS
 from widgets.sweep.chart import draw
 
@@ -49,9 +50,12 @@ class PlayCommand(NamedTuple):
     experiment: str | None = None
     overrides: tuple[str, ...] = ()
     preset: str | None = None
+    has_old_values: bool = False
 
     def command(self, job: Job) -> str:
         """Return the command line that opens the run `job`."""
+        if self.has_old_values and self.kind is not None:
+            job = Job(with_old_values(self.kind, job.params), job.seed)
         words = [program_command(), "play", shell_quote(self.scenario)]
         preset, params = self._parameter_arguments(job)
         for option, value in (("--experiment", self.experiment), ("--script", self.script), ("--preset", preset)):

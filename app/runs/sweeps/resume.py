@@ -29,6 +29,7 @@ from engine.base.plural import plural
 from engine.tools.sweep.plan import Job, Point
 from scenarios.inputs.parameters import input_files, setup_warnings
 from scenarios.launch import read_script
+from scenarios.old_values import with_old_values
 from scenarios.registry import is_file_name
 from scenarios.user_imports import importable_modules
 
@@ -139,13 +140,22 @@ class SweepRunner:
                 return SweepOutcome(SweepResults.from_sweep(folder, sweep), is_interrupted=True)
             except WorkerError as error:
                 return SweepOutcome(SweepResults.from_sweep(folder, sweep), failure=str(error))
-        return SweepOutcome(SweepResults.from_sweep(folder, sweep), input_warnings=_input_warnings(sweep))
+        warnings = _input_warnings(sweep)
+        if sweep.spec.has_old_values and (replaced := _describe_old_values(sweep, folder)):
+            rerun_hint = self._rerun_hint(sweep.spec, folder, folder.unused_name())
+            warnings += (
+                f"the rows in {folder.path} are from an earlier release: {replaced}. "
+                f"To use the values as written: {rerun_hint}",
+            )
+        return SweepOutcome(SweepResults.from_sweep(folder, sweep), input_warnings=warnings)
 
     def _require_current_rows(self, sweep: Sweep, stored: SweepSpec | None, *, is_writable: bool) -> None:
         """Raise StaleRowsError unless `sweep` would give the stored rows again."""
         if stored is None:
             return
-        reason = self._describe_changed_input(sweep, stored) or self._check_sample(sweep, stored)
+        would_mix_values = stored.has_old_values and not sweep.spec.has_old_values
+        replaced = _describe_old_values(sweep, self._folder) if would_mix_values else ""
+        reason = self._describe_changed_input(sweep, stored) or replaced or self._check_sample(sweep, stored)
         if reason := reason or self._describe_refused_times(sweep):
             folder = self._folder
             rerun_hint = self._rerun_hint(sweep.spec, folder, folder.unused_name())
@@ -243,6 +253,16 @@ class SweepRunner:
         except (ScenarioError, CommandError) as error:
             return f"a stored run cannot be repeated ({error})"
         return ""
+
+
+def _describe_old_values(sweep: Sweep, folder: SweepFolder) -> str:
+    """Name the first point of a folder from an earlier release that ran with other values than it has, or return ""."""
+    for point in dict.fromkeys(tuple(row["params"].items()) for row in folder):
+        written = dict(point)
+        used = with_old_values(sweep.scenario_class, written)
+        if changes := {name: value for name, value in used.items() if written.get(name) != value}:
+            return f"the runs with {format_params(written)} used {format_params(changes)}"
+    return ""
 
 
 def _imported_code(sweep: Sweep) -> dict[str, str]:

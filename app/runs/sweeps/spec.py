@@ -19,8 +19,9 @@ from scenarios.inputs.text import MEGABYTE, FileType
 
 SPEC_FILE = "sweep.toml"
 SPEC_FILE_TYPE = FileType("sweep definition", 50 * MEGABYTE)
-VERSION = 1
-"""The version of the file's format. Releases before 0.2.0 wrote no version, and no `inputs` or `safety`."""
+VERSION = 2
+"""The version of the file's format. Releases up to 2.0.0 wrote 1. Before 0.2.0, it had no `inputs` or `safety`."""
+UNVERSIONED = 1  # releases before 0.2.0 wrote no version
 HEADER = f"# `{PROGRAM} sweep FOLDER` resumes this sweep and shows its results.\n"
 
 
@@ -49,6 +50,11 @@ class SweepSpec(Struct, frozen=True, omit_defaults=True, forbid_unknown_fields=T
     def is_from_newer_release(self) -> bool:
         """Whether the file has a format that this release must not write to."""
         return self.version > VERSION
+
+    @property
+    def has_old_values(self) -> bool:
+        """Whether the rows are from a release that replaced some values. See `scenarios.old_values`."""
+        return self.version < 2
 
     def as_toml(self) -> bytes:
         """Return the content of the file. Raises FileError."""
@@ -90,7 +96,7 @@ def read_spec(file: Path) -> SweepSpec:
     """Read a `sweep.toml`. In a newer format, unknown fields are ignored. Raises FileError."""
     try:
         values = tomllib.loads(read_stored_text(file, SPEC_FILE_TYPE))
-        version = values.get("version", VERSION)
+        version = values.setdefault("version", UNVERSIONED)
         if isinstance(version, int) and version > VERSION:
             return _read_newer(file, values)
         return msgspec.convert(values, SweepSpec)

@@ -16,7 +16,12 @@ class FinalityParams(NetworkParams, frozen=True, kw_only=True):
     confirmations: Annotated[int, param("confirmations that settle a payment under proof of work", low=1, high=100)] = 6
     checkpoint_every: Annotated[int, param("blocks between checkpoints on the hybrid side", low=1, high=100)] = 2
     retain: Annotated[
-        int, param("mined blocks to keep below the last block that all nodes share; 0: keep all", low=0, high=100_000)
+        int,
+        param(
+            "mined blocks to keep below the last block that all nodes share, at least confirmations; 0: keep all",
+            low=0,
+            high=100_000,
+        ),
     ] = 0
 
     ignored_params = ()  # every parameter affects at least one side

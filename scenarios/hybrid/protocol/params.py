@@ -36,6 +36,10 @@ class HybridParams(PowParams, frozen=True, kw_only=True):
         return CheckpointFirst(self)
 
     @property
+    def retains_too_few(self) -> bool:
+        return self.mode == "gadget" and super().retains_too_few  # with a committee, nothing is pruned
+
+    @property
     def stakes(self) -> dict[int, int]:
         """The deposit of each validator by agent id. Validators' ids follow the miners'."""
         return equal_stakes(self.miners, self.validators if self.mode == "gadget" else 0)

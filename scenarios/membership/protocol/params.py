@@ -8,12 +8,12 @@ from engine.base.duration import SECOND
 from engine.base.errors import ParameterError
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import NetworkParams, param
-from scenarios.common.overridden import overridden_warning
 
 SERVICES = ("web", "db", "cache", "queue")
 PROBING_DETECTORS = ("swim", "lifeguard")
 MAX_ALL_TO_ALL = 100  # members; by default, a larger group monitors along a ring
 RING_MONITORS = 5
+DEFAULT_INDIRECT = 3
 MAX_HEARTBEATS = 100_000  # per period
 ROUND_TRIPS_PER_PERIOD = 3  # one for the ping, and two for an indirect probe
 MAX_DELAY_FACTOR = 1.5  # of the uniform latency model
@@ -24,7 +24,8 @@ _DETECTOR_HELP = (
 )
 _SUSPICION_HELP = "a suspicion lasts this many times ⌈ln(agents + 1)⌉ periods; 0: declare a member dead at once"
 _MONITORS_HELP = (
-    f"members that receive each member's heartbeats; 0: all, or {RING_MONITORS} with more than {MAX_ALL_TO_ALL} agents"
+    f"maximum number of members that receive each member's heartbeats; 0: all, or {RING_MONITORS} with more than "
+    f"{MAX_ALL_TO_ALL} agents"
 )
 _DRAIN_HELP = "a member drains when its average reply time exceeds this multiple of work; 0: never"
 _SPLIT_BRAIN_HELP = (
@@ -40,7 +41,9 @@ class MembershipParams(NetworkParams, frozen=True, kw_only=True):
     detector: Annotated[Literal["swim", "lifeguard", "heartbeat", "phi"], param(_DETECTOR_HELP)] = "swim"
     agents: Annotated[int, param("number of members", low=2, high=5000)] = 8
     period: Annotated[float, param("time between probes or heartbeats", unit="s", low=0.001, high=3600.0)] = 1.0
-    indirect: Annotated[int, param("members that are asked to ping a silent target", low=0, high=100)] = 3
+    indirect: Annotated[
+        int, param("maximum number of members that are asked to ping a silent target", low=0, high=100)
+    ] = DEFAULT_INDIRECT
     suspicion: Annotated[int, param(_SUSPICION_HELP, low=0, high=100)] = 3
     targets: Annotated[Literal["round-robin", "random"], param("order of probe targets")] = "round-robin"
     monitors: Annotated[int, param(_MONITORS_HELP, low=0, high=4999)] = 0
@@ -93,11 +96,17 @@ class MembershipParams(NetworkParams, frozen=True, kw_only=True):
             )
 
     def input_warnings(self) -> tuple[str, ...]:
-        size = f"the group has {self.agents} members"
         if self.detector not in PROBING_DETECTORS:
-            return overridden_warning(self, "monitors", self.monitors_among(self.agents), size)
-        helpers = min(self.indirect, max(0, self.agents - 2))
-        return (*self._short_period_warning(), *overridden_warning(self, "indirect", helpers, size))
+            return self._small_group_warning("monitors", self.agents - 1)
+        helpers = max(DEFAULT_INDIRECT, self.agents - 2)  # neither the prober nor its target helps
+        return (*self._short_period_warning(), *self._small_group_warning("indirect", helpers))
+
+    def _small_group_warning(self, name: str, limit: int) -> tuple[str, ...]:
+        """Warn if the parameter `name` asks for more peers than the initial group has."""
+        value = getattr(self, name)
+        if value <= limit:
+            return ()
+        return (f"{name}={value} takes full effect only if members join, because agents={self.agents} has too few",)
 
     def _short_period_warning(self) -> tuple[str, ...]:
         """Warn if a probe cannot finish within one period."""

@@ -25,10 +25,14 @@ class EmbeddedParams(PbftParams, frozen=True, kw_only=True):
 def embedded_params(size: int, *, timeout: float, latency: float) -> EmbeddedParams:
     """Return the parameters for a group of `size` replicas. `timeout` and `latency` are in seconds.
 
-    The group takes no checkpoints, so there is no state transfer and every replica executes every batch.
+    A slow network lengthens the timeout. The group takes no checkpoints, so there is no state transfer
+    and every replica executes every batch.
     """
     f = tolerated_faults(size)
-    return EmbeddedParams(size=size, f=f, checkpoint_interval=0, batch=MAX_BATCH_SIZE, timeout=timeout, latency=latency)
+    group = EmbeddedParams(
+        size=size, f=f, checkpoint_interval=0, batch=MAX_BATCH_SIZE, timeout=timeout, latency=latency
+    )
+    return group.with_safe_timeout()
 
 
 class EmbeddedReplica(Replica):

@@ -11,10 +11,9 @@ from engine.base.duration import SECOND, seconds
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import NetworkParams, param
 from engine.protocols.workload import MIN_RATE_PER_S
-from scenarios.common.overridden import overridden_warning
 from scenarios.pbft.protocol import rules
 
-MIN_TIMEOUT_DELAYS = 8  # a reply takes five message delays, and some messages are slower than the median
+SAFE_TIMEOUT_DELAYS = 8  # a reply takes five message delays, and some messages are slower than the median
 MIN_CLIENTS_FOR_BATCHES = 3  # two requests must arrive while a third is in progress
 MIN_LOG_SIZE = 16  # with a smaller log, slow replicas drop too many messages above their high watermark
 LOG_SIZE_WITHOUT_CHECKPOINTS = 1024  # counted from the last executed sequence number
@@ -53,8 +52,8 @@ class PbftParams(NetworkParams, frozen=True, kw_only=True):
     timeout: Annotated[
         float,
         param(
-            "client retransmission and view-change timeout, at least 8 × latency; a replica doubles it after each "
-            "failed view change",
+            f"client retransmission and view-change timeout, by default at least {SAFE_TIMEOUT_DELAYS} × latency; "
+            "a replica doubles it after each failed view change",
             unit="s",
             low=0.001,
             high=3600.0,
@@ -65,20 +64,19 @@ class PbftParams(NetworkParams, frozen=True, kw_only=True):
     ignored_params = (UNUSED_TOPOLOGY, Ignored("requests", when={"rate": 0.0}))
 
     def with_derived_defaults(self, explicit: Collection[str]) -> Self:
-        """Lengthen the default timeout on a slow network."""
-        return self if "timeout" in explicit else replace(self, timeout=seconds(self.timeout_us))
+        return self if "timeout" in explicit else self.with_safe_timeout()
+
+    def with_safe_timeout(self) -> Self:
+        """Return the parameters with a timeout that does not expire without a fault, also on a slow network."""
+        return replace(self, timeout=seconds(max(self.timeout_us, self._safe_timeout_us)))
 
     def input_warnings(self) -> tuple[str, ...]:
-        warnings: tuple[str, ...] = ()
-        if round(self.timeout * SECOND) < self._min_timeout_us:
-            reason = f"the minimum is {MIN_TIMEOUT_DELAYS} × latency"
-            warnings += overridden_warning(self, "timeout", seconds(self.timeout_us), reason)
         if self.batch > 1 and self.clients < MIN_CLIENTS_FOR_BATCHES:
-            warnings += (
+            return (
                 f"batch={self.batch} needs more clients to fill a batch, because each sends one request at a time; "
                 "try clients=7",
             )
-        return warnings
+        return ()
 
     @property
     def is_silent(self) -> bool:
@@ -118,13 +116,13 @@ class PbftParams(NetworkParams, frozen=True, kw_only=True):
     @property
     def timeout_us(self) -> int:
         """The client's retransmission timeout and the replica's initial view-change timeout."""
-        return max(1, round(self.timeout * SECOND), self._min_timeout_us)
+        return max(1, round(self.timeout * SECOND))
 
     @property
     def max_latency_us(self) -> int:
         """An upper bound on request latency in a run without faults."""
-        return self.timeout_us + self._min_timeout_us
+        return max(self.timeout_us, self._safe_timeout_us) + self._safe_timeout_us
 
     @property
-    def _min_timeout_us(self) -> int:
-        return MIN_TIMEOUT_DELAYS * round(self.latency * SECOND)
+    def _safe_timeout_us(self) -> int:
+        return SAFE_TIMEOUT_DELAYS * round(self.latency * SECOND)

@@ -4,8 +4,8 @@ Pruning is garbage collection by the simulator, not part of the protocol. It loo
 only blocks that none of them can request or revert. A node that is down or partitioned therefore delays pruning, and
 can always catch up.
 
-It discards the blocks that are `retain` or `confirmations` below the last block that all nodes share, whichever is
-more. A node that joins starts from the oldest retained block and its ledger.
+It discards the blocks that are `retain` below the last block that all nodes share. A node that joins starts from the
+oldest retained block and its ledger.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class PowPruning(Scenario):
         nodes = _present_nodes(sim)
         blocks = cluster.collect_blocks(sim)
         window = round(self.params.latency * SECOND)
-        highest = _common_height(nodes) - max(retain, self.params.confirmations)
+        highest = _common_height(nodes) - retain
         tree = nodes[0].tree
         for index in reversed(_cut_points(blocks)):
             block = blocks[index]

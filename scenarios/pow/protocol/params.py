@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Collection
 from functools import lru_cache
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Literal, Self
+
+from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from engine.declarations.ignored_params import Ignored
 from engine.declarations.params import NetworkParams, param
-from scenarios.common.overridden import overridden_warning
 from scenarios.pow.protocol.chain import ConsensusRules, target_for_bits
 from scenarios.pow.protocol.fork_choice import ForkChoice
 
@@ -79,7 +81,12 @@ class PowParams(NetworkParams, frozen=True, kw_only=True):
         int, param("blocks needed to confirm a transaction, counting its own", low=1, high=1_000)
     ] = 6
     retain: Annotated[
-        int, param("blocks to keep below the last block that all nodes share; 0: keep all", low=0, high=100_000)
+        int,
+        param(
+            "blocks to keep below the last block that all nodes share, at least confirmations; 0: keep all",
+            low=0,
+            high=100_000,
+        ),
     ] = 0
 
     ignored_params: ClassVar[tuple[Ignored, ...]] = (
@@ -121,11 +128,17 @@ class PowParams(NetworkParams, frozen=True, kw_only=True):
             return share / count
         return share / number / _harmonic_number(count)
 
+    @property
+    def retains_too_few(self) -> bool:
+        """Whether pruning would discard blocks that a confirmation still needs."""
+        return 0 < self.retain < self.confirmations
+
+    def with_derived_defaults(self, explicit: Collection[str]) -> Self:
+        """Let a preset's `retain` follow `confirmations`."""
+        return replace(self, retain=self.confirmations) if self.retains_too_few and "retain" not in explicit else self
+
     def input_warnings(self) -> tuple[str, ...]:
-        used = max(self.retain, self.confirmations) if self.retain else 0
-        warnings = overridden_warning(
-            self, "retain", used, f"confirmations={self.confirmations} needs that many blocks"
-        )
+        warnings: tuple[str, ...] = ()
         if self.attacker == "double-spend" and self.blocks and CLOSE_RACE_SHARE <= self.attacker_share < 0.5:
             warnings += (
                 f"with attacker_share={self.attacker_share:g}, a double spend can last thousands of blocks, so the "

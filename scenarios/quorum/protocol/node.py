@@ -25,7 +25,7 @@ from scenarios.quorum.protocol.messages import (
     Write,
     WriteAck,
 )
-from scenarios.quorum.protocol.params import MIN_ANTI_ENTROPY_S, QuorumParams
+from scenarios.quorum.protocol.params import QuorumParams
 from scenarios.quorum.protocol.ring import Membership, Ring, current_membership, ring_of
 from scenarios.quorum.protocol.versions import Versions, reconcile
 
@@ -65,7 +65,7 @@ class Node(Agent):
         self.data: Entries = {}
         self.hints: dict[int, Entries] = {}  # by the replica for which they are meant
         self.membership: Membership | None = None  # the one for which `data` is arranged
-        self._interval = round(max(MIN_ANTI_ENTROPY_S, params.anti_entropy) * SECOND)
+        self._interval = round(params.anti_entropy * SECOND)
         self._turn = 0
 
     @property

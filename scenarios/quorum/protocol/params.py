@@ -11,7 +11,6 @@ from msgspec.structs import replace
 from engine.base.errors import ParameterError
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import NetworkParams, param
-from scenarios.common.overridden import overridden_warning
 
 MAX_NODES = 500
 MIN_ANTI_ENTROPY_S = 0.001
@@ -34,7 +33,13 @@ class QuorumParams(NetworkParams, frozen=True, kw_only=True):
     ] = False
     read_repair: Annotated[bool, param("a get updates the replicas that replied with old versions")] = True
     anti_entropy: Annotated[
-        float, param("time between a node's Merkle tree comparisons; 0 turns them off", unit="s", low=0.0, high=3600.0)
+        float,
+        param(
+            f"time between a node's Merkle tree comparisons, at least {MIN_ANTI_ENTROPY_S:g}s; 0 turns them off",
+            unit="s",
+            low=0.0,
+            high=3600.0,
+        ),
     ] = 2.0
     grace: Annotated[
         float, param("time after a delete at which its tombstone is purged", unit="s", low=0.0, high=10 * TEN_DAYS)
@@ -91,8 +96,13 @@ class QuorumParams(NetworkParams, frozen=True, kw_only=True):
         }
         return replace(self, **{name: value for name, value in defaults.items() if name not in explicit})
 
-    def check_sizes(self) -> None:
-        """Raise ParameterError if a quorum exceeds the replicas, or the replicas exceed the nodes."""
+    def validate(self) -> None:
+        """Raise ParameterError for values that are in range but cannot be run."""
+        if 0 < self.anti_entropy < MIN_ANTI_ENTROPY_S:
+            raise ParameterError(
+                f"anti_entropy={self.anti_entropy:g} is too short; use at least {MIN_ANTI_ENTROPY_S:g}, "
+                "or 0 to turn it off"
+            )
         if self.n > self.nodes:
             raise ParameterError(f"n={self.n} is more than nodes={self.nodes}; lower n or raise nodes")
         for name, size in (("r", self.r), ("w", self.w)):
@@ -110,6 +120,4 @@ class QuorumParams(NetworkParams, frozen=True, kw_only=True):
             warnings.append(
                 f"sloppy=yes has no node to fall back on with nodes={self.nodes} and n={self.n}; raise nodes"
             )
-        if 0 < self.anti_entropy < MIN_ANTI_ENTROPY_S:
-            warnings += overridden_warning(self, "anti_entropy", MIN_ANTI_ENTROPY_S, "that is the minimum")
         return tuple(warnings)

@@ -12,7 +12,6 @@ from engine.base.errors import ParameterError
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import param
 from engine.protocols.workload import MIN_RATE_PER_S, Arrivals, Service, ServiceParams, ServiceRate
-from scenarios.common.overridden import overridden_warning
 from scenarios.common.traces import read_trace
 
 MAX_HORIZON_S = 1e7
@@ -32,12 +31,17 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
     """The load, the pool, the scaling policy and the failure handling."""
 
     workers: Annotated[
-        int, param("initial number of workers; policy=fixed keeps it, and needs at least 1", low=0, high=5000)
+        int, param("initial number of workers; policy=fixed keeps it, and needs one for each team", low=0, high=5000)
     ] = 3
     min_workers: Annotated[
-        int, param("minimum pool size, also at the start, up to max_workers; 0: scale to zero", low=0, high=5000)
+        int,
+        param(
+            "minimum pool size, at most workers and max_workers, and one for each of several teams; 0: scale to zero",
+            low=0,
+            high=5000,
+        ),
     ] = 2
-    max_workers: Annotated[int, param("maximum pool size, unless `workers` is larger", low=1, high=5000)] = 20
+    max_workers: Annotated[int, param("maximum pool size, at least workers and teams", low=1, high=5000)] = 20
     arrivals: Arrivals = "spike"
     arrival_rate: Annotated[
         float,
@@ -160,8 +164,8 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
     )
 
     def with_derived_defaults(self, explicit: Collection[str]) -> Self:
-        """Extend the default horizon to the end of a trace file, so that all of its tasks arrive."""
-        params = super().with_derived_defaults(explicit)
+        """Fit the default sizes to the others, and extend the default horizon until all tasks of a trace arrive."""
+        params = super().with_derived_defaults(explicit)._with_derived_sizes(explicit)
         if "horizon" in explicit or params.continuous or params.loop == "closed" or not params.file_parameters():
             return params
         try:
@@ -169,6 +173,39 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
         except ParameterError:  # The run reports it.
             return params
         return replace(params, horizon=end) if params.horizon < end <= MAX_HORIZON_S else params
+
+    def _with_derived_sizes(self, explicit: Collection[str]) -> Self:
+        """Return the parameters with each size that was not set moved as little as the `explicit` ones require."""
+        low, workers, high = self.min_workers, self.workers, self.max_workers
+        is_fixed = self.policy == "fixed"
+        if "workers" not in explicit and not is_fixed:
+            workers = max(workers, low)
+            workers = min(workers, high) if "max_workers" in explicit else workers
+        if "min_workers" not in explicit:
+            low = max(min(low, workers), self.lead_count)
+            low = min(low, workers) if is_fixed and "workers" in explicit else low
+        if "max_workers" not in explicit:
+            high = max(high, workers, self.teams)
+        return replace(self, min_workers=low, workers=workers, max_workers=high)
+
+    def validate(self) -> None:
+        """Raise ParameterError if the sizes of the pool contradict each other."""
+        if self.policy == "fixed" and not self.workers:
+            raise ParameterError("policy=fixed never starts a worker, so it needs workers=1 or more")
+        is_too_small = self.policy == "fixed" and self.workers <= self.min_workers < self.lead_count
+        for name in ("workers" if is_too_small else "min_workers", "max_workers"):
+            if getattr(self, name) < self.lead_count:
+                raise ParameterError(
+                    f"{name}={getattr(self, name)} is less than teams={self.teams}, and each team keeps one worker; "
+                    f"raise {name}, or lower teams"
+                )
+        for smaller, larger in (("min_workers", "max_workers"), ("workers", "max_workers"), ("min_workers", "workers")):
+            # A lead starts the first worker of a team that has none.
+            if getattr(self, smaller) > max(getattr(self, larger), self.lead_count):
+                raise ParameterError(
+                    f"{smaller}={getattr(self, smaller)} exceeds {larger}={getattr(self, larger)}; "
+                    f"raise {larger}, or lower {smaller}"
+                )
 
     def input_warnings(self) -> tuple[str, ...]:
         warnings = []
@@ -192,12 +229,12 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
             warnings.append(
                 f"eject={self.eject:g} replaces healthy workers, whose slowdown is 1; use more than 1, or 0 for never"
             )
-        if self.first_workers < self.lead_count:
+        if self.workers < self.lead_count:
             warnings.append(
-                f"teams={self.teams} exceeds the initial pool size of {self.first_workers}, so some teams have no "
+                f"teams={self.teams} exceeds the initial pool size of {self.workers}, so some teams have no "
                 f"worker until their lead starts one; try workers={self.teams}"
             )
-        return (*warnings, *self._budget_warnings(), *self._overridden_sizes())
+        return (*warnings, *self._budget_warnings())
 
     def _budget_warnings(self) -> Iterator[str]:
         """Yield a warning if the budget expires while tasks still arrive, and if it can pay for any pool."""
@@ -208,25 +245,11 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
                 f"the budget expires at horizon={self.horizon:g}, and the pool then stays at its minimum; "
                 "raise horizon, or set continuous=no"
             )
-        largest = max(self.max_workers, self.first_workers, self.teams)
-        if self.budget > largest * self.horizon:
+        if self.budget > self.max_workers * self.horizon:
             yield (
                 f"budget={self.budget:g} pays for the largest pool until the horizon, so it limits nothing; "
-                f"try budget={largest * self.horizon / 2:g}"
+                f"try budget={self.max_workers * self.horizon / 2:g}"
             )
-
-    def _overridden_sizes(self) -> tuple[str, ...]:
-        """Return a warning for each size of the pool that the other sizes rule out."""
-        per_team = "each team keeps one worker"
-        if self.policy == "fixed":
-            return overridden_warning(self, "workers", max(self.workers, self.teams), per_team)
-        largest = max(self.max_workers, self.first_workers, self.teams)
-        why_larger = f"the pool starts with {largest} workers" if largest == self.first_workers else per_team
-        return (
-            *overridden_warning(self, "workers", self.first_workers, f"min_workers={self.min_workers}"),
-            *overridden_warning(self, "min_workers", max(self.min_workers, self.lead_count), per_team),
-            *overridden_warning(self, "max_workers", largest, why_larger),
-        )
 
     @property
     def arrivals_end(self) -> int:
@@ -246,11 +269,6 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
     def lead_count(self) -> int:
         """The number of team leads. A single team has none."""
         return self.teams if self.teams > 1 else 0
-
-    @property
-    def first_workers(self) -> int:
-        """The initial number of workers."""
-        return self.workers if self.policy == "fixed" else max(self.workers, self.min_workers)
 
     @property
     def warmup_end(self) -> int:
@@ -281,9 +299,7 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
 
     def pool_size_bounds(self, manager: int) -> tuple[int, int]:
         """Return the minimum and maximum pool size of the manager with this id."""
-        first = max(self.first_workers, self.teams)
-        low = max(self.lead_count, min(self.min_workers, first))
-        high = max(self.max_workers, first)
+        low, high = self.min_workers, self.max_workers
         return self.manager_share_of_total(low, manager), self.manager_share_of_total(high, manager)
 
     def manager_share_of_total(self, total: int, manager: int) -> int:

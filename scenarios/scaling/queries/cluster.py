@@ -34,7 +34,7 @@ def busiest_manager(sim: ScalingRun) -> Manager:
 
 
 def clients(sim: ScalingRun) -> Client:
-    return cast("Client", sim.agents[1 + sim.params.lead_count + sim.params.first_workers])
+    return cast("Client", sim.agents[1 + sim.params.lead_count + sim.params.workers])
 
 
 def workers(sim: ScalingRun) -> list[Worker]:

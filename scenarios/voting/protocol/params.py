@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection
 from fractions import Fraction
 from math import ceil
 from string import ascii_uppercase
-from typing import Annotated, Literal
+from typing import Annotated, Literal, Self
+
+from msgspec.structs import replace
 
 from engine.base.errors import ParameterError, abbreviate
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
@@ -16,7 +19,6 @@ from scenarios.voting.protocol.choice.profiles import Ranking, sort_alphabetical
 from scenarios.voting.protocol.choice.rules import KEMENY_MAX_CANDIDATES, MAJORITIES, STATUS_QUO
 from scenarios.voting.protocol.preflib import SUFFIXES, format_preflib, read_preflib
 
-DEFAULT_VOTERS = 25
 MOTION = ("yes", STATUS_QUO)
 
 Rule = Literal[
@@ -53,9 +55,10 @@ _CULTURE_HELP = (
 class VotingParams(NetworkParams, frozen=True, kw_only=True):
     """The voters, the candidates and the counting rule."""
 
-    voters: Annotated[int, param("number of voters, unless profile or weights set it", low=1, high=10_000)] = (
-        DEFAULT_VOTERS
-    )
+    voters: Annotated[
+        int,
+        param("number of voters, unless profile sets it; by default one for each of the weights", low=1, high=10_000),
+    ] = 25
     candidates: Annotated[int, param(_CANDIDATES_HELP, low=2, high=20)] = 4
     rule: Annotated[Rule, param(_RULE_HELP)] = "plurality"
     culture: Annotated[Culture, param(_CULTURE_HELP)] = "impartial"
@@ -104,6 +107,12 @@ class VotingParams(NetworkParams, frozen=True, kw_only=True):
         # A name has no slash, and a single name such as ballots.txt would be an election with one candidate.
         return self.culture == "file" or bool(re.search(r"[/\\]|^[^;:=\n]*\.[^;:=\n]*\Z", self.profile))
 
+    def with_derived_defaults(self, explicit: Collection[str]) -> Self:
+        """Default to one voter for each of the weights."""
+        if "voters" in explicit or self.profile or not self.weights:
+            return self
+        return replace(self, voters=min(self.weights.count(",") + 1, MAX_VOTERS))
+
     def file_parameters(self) -> tuple[str, ...]:
         return ("profile",) if self.is_profile_a_file else ()
 
@@ -144,12 +153,7 @@ class Electorate:
             is_one_word = len(self.candidates) == 1 and params.profile == self.candidates[0]
             raise ParameterError(f"{problem}; if the profile is a file, add culture=file" if is_one_word else problem)
         weights = _parse_weights(params.weights)
-        if self.preferences:
-            voters = len(self.preferences)
-        elif weights and params.voters == DEFAULT_VOTERS:
-            voters = min(len(weights), MAX_VOTERS)
-        else:
-            voters = params.voters
+        voters = len(self.preferences) or params.voters
         if len(weights) > voters:
             raise ParameterError(f"there are {len(weights):,} weights for {voters:,} voters; give at most one for each")
         self.weights = weights + [1] * (voters - len(weights))

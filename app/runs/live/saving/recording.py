@@ -30,7 +30,7 @@ class LiveRecording:
         self._on_error = on_error
         tutorial = Path(session.tutorial).name if is_exercise_file(session.tutorial) else session.tutorial
         self.header = RecordingHeader(
-            session.scenario, driver.runs.scenario, session.params, driver.sim.seed, tutorial=clean(tutorial)
+            session.scenario, driver.runs.scenario, session.run_params, driver.sim.seed, tutorial=clean(tutorial)
         )
         self._recorder: Recorder | None = None
         self._closed_digest: bytes | None = None  # of `file` when its recording stopped

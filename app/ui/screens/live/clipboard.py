@@ -42,7 +42,7 @@ class ClipboardController:
 
         session, runs = self._run.session, self._run.driver.runs
         try:
-            link = write_link(app_services(self._host.app).site, session.scenario, session.params, runs)
+            link = write_link(app_services(self._host.app).site, session.scenario, session.run_params, runs)
         except SwarmscopeError as error:
             advice = "To save a recording that you can share, press {save}."
             self._host.refuse(f"Cannot copy a link: {error}.", advice=advice, timeout=10)

@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any, ClassVar, Self
 
-from engine.base.errors import CommandError
+from engine.base.duration import SECOND, brief_duration
+from engine.base.errors import CommandError, ParameterError
 from engine.base.viewdata.panes import Headline
 from engine.declarations.agent import Agent
 from engine.declarations.counters import Count
@@ -50,6 +51,11 @@ class VirtualTimeNodes(Cluster):
 
     def __init__(self, params: VirtualTimeParams | None = None) -> None:
         super().__init__(params)
+        if self.params.revision > 1 and 0 < round(self.params.latency * SECOND) < self.min_latency:
+            raise ParameterError(
+                f"latency={brief_duration(round(self.params.latency * SECOND))} is too short for virtual time; "
+                f"use at least {brief_duration(self.min_latency)}, or 0 for that minimum"
+            )
         self.horizon = self.params.init_timeout + self.params.longest_test_s
 
     def create(self, name: str, role: str) -> Agent:

@@ -49,7 +49,7 @@ class Manager(messages.PoolAgent):
         leads = [(lead, 0, 1000) for lead in range(1, params.lead_count + 1)] if id == COORDINATOR else []
         workers = [
             (params.lead_count + number, params.task_kind_of_worker(number), params.speed_of_worker(number))
-            for number in range(1, params.first_workers + 1)
+            for number in range(1, params.workers + 1)
             if params.manager_of_worker(number) == id
         ]
         self.params = params

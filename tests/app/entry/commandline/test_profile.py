@@ -118,6 +118,8 @@ def test_a_topology_file_sets_the_size_and_the_latencies(capsys: pytest.CaptureF
     assert (raft["replicas"], raft["params"]["servers"], raft["latency_p50"]) == (5, 5, 0.02)
     assert "changes servers from 3 to 5" in raft["warnings"][0]
     assert "changes clients from 2 to 3" in results["pbft"]["warnings"][0]
+    assert main((*args, "-p", "f=3")) == 2
+    assert "gives raft servers=5, but your parameters need servers=7" in capsys.readouterr().err
     assert "loop" in raft["warnings"][1]
     assert [result["availability"] for result in results.values()] == [1, 1, 1]
 

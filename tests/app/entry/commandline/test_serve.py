@@ -50,5 +50,5 @@ def test_a_missing_extra_is_named(run_cli, monkeypatch):
 
 def test_the_operator_sees_the_warnings_about_input_files(run_cli, tmp_path):
     (tmp_path / "net.edges").write_text("a b\nb c\n", encoding="utf-8")
-    errors = run_cli(f"serve gossip -p topology={tmp_path}/net.edges -p agents=9").err
-    assert errors.count("warning: agents=9 is ignored") == 1
+    errors = run_cli(f"serve gossip -p topology={tmp_path}/net.edges -p k=9").err
+    assert errors.count("warning: k=9 has no effect") == 1

@@ -284,7 +284,7 @@ def test_python_returns_stale_rows_only_for_the_folder_alone(sweep):
 def test_a_folder_from_a_newer_release_is_shown_and_left_unchanged(sweep):
     sweep(*GOSSIP)
     store(stored()[:5])
-    edit(DEFINITION, "version = 1", "version = 99\nunknown = true")
+    edit(DEFINITION, "version = 2", "version = 99\nunknown = true")
     before = {path: path.read_bytes() for path in Path("kept").iterdir()}
     status, output, error = sweep("kept", "--json")
     assert (status, json.loads(output)["runs"]) == (2, 5) and "written by a newer release" in error

@@ -94,8 +94,11 @@ def test_the_file_sets_the_number_of_agents(name: str, roles: dict[str, int]) ->
     assert Counter(launch(name, {"topology": line_of(13)}, 1).lifecycle.roles) == roles
 
 
-def test_a_number_of_agents_that_the_file_overrides_gives_a_warning() -> None:
-    assert square(agents=9).warnings == ("agents=9 is ignored: the 4 nodes of the topology file need agents=4",)
+def test_a_number_of_agents_that_the_file_rules_out_is_refused() -> None:
+    with pytest.raises(
+        ParameterError, match=r"agents=9 does not fit the 4 nodes of the topology file; omit it, or use agents=4"
+    ):
+        square(agents=9)
     assert square(agents=4).warnings == square(**find("gossip").presets["demo"]).warnings == ()
 
 
@@ -111,8 +114,7 @@ def test_invalid_parameters_are_not_changed_to_fit_the_file() -> None:
 
 
 def test_sides_place_their_shared_agents_on_the_same_nodes() -> None:
-    _, *sides = launch_sides(find("delegation"), {"topology": "square.txt", "span": 5}, 1)
-    assert sides[0].warnings[0] == "span=5 is ignored: the 4 nodes of the topology file need span=2"
+    _, *sides = launch_sides(find("delegation"), {"topology": "square.txt"}, 1)
     for sim in sides:
         assert [sim.topology.label(sim.ids[f"w-{number}"]) for number in range(1, 5)] == ["a", "b", "c", "d"]
         assert sim.topology.label(0) == "a" and sim.topology.connected(0, sim.ids["w-1"])

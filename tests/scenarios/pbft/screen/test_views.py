@@ -369,7 +369,7 @@ def test_total_messages_match_theory_despite_retransmitted_requests() -> None:
     params: dict[str, Any] = {
         "clients": 12,
         "rate": 5,
-        "timeout": 0.1,
+        "timeout": 0.4,
         "latency_model": "lognormal",
         "authentication": "none",
     }

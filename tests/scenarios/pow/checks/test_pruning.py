@@ -85,7 +85,8 @@ def test_state_stops_growing(name):
     ],
 )
 def test_pruning_changes_no_event_and_no_metric(name, params, script):
-    whole, pruned = (run(name, 0, script, retain, **params) for retain in (0, RETAIN))
+    kept = max(RETAIN, params.get("confirmations", 0))
+    whole, pruned = (run(name, 0, script, retain, **params) for retain in (0, kept))
     for second in range(15, 121, 15):
         whole.run(until=second)
         pruned.run(until=second)
@@ -99,7 +100,7 @@ def test_pruning_changes_no_event_and_no_metric(name, params, script):
 
 @pytest.mark.integration
 def test_metrics_are_right_after_every_event():
-    whole, pruned = (run("pow", 10, retain=retain) for retain in (0, 1))
+    whole, pruned = (run("pow", 10, retain=retain) for retain in (0, 6))
     root = trees(pruned)[0].root
     for _ in range(300):
         whole.step()
@@ -162,9 +163,9 @@ def test_the_common_height_ends_below_a_fork_or_a_payment_that_is_not_confirmed(
 
 @pytest.mark.parametrize(
     ("retain", "confirmations", "roots"),
-    [(0, 1, [0] * 5), (2, 1, [0, 0, 0, 0, 2, 3]), (1, 3, [0, 0, 0, 0, 0, 2]), (9, 1, [0] * 12 + [3, 3, 5])],
+    [(0, 1, [0] * 5), (2, 1, [0, 0, 0, 0, 2, 3]), (3, 3, [0, 0, 0, 0, 0, 2]), (9, 1, [0] * 12 + [3, 3, 5])],
 )
-def test_nodes_keep_the_retained_and_the_confirming_blocks_below_the_common_one(retain, confirmations, roots):
+def test_nodes_keep_the_retained_blocks_below_the_common_one(retain, confirmations, roots):
     sim = quiet_run(retain=retain, confirmations=confirmations)
     for root in roots:
         mine_blocks(sim, 1)

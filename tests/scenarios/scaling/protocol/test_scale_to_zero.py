@@ -59,6 +59,5 @@ def test_teams_without_an_initial_worker_give_a_warning(workers, is_short):
 
 
 def test_teams_do_not_scale_to_zero():
-    sim = launch("scaling", {"min_workers": 0, "teams": 2}, 1)
+    sim = launch("scaling", {"workers": 0, "teams": 2}, 1)
     assert [lead.sizer.min_size for lead in cluster.managers(sim)] == [1, 1]
-    assert "the run uses min_workers=2, because each team keeps one worker" in sim.warnings[0]
