@@ -61,8 +61,17 @@ def pool_size(evidence: ScalingEvidence, manager: Manager) -> Points:
         yield by_rule(f"The pool never shrinks below its minimum of {plural(sizer.min_size, 'worker')}.")
     elif size < sizer.desired and support and manager.ctx.steady < sizer.window.expiry_of(support[0]):
         time, earlier = support
-        facts = f"The autoscaler recommended {earlier:,} at {clock_moment(evidence, manager, time)}."
-        yield by_rule(manager.sizer.window.describe(), facts)
+        yield by_rule(sizer.window.describe(), f"{_describe_support(evidence, manager, time, f'{earlier:,}')}.")
+
+
+def _describe_support(evidence: ScalingEvidence, manager: Manager, made_at: int, size: str) -> str:
+    """Say where the recommendation from the time `made_at` on the manager's clock comes from."""
+    moment = clock_moment(evidence, manager, made_at)
+    if made_at == manager.sizer.window.started:
+        return (
+            f"The autoscaler started at {moment}, and counted its size of {manager.sizer.desired:,} as a recommendation"
+        )
+    return f"The autoscaler recommended {size} at {moment}"
 
 
 def start_up_rule(evidence: ScalingEvidence) -> str:
@@ -125,11 +134,10 @@ def scale_down(evidence: ScalingEvidence, note: Noted[notes.Shrinks]) -> Points:
 def held_size(evidence: ScalingEvidence, note: Noted[notes.Held]) -> Points:
     """Give the rule of the stabilization window."""
     manager = one_of(Manager, evidence.sim, note.agent)
+    support = _describe_support(evidence, manager, note.data.made, f"{manager.sizer.scaler.stabilised.size:,} or more")
     yield by_rule(
         manager.sizer.window.describe(),
-        f"The autoscaler recommended {manager.sizer.scaler.stabilised.size:,} or more at "
-        f"{clock_moment(evidence, manager, note.data.made)}, and {note.data.recommended:,} at "
-        f"{format_moment(note.time)}.",
+        f"{support}. It recommended {note.data.recommended:,} at {format_moment(note.time)}.",
     )
 
 

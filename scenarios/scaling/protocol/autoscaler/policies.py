@@ -60,6 +60,7 @@ class Stabiliser:
         self.up_window = up_window
         self.down_window = down_window
         self.recommendations: deque[tuple[int, int]] = deque()  # (time, size), oldest first
+        self.started = 0  # the time of the recommendation that stands for the initial size
 
     def stabilise(self, now: int, current: int, recommendation: int) -> StabilisedRecommendation:
         """Record a recommendation for a pool of size `current`, and apply the windows. The latest wins a tie."""
@@ -156,8 +157,9 @@ class Autoscaler:
         self.stabilised = StabilisedRecommendation(0, 0, is_held=False)  # of the latest recommendation
 
     def record_initial_size(self, now: int, current: int) -> None:
-        """Record the initial size `current` as the first recommendation."""
-        self.stabiliser.recommendations.append((now, current))
+        """Start the window with `current` as its only recommendation, as `recordInitialRecommendation` does."""
+        self.stabiliser.recommendations = deque([(now, current)])
+        self.stabiliser.started = now
 
     def decide_size(self, now: int, current: int, recommendation: int, low: int, high: int) -> int:
         """Return the new desired size, between `low` and `high`, and record the change from `current`."""

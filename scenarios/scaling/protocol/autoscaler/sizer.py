@@ -8,6 +8,9 @@ the readiness delays for CPU metrics.
 Utilization is exact, whereas Kubernetes truncates it to a whole percentage. For 10 workers at 77.5% and a target of
 70%, this autoscaler asks for 12. Kubernetes keeps 10, because 77% is within the tolerance.
 
+When the autoscaler starts or restarts, it records the desired size as a recommendation. The pool therefore does not
+shrink for one stabilization window.
+
 Lost workers never cause a scale-down while the utilization of the others is above the target.
 
 At zero workers, the next scaling decision after an arrival starts the pool. Each team keeps at least one worker. The

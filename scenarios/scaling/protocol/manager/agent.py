@@ -72,7 +72,7 @@ class Manager(messages.PoolAgent):
         self.dispatcher.advance_to(self.ctx.true_time)
         self.dispatcher.recover()
         self.health.recover(self.ctx)
-        self.sizing.recover()
+        self.sizing.recover(self.ctx)
         self.start_timers()
         self.after_event()
 
@@ -201,7 +201,7 @@ class Manager(messages.PoolAgent):
         formats={
             "agent": "client holder",
             "agent: _": "plans records retired_sessions ejected deaths held",
-            "time": "now since sent start end ends free_at last until busy_until made_at granted expires",
+            "time": "now since sent start started end ends free_at last until busy_until made_at granted expires",
             "duration": "cost_offset arrived_work slack length interval intervals up_window down_window period "
             "idle two three",
             "time, _": "recommendations changes forecasts",

@@ -40,8 +40,9 @@ class Sizing(Part):
     def start(self, ctx: Context) -> None:
         self.sizer.start(ctx.steady)
 
-    def recover(self) -> None:
+    def recover(self, ctx: Context) -> None:
         self.sizer.reset_volatile_state()
+        self.start(ctx)
 
     def set_policy(self, ctx: Context, policy: str) -> None:
         """Switch to another scaling policy."""

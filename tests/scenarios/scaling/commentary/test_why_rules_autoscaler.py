@@ -29,6 +29,7 @@ pytestmark = pytest.mark.integration
 
 UTILIZATION = {"policy": "target-utilisation", "target": 0.6, "max_workers": 50, "stabilisation": 0.0}
 QUEUE_LENGTH = {"policy": "queue-length", "target": 2.0, "max_workers": 50}
+IDLE_POOL = {**UTILIZATION, "workers": 8, "stabilisation": 10.0, "interval": 2.0}
 
 
 def obstacle_of(sim):
@@ -236,3 +237,19 @@ def test_the_load_of_a_spike():
     sim = run_until(run, After(notes.Done, plus=1))
     rule = "The load is now {}× the usual one"
     assert_states(reason_of_agent(sim, "clients"), rule, usual / gap_between_arrivals(sim))
+
+
+@pytest.mark.parametrize(("manager", "teams"), [("coordinator", 1), ("lead-1", 2)])
+def test_a_restarted_autoscaler_keeps_its_size_for_one_stabilization_window(manager, teams):
+    script = (f"at 1s crash {manager}", f"at 14s restart {manager}")
+    history = scripted_run(*script, **IDLE_POOL, teams=teams)
+    agent = history.sim.ids[manager]
+    shrinks = next_note(history, notes.Shrinks, lambda note: note.agent == agent)
+    assert shrinks.time == 24 * SECOND
+
+
+def test_the_reason_for_a_hold_after_a_restart_names_the_size_that_the_autoscaler_recorded():
+    history = scripted_run("at 1s crash coordinator", "at 14s restart *", **IDLE_POOL)
+    held = next_note(history, notes.Held, lambda note: note.time > 14 * SECOND)
+    fact = "The autoscaler started at t=14s, and counted its size of 8 as a recommendation."
+    assert fact in rule_of(history.sim, held)
