@@ -16,6 +16,7 @@ from engine.protocols.primitives import primitives
 KEY_SIZE = 32  # bytes of a public key
 SIGNATURE_SIZE = 64  # bytes
 MAC_SIZE = 10  # bytes, like the truncated MD5 MACs of Castro & Liskov 1999, section 5.1
+CACHED_SIGNATURES = 16_384  # more than a full mempool; a long run fills the caches, so larger ones only cost memory
 
 
 def secret_key(seed: int, name: str) -> bytes:
@@ -33,7 +34,7 @@ def public_key(secret: bytes) -> bytes:
     return primitives().ed25519_public_key(secret)
 
 
-@lru_cache(maxsize=16_384)
+@lru_cache(maxsize=CACHED_SIGNATURES)
 def sign(secret: bytes, message: bytes) -> bytes:
     """Return the 64-byte signature of `message` under the key `secret`."""
     signature = primitives().ed25519_sign(secret, message)
@@ -53,7 +54,7 @@ def is_signed(public: bytes, message: bytes, signature: bytes) -> bool:
     return len(public) == KEY_SIZE and len(signature) == SIGNATURE_SIZE and _is_valid(public, message, signature)
 
 
-@lru_cache(maxsize=65_536)
+@lru_cache(maxsize=CACHED_SIGNATURES)
 def _is_valid(public: bytes, message: bytes, signature: bytes) -> bool:
     return (public, message, signature) in _recently_signed or primitives().ed25519_verify(public, message, signature)
 
