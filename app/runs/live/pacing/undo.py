@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import NamedTuple
 
+from app.runs.live.pacing.recorded_actions import latest_recorded_action
 from app.runs.live.pacing.runs import Runs
 from app.runs.rewinding.branches import Branch, ForkPoint, Position
 from engine.base.commands.vocabulary import Stop
@@ -15,6 +16,7 @@ from engine.simulation import Simulation
 
 NOTHING_TO_UNDO = "Nothing to undo: you have given no fault or command, or have undone them all."
 CANNOT_BRANCH = "Cannot undo: real programs cannot return to an earlier moment. Repair the fault instead."
+RECORDED_PROGRAMS = "Cannot undo: the command is part of a recording of real programs."
 MIN_WATCHED_S = 3  # on the screen; a branch that has run for less, and has no command, is empty
 
 
@@ -53,7 +55,10 @@ class Undone(NamedTuple):
 
 
 class UndoLog:
-    """The actions that have changed `runs` or their breakpoints since they were opened, and have not been undone."""
+    """The actions that have changed `runs` or their breakpoints, and have not been undone.
+
+    Before those since the runs were opened come the other commands of the current branch, such as a recording's.
+    """
 
     def __init__(self, runs: Runs) -> None:
         self._runs = runs
@@ -63,7 +68,7 @@ class UndoLog:
         self._added = 0  # the number of the branch that the latest undo has added
 
     def __bool__(self) -> bool:
-        return bool(self._actions)
+        return bool(self._actions) or any(history.branch.user_inputs(0) for history in self._runs.histories)
 
     def start_here(self) -> ActionStart:
         """Return the present position. An action that has it as its `group` is undone to there, even after a skip."""
@@ -96,8 +101,7 @@ class UndoLog:
         start, group = self.start_here(), self._group
         if isinstance(group, ActionStart) and (group.branch, group.input_counts) == (start.branch, start.input_counts):
             start = group  # No other action, such as a timed repair, has come since.
-        breakpoints = tuple([history.sim.stops.conditions for history in self._runs.histories])
-        action = _Action([self._title or step], group, *start, breakpoints, changes_run)
+        action = _Action([self._title or step], group, *start, self._breakpoints(), changes_run)
         yield
         if self._group is not None and self._actions and self._actions[-1].group is self._group:
             latest = self._actions[-1]
@@ -106,6 +110,19 @@ class UndoLog:
             self._actions[-1] = latest if self._title else latest._replace(steps=[*latest.steps, step])
         else:
             self._actions.append(action)
+
+    def _breakpoints(self) -> tuple[list[str], ...]:
+        return tuple([history.sim.stops.conditions for history in self._runs.histories])
+
+    def _recorded_action(self) -> _Action:
+        """Return the latest action on the current branch, although the log does not have it. Raise CommandError."""
+        if self._runs.history.branch.external:
+            raise CommandError(RECORDED_PROGRAMS)
+        steps, points = latest_recorded_action(self._runs.histories)
+        counts = tuple([point.position.given for point in points])
+        return _Action(
+            steps, None, self._runs.history.branch.number, points, counts, self._breakpoints(), changes_run=True
+        )
 
     def take_back(self) -> Undone:
         """Remove the latest action, and return where the run continues without it. Raise CommandError if it cannot.
@@ -116,9 +133,9 @@ class UndoLog:
         is_only_breakpoints = bool(self._actions) and not self._actions[-1].changes_run
         if not is_only_breakpoints and (runs.refusal or not runs.can_advance):
             raise CommandError(runs.refusal or CANNOT_BRANCH)
-        if not self._actions:
+        if not self:
             raise CommandError(NOTHING_TO_UNDO)
-        action = self._actions.pop()
+        action = self._actions.pop() if self._actions else self._recorded_action()
         for history, conditions in zip(runs.histories, action.breakpoints, strict=True):
             _restore_breakpoints(history.sim, conditions)
         if is_only_breakpoints:

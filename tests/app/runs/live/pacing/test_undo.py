@@ -8,6 +8,7 @@ import pytest
 from app.runs.live.launch import start_session
 from app.runs.live.pacing.runs import Runs
 from app.runs.live.pacing.undo import UndoLog
+from app.runs.live.replays import open_replay_session
 from app.runs.live.saving.autosave import Autosave
 from app.runs.live.saving.recent import recent_runs
 from app.runs.live.saving.recording import LiveRecording
@@ -51,11 +52,11 @@ def test_undo_keeps_the_old_run_as_a_branch_and_the_run_playing():
     driver.paused = False
     assert driver.undo() == ["crash a-02"]
     assert (state(driver), driver.paused, driver.future_commands()) == (before, False, [])
+    with pytest.raises(CommandError, match="Nothing to undo"):
+        driver.undo()
     driver.switch(1)
     driver.go_to_end()
     assert state(driver) == crashed
-    with pytest.raises(CommandError, match="Nothing to undo"):
-        driver.undo()
 
 
 def test_an_earlier_undo_does_not_bring_back_a_later_action():
@@ -133,6 +134,7 @@ def test_the_log_returns_each_action_with_a_branch_that_lacks_it():
     assert [(one.steps, one.position) for one in undone] == [(["crash a-03"], second), (["crash a-02"], first)]
     assert [commands_of(one.branch) for one in undone] == [["crash a-02"], []]
     assert [one.branch.number for one in undone] == [2, 3]
+    run.seek(3, first.events)
     assert not run.log
 
 
@@ -179,7 +181,9 @@ def test_the_log_forgets_the_actions_from_an_event_on():
     run = Logged()
     run.give("crash a-02", 5)
     run.log.forget_after(run.give("crash a-03", 5).events)
-    assert run.log.take_back().steps == ["crash a-02"] and not run.log
+    steps, branch, position = run.log.take_back()
+    run.seek(branch.number, position.events)
+    assert steps == ["crash a-02"] and not run.log
 
 
 def test_a_refused_undo_keeps_the_action():
@@ -238,3 +242,51 @@ def test_saved_runs_open_and_name_the_branch_of_an_undo():
     reopened = open_driver(launcher.session(UNCHANGED))
     reopened.go_to_time(SECOND)
     assert reopened.sim.events and reopened.sim.commands == []
+
+
+def reopen(driver, session, file):
+    """Save the run of `driver` in `file`, and return a driver at the start of that recording."""
+    LiveRecording(driver, session, pytest.fail).open_recorder(str(file)).finish()
+    return open_driver(open_replay_session(str(file)))
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("is_at_end", [False, True])
+@pytest.mark.parametrize("name", ["gossip", "delegation"])
+def test_the_commands_of_a_saved_run_are_undone_in_reverse_order(name, is_at_end, tmp_path, run_cli):
+    session = Session(name, find(name).presets["demo"], 7, paused=True)
+    driver, expected = open_driver(session), []
+    one, other = driver.sim.names[1:3]
+    for seconds, text in [(1, f"crash {one}"), (1, "loss 20%"), (2, f"freeze {other}"), (3, "at 5s loss 50%")]:
+        driver.go_to_time(seconds * SECOND + 1234)
+        expected.append(([text], state(driver), future(driver, 6 * SECOND)))
+        give(driver, text)
+    for number in range(2):  # the second recording has the branches of the first undos
+        driver = reopen(driver, session, tmp_path / f"{number}.swarm")
+        if is_at_end:
+            driver.go_to_end()
+        for _ in range(2):
+            assert driver.undo_log
+            assert (driver.undo(), state(driver), future(driver, 6 * SECOND)) == expected.pop()
+    assert not driver.undo_log
+    reopen(driver, session, tmp_path / "undone.swarm")
+    run_cli(f"replay {tmp_path}/undone.swarm --verify")
+
+
+def test_a_saved_fault_is_undone_with_its_own_scheduled_repair_only(tmp_path):
+    session = Session("gossip", SMALL, 7, paused=True)
+    driver = open_driver(session)
+    for text in ("crash a-01", "at 8s restart a-01", "crash a-02", "at 9s restart a-02"):
+        give(driver, text)
+    driver = reopen(driver, session, tmp_path / "both.swarm")
+    assert [driver.undo() for _ in range(4)] == [
+        ["at 9s restart a-02"],
+        ["at 8s restart a-01"],
+        ["crash a-02"],
+        ["crash a-01"],
+    ]
+    give(driver, "crash a-03")
+    give(driver, "at 9s restart a-03")
+    driver = reopen(driver, session, tmp_path / "one.swarm")
+    assert driver.undo() == ["crash a-03", "at 9s restart a-03"]
+    assert not driver.undo_log and driver.future_commands() == []

@@ -6,7 +6,19 @@ from textual.events import Paste
 from engine.base.commands.specs import CommandSpec
 from engine.declarations.stories import screen_time
 from scenarios.registry import find
-from tests.support.app import NARROW, forward, open_live_screen, press, screen_text, settle, toasts, write
+from tests.support.app import (
+    NARROW,
+    forward,
+    live,
+    open_live_screen,
+    open_menu,
+    press,
+    screen_text,
+    settle,
+    toasts,
+    write,
+)
+from tests.support.autosave import leave
 from tests.support.commentary import set_stories
 
 pytestmark = pytest.mark.integration
@@ -107,3 +119,13 @@ async def test_two_undos_leave_no_empty_branch_in_the_timeline_or_the_comparison
         screen.playback.choose_other_run("", chosen.append)
         await settle(pilot)
         assert chosen == ([] if watched_s else [1])  # a dialog asks if there are several
+
+
+@pytest.mark.integration
+async def test_a_fault_of_a_saved_run_is_undone():
+    leave(1, "crash a-03")
+    async with open_menu() as (menu, pilot):
+        await press(pilot, "shift+tab", "enter", "backspace")
+        screen = live(menu.app)
+        assert toasts(menu.app) == ["Undid “crash a-03”. Branch 1 still has it."]
+        assert (screen.sim.now, screen.sim.commands, screen.driver.future_commands()) == (3_000_000, [], [])
