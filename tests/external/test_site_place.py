@@ -121,6 +121,49 @@ def test_a_reload_returns_to_the_moment_on_the_screen(window, site):
     tab.wait_for("The browser no longer has this saved run")
 
 
+def test_a_fault_can_be_undone_after_a_reload_in_a_link_and_after_back(window, site):
+    tab = SiteTab(window, f"{site}#pbft?seed=11")
+    tab.wait_for(r"pbft · .*time (?!0\.00s)")
+    tab.press("Space", until="‖ PAUSED")
+    before = moment(tab)
+    tab.press("c", until="✕ r0 crashed")
+    link = tab.copy_link()
+    tab.wait_until(lambda: "crash r0" in tab.stored_text("shelf/pbft-11.swarm"))
+
+    def assert_the_crash_is_undone():
+        tab.wait_for(r"(?s)\A(?!.*Checking).*PAUSED.*✕ r0 crashed")
+        tab.press("Backspace", until="Undid “crash r0”")
+        assert moment(tab) == before and "r0 crashed" not in tab.text.splitlines()[1]
+
+    tab.page.reload()
+    assert_the_crash_is_undone()
+
+    tab.press("c", until="✕ r0 crashed")
+    tab.press("m", until=MENU)
+    tab.page.go_back()
+    assert_the_crash_is_undone()
+
+    tab.follow(link)
+    assert_the_crash_is_undone()
+    assert tab.errors == []
+
+
+def test_a_reload_keeps_the_speed_the_selection_and_the_panes(window, site):
+    tab = SiteTab(window, f"{site}#scaling?seed=5")
+    tab.wait_for(r"(?s)scaling · .*time (?!0\.00s).*\n│ +w-3 ")
+    tab.press("Space", "-", until="‖ PAUSED.*1/2×")
+    tab.page.mouse.click(*tab.position(r"(?<=\n│ )w-3 +\w"))
+    tab.wait_for("▌ w-3")
+    tab.page.reload()
+    tab.wait_for(r"(?s)‖ PAUSED[^\n]*1/2×.*▌ w-3")
+
+    tab.press("3", "v", "z", "/", *"w-3", "Enter", until=r"(?s)\A(?!.*2 Agents)(?!.*keeps the filter).*/w-3")
+    panes = tab.text.splitlines()[2:-3]
+    tab.page.reload()
+    tab.wait_until(lambda: tab.text.splitlines()[2:-3] == panes)
+    assert tab.errors == []
+
+
 def test_the_featured_demos_open_offline(window, site, web_root):
     packs = {file.name for file in (web_root / SITE_PATH).glob("*/packs/*")}
     downloaded = set()

@@ -193,7 +193,6 @@ def test_what_the_browser_lacks_names_the_terminal_command(window, site):
     tab = SiteTab(window, site)
     tab.wait_for("Proof of work")
     tab.press("h", until="swarmscope hunt")
-    tab.press("o", until=r"swarmscope sweep")
     tab.follow("#node", until="swarmscope node")
     tab.follow("#workflow?definition=incident", until=r"(?s)JSONata is not available.*play.*definition=incident")
 

@@ -204,10 +204,10 @@ class SiteTab:
         self.page.evaluate(DROP_FILE, [file.name, list(file.read_bytes())])
         self.wait_for(until)
 
-    def copy_link(self) -> str:
+    def copy_link(self, key: str = "Y") -> str:
         read_clipboard = partial(self.page.evaluate, "() => navigator.clipboard.readText()")
         self.page.evaluate("() => navigator.clipboard.writeText('')")
-        self.press("Y")
+        self.press(key)
         self.wait_until(read_clipboard)
         return read_clipboard()
 

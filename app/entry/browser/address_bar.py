@@ -8,8 +8,9 @@ import msgspec
 from msgspec.structs import replace
 
 from app.entry.browser.host import HistoryEntry, Host, Navigated
+from app.entry.browser.screen_place import ScreenPlace, describe_place
 from app.runs.links.fragment import write_fragment
-from app.runs.live.session import RunMoment, Session
+from app.runs.live.session import Session
 from app.runs.recordings.format import split_branch_suffix
 
 if TYPE_CHECKING:
@@ -27,8 +28,8 @@ class AddressBar:
         """The last navigation that the application has followed. Nothing is written before the first."""
         self._written: HistoryEntry | None = None
         """The browser's current entry. None after a navigation, until its result is on the screen."""
-        self._written_moment: RunMoment | None = None
-        """The moment that the page has stored for `_written`."""
+        self._written_place: ScreenPlace | None = None
+        """The place that the page has stored for `_written`."""
         self._live: LiveScreen | None = None
         self._run_fragment = ""
         """The scenario, seed and parameters of `_live`."""
@@ -70,14 +71,14 @@ class AddressBar:
             is_new = before is not None and before.fragment != entry.fragment
             is_new = is_new and (MENU in (before, entry) or is_dropped_file)
             self._host.set_address(msgspec.json.encode(entry).decode(), is_new, self._navigation.number)
-            self._written_moment = None
+            self._written_place = None
         if live is not None and not self._is_tutorial and not live.driver.is_seeking:
-            self._store_moment(current_moment(live), self._navigation)
+            self._store_place(describe_place(live), self._navigation)
 
-    def _store_moment(self, moment: RunMoment, navigation: Navigated) -> None:
-        if moment != self._written_moment:
-            self._written_moment = moment
-            self._host.set_moment(msgspec.json.encode(moment).decode(), navigation.number)
+    def _store_place(self, place: ScreenPlace, navigation: Navigated) -> None:
+        if place != self._written_place:
+            self._written_place = place
+            self._host.set_place(msgspec.json.encode(place).decode(), navigation.number)
 
     def _change_run(self, live: LiveScreen | None, navigation: Navigated) -> None:
         if self._live is not None and self._live is not live and not self._is_tutorial:
@@ -103,10 +104,6 @@ class AddressBar:
             return HistoryEntry(fragment)
         recording = f"{file}#{live.driver.history.branch.number}"
         return HistoryEntry(fragment, live.session.scenario, recording, live.lifecycle.autosave.has_progress)
-
-
-def current_moment(live: LiveScreen) -> RunMoment:
-    return RunMoment(live.driver.sim.events, live.driver.sim.now)
 
 
 def _shown_session(live: LiveScreen) -> Session:

@@ -12,9 +12,10 @@ from textual.actions import SkipAction
 from textual.driver import Driver
 
 from app.entry.browser import host as page
-from app.entry.browser.address_bar import AddressBar, current_moment
+from app.entry.browser.address_bar import AddressBar
 from app.entry.browser.commands import WorkerProcess
 from app.entry.browser.driver import PageDriver
+from app.entry.browser.screen_place import ScreenPlace, restore_place
 from app.runs.live.replays import open_replay_session
 from app.runs.live.session import RunMoment, Session, play_command_for
 from app.ui.application import SwarmscopeApp
@@ -23,6 +24,7 @@ from app.ui.screens.replay_check import ReplayCheckDialog
 from engine.base.errors import SwarmscopeError
 from engine.base.install import NOT_IN_BROWSER
 from scenarios.registry import find
+from widgets.kit.clickable import with_keys
 
 if TYPE_CHECKING:
     from app.runs.live.pacing.driver import Driver as RunDriver
@@ -31,6 +33,11 @@ if TYPE_CHECKING:
 
 SAVE_INTERVAL_S = 0.5
 RUN_NOT_STORED = "The browser no longer has this saved run, so it starts again without your faults and commands."
+STORAGE_FULL = (
+    "The browser's storage is full. Your earlier runs are kept, but new runs and progress last only until you reload. "
+    "To download a run, press {save} in it."
+)
+STORAGE_REFUSED = "The browser refused to store data ({}). Saved runs and progress last until you reload."
 
 _SHOWS_RUN: dict[type, bool] = {}
 
@@ -57,6 +64,8 @@ class BrowserApp(SwarmscopeApp):
         self._address_bar = AddressBar(host)
         self._is_typing = False
         self._saved_moment: RunMoment | None = None
+        self._restored_place: ScreenPlace | None = None
+        self._storage_failure: page.StorageFailed | None = None
         self._scenarios = scenarios
         self._exercises = exercises
         self._command: WorkerProcess | None = None
@@ -103,20 +112,42 @@ class BrowserApp(SwarmscopeApp):
         if self.is_exiting or not self.screen_stack:
             return
         if not isinstance(self.screen, ReplayCheckDialog):  # The address stays while its run is checked.
-            self._address_bar.show(next(iter(self._open_runs()), None))
+            live = next(iter(self._open_runs()), None)
+            self._address_bar.show(live)
+            if live is not None and not live.driver.is_seeking:
+                self._restore_place_once(live)
         is_typing = self.focused is not None and self.focused.check_consume_key("a", "a")
         if is_typing != self._is_typing:
             self._is_typing = is_typing
             self._host.set_typing(is_typing)
+
+    def _restore_place_once(self, live: LiveScreen) -> None:
+        place = live.session.opens_at
+        if isinstance(place, ScreenPlace) and place is not self._restored_place:
+            self._restored_place = place
+            live.run_worker(restore_place(live, place))
+
+    def choose_recording(self) -> None:
+        self._host.pick_recording()
+
+    def leave_run(self, live: LiveScreen) -> None:
+        super().leave_run(live)
+        self.call_after_refresh(self._report_storage_failure)  # The menu lists the run as if it were saved.
+
+    def _report_storage_failure(self) -> None:
+        if (failure := self._storage_failure) is not None:
+            text = STORAGE_FULL if failure.reason == "QuotaExceededError" else STORAGE_REFUSED.format(failure.reason)
+            self.notify(with_keys(text, self.key_of), title="Runs are not saved", severity="warning", timeout=15)
 
     def _save_progress(self) -> None:
         """Save what a terminal saves when the user leaves a run. A tab can close at any moment."""
         live = next(iter(self._open_runs()), None)
         if live is None:
             return
-        has_moved = live.driver.paused and current_moment(live) != self._saved_moment  # A playing run saves itself.
+        moment = RunMoment(live.driver.sim.events, live.driver.sim.now)
+        has_moved = live.driver.paused and moment != self._saved_moment  # A playing run saves itself.
         if has_moved or live.tutorial:
-            self._saved_moment = current_moment(live)
+            self._saved_moment = moment
             live.lifecycle.save_progress()
 
     def _open_runs(self) -> list[LiveScreen]:
@@ -144,9 +175,9 @@ class BrowserApp(SwarmscopeApp):
                 self.call_later(self._navigate, event)
             case page.Dropped(file):
                 self.call_later(self._open_recording, file)
-            case page.StorageFailed(reason):
-                text = f"The browser refused to store data ({reason}). Saved runs and progress last until you reload."
-                self.notify(text, title="Storage is not available", severity="warning", timeout=10)
+            case page.StorageFailed():
+                self._storage_failure = event
+                self._report_storage_failure()
             case page.CopyRefused():
                 self.clear_notifications()
             case page.CommandOutput() | page.CommandExit() if self._command is not None:
@@ -173,10 +204,10 @@ class BrowserApp(SwarmscopeApp):
         self.screen.refresh()
 
     def _open_address(self, navigation: page.Navigated) -> None:
-        """Open the saved run of an entry in the history, or else the link, at the moment that was on the screen."""
+        """Open the saved run of an entry in the history, or else the link, at the place that was on the screen."""
         entry = self._address_bar.saved_run(navigation)
         if entry is None:
-            self.open_link(navigation.address, self._scenarios, self._exercises, opens_at=navigation.moment)
+            self.open_link(navigation.address, self._scenarios, self._exercises, opens_at=navigation.place)
             return
         try:
             session = open_replay_session(entry.recording, entry.scenario)
@@ -186,7 +217,7 @@ class BrowserApp(SwarmscopeApp):
             return
         assert session.replay is not None
         replay = replace(session.replay, opens_at_end=True, is_continued=entry.is_continued)
-        self.play(replace(session, paused=True, replay=replay, opens_at=navigation.moment))
+        self.play(replace(session, paused=True, replay=replay, opens_at=navigation.place))
 
     def _open_recording(self, file: str) -> None:
         from app.entry.browser.dropped import open_dropped_recording

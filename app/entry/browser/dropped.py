@@ -1,4 +1,4 @@
-"""Opens a recording that the user dropped on the page."""
+"""Opens a recording that the user dropped on the page, or chose in the file picker."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from app.base.storage.files import replace_file, shell_quote, unused_file_name
 from app.base.system.platforms import needs_terminal
 from app.program import PROGRAM
 from app.runs.live.replays import replay_session
-from app.runs.live.saving.recent import autosave_folder
+from app.runs.live.saving.recent import autosave_folder, recent_runs
 from app.runs.live.session import Session
 from app.runs.recordings.loader import open_recording
 from app.runs.recordings.recording import RecordingError
@@ -51,7 +51,14 @@ def open_dropped_recording(file: str, scenario_files: Collection[str]) -> Sessio
 
 
 def _copy_to_saved_runs(file: Path) -> str:
-    """Copy `file` to the autosave folder, which survives a reload, and return the path of the copy."""
+    """Copy `file` to the autosave folder, which survives a reload, and return the path of the copy.
+
+    A file that was opened before keeps its copy.
+    """
+    content = file.read_bytes()
+    for run in recent_runs():
+        if run.file_name == file.name and Path(run.file).read_bytes() == content:
+            return run.file
     copy = unused_file_name(str(autosave_folder() / file.stem), ".swarm")
-    replace_file(Path(copy), file.read_bytes())
+    replace_file(Path(copy), content)
     return copy

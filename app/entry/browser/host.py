@@ -6,7 +6,7 @@ from typing import Protocol
 
 from msgspec import Struct
 
-from app.runs.live.session import RunMoment
+from app.entry.browser.screen_place import ScreenPlace
 
 
 class Host(Protocol):
@@ -24,8 +24,11 @@ class Host(Protocol):
         The page ignores the call if the user has navigated again since the navigation with the given number.
         """
 
-    def set_moment(self, moment_json: str, navigation: int) -> None:
-        """Store the `RunMoment` on the screen for the current entry. `navigation` is as for `set_address`."""
+    def pick_recording(self) -> None:
+        """Open the browser's file picker. A `Dropped` event follows if the user chooses a file."""
+
+    def set_place(self, place_json: str, navigation: int) -> None:
+        """Store the `ScreenPlace` for the current entry. `navigation` is as for `set_address`."""
 
     def set_typing(self, is_typing: bool) -> None:
         """Say whether a text field has the focus. Only then does a tablet show its keyboard."""
@@ -82,12 +85,12 @@ class Navigated(PageEvent):
     address: str
     entry: HistoryEntry | None = None
     """The entry that the application stored for this address. None unless the user has returned to it."""
-    moment: RunMoment | None = None
-    """The last moment that the screen showed for `entry`, if it is known."""
+    place: ScreenPlace | None = None
+    """The last place that the screen showed for `entry`, if it is known."""
 
 
 class Dropped(PageEvent):
-    """The user dropped a file on the page, and the worker has stored it as `file`."""
+    """The user dropped a file on the page or picked one, and the worker has stored it as `file`."""
 
     file: str
 

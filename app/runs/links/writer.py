@@ -1,15 +1,19 @@
-"""Write a link to the current moment of a run."""
+"""Write a link to the current moment of a run, or to the end of a recording."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from typing import Any
+import time
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from app.base.config.settings_file import settings_file
 from app.base.storage.link_address import MAX_LINK_CHARACTERS, SHARE_THE_RECORDING, VERSION, LinkError, pack
+from app.runs.live.launch import combine_runs
 from app.runs.live.pacing.runs import Runs
 from app.runs.recordings.header import RecordingHeader
+from app.runs.recordings.recording import Recording
+from app.runs.recordings.replay import start_all_replays
 from app.runs.recordings.writer import LineWriter
 from app.runs.rewinding.branches import DigestMark
 from app.runs.rewinding.history import History
@@ -21,11 +25,34 @@ NO_SOURCE = "0" * 32
 """Stands for the source hash, which only lets a replay skip its check. The run of a link is always checked."""
 
 
+class _Stop(NamedTuple):
+    """The point at which a link opens one side: the number of executed commands, and the digest."""
+
+    executed: int
+    mark: DigestMark
+
+
 def write_link(site: str, scenario_name: str, params: Mapping[str, Any], runs: Runs) -> str:
     """Return a link on `site` to the position of `runs`, with all commands of their current branch.
 
     `scenario_name` and `params` are those that the runs were started with. Raises LinkError.
     """
+    sims = [history.sim for history in runs.histories]
+    stops = [_Stop(len(sim.commands), DigestMark(sim.events, sim.now, sim.digest)) for sim in sims]
+    return _write_link(site, scenario_name, params, runs, stops)
+
+
+def write_link_to_recording(site: str, recording: Recording, number: int) -> str:
+    """Return a link on `site` to the end of the branch `number`, without replaying it. Raises SwarmscopeError."""
+    branches = [branch for run in recording.runs for branch in run.branches if branch.number == number]
+    if not all(branch.marks for branch in branches):
+        raise LinkError("the recording is incomplete; open it, and copy a link from the run")
+    stops = [_Stop(branch.shared + branch.marks[-1][0], branch.end) for branch in branches]
+    runs = combine_runs(recording.kind, recording.params, start_all_replays(recording, number), time.perf_counter)
+    return _write_link(site, recording.scenario, recording.params, runs, stops)
+
+
+def _write_link(site: str, scenario_name: str, params: Mapping[str, Any], runs: Runs, stops: Sequence[_Stop]) -> str:
     name = _name_in_links(scenario_name, runs.scenario)
     if files := all_file_parameters(runs.scenario.params):
         raise LinkError(f"the run needs an input file for {files[0]}, which a link cannot hold; {SHARE_THE_RECORDING}")
@@ -35,9 +62,9 @@ def write_link(site: str, scenario_name: str, params: Mapping[str, Any], runs: R
     writer = LineWriter()
     for line in header.lines(None):
         writer.write(f"source {NO_SOURCE}" if line.startswith("source ") else line)
-    for label, history in zip(header.labels, runs.histories, strict=True):
+    for label, history, stop in zip(header.labels, runs.histories, stops, strict=True):
         writer.select_side(label)
-        _write_branch(writer, history, "end" if history is runs.histories[-1] else "digest")
+        _write_branch(writer, history, stop, "end" if history is runs.histories[-1] else "digest")
     link = f"{site}#{quote(name, safe='')}/{VERSION}/{pack(writer.take_text())}"
     if len(link) > MAX_LINK_CHARACTERS:
         raise LinkError(
@@ -58,18 +85,18 @@ def _name_in_links(scenario_name: str, scenario: Scenario) -> str:
     return scenario.name
 
 
-def _write_branch(writer: LineWriter, history: History, last_word: str) -> None:
-    """Write the commands of the current branch, and the digest at the current position."""
+def _write_branch(writer: LineWriter, history: History, stop: _Stop, last_word: str) -> None:
+    """Write the commands of the current branch, and the digest at `stop`, which `history` need not have reached."""
     sim = history.sim
     marks = _marks_on_branch(history)
-    for position, command in enumerate(sim.commands):
+    for position, command in enumerate([*sim.commands, *history.branch.executed[len(sim.commands) : stop.executed]]):
         if command.startswith("at event ") and (mark := marks.get((position, int(command.split()[2])))):
             writer.write_mark(mark)  # A release that produces other events needs the command's time.
         writer.write(command)
     pending = history.branch.pending if history.is_behind else sim.pending
-    for timed in (*history.branch.executed[len(sim.commands) :], *pending):
+    for timed in (*history.branch.executed[stop.executed :], *pending):
         writer.write(f"later {timed}")
-    writer.write_mark(DigestMark(sim.events, sim.now, sim.digest), last_word)
+    writer.write_mark(stop.mark, last_word)
 
 
 def _marks_on_branch(history: History) -> dict[tuple[int, int], DigestMark]:

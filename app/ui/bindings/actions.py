@@ -416,7 +416,7 @@ MENU: tuple[Action, ...] = (
     Action("menu.open", "o", "open", "Open", "Open a recording or a sweep folder", TOOLS, 9),
     Action("menu.compare", "d", "compare", "Compare", "Compare two saved runs", TOOLS, 9),
     Action("menu.hunt", "h", "hunt", "Hunt", "Search for faults that violate an invariant", TOOLS, 9),
-    Action("menu.copy", "y", "copy", "Copy", "Copy the shell command for the selected entry", TOOLS, 9),
+    Action("menu.copy", "y", "copy", "Copy", "Copy the selected entry's shell command or link", TOOLS, 9),
     Action(
         "menu.mouse", "M", "toggle_mouse", "Mouse", "Release the mouse to the terminal, or capture it again", TOOLS, 9
     ),

@@ -39,6 +39,9 @@ class AppServices(KeySource, Protocol):
     def play(self, session: Session) -> bool:
         """Open the live screen for `session`. If that fails, show a notification and return False."""
 
+    def choose_recording(self) -> None:
+        """Let the user choose a recording, and open it."""
+
     def leave_run(self, live: LiveScreen) -> None:
         """Save the run of `live`, and leave it for the screen that opened it, or for a new menu."""
 

@@ -7,7 +7,7 @@ let navigations = 0;
 // Calls `onNavigation` with the current address, and again after a link, Back or Forward has changed it.
 export function followAddress(onNavigation) {
   const report = () =>
-    onNavigation({ number: ++navigations, address: location.href, entry: history.state, moment: storedMoment() });
+    onNavigation({ number: ++navigations, address: location.href, entry: history.state, place: storedPlace() });
   addEventListener("popstate", report);
   report();
 }
@@ -26,18 +26,19 @@ export function setAddress({ entry, isNew, navigation }) {
   document.title = scenario ? `${scenario} · Swarmscope` : "Swarmscope";
 }
 
-// The moment changes with every frame. Browsers limit the changes of their history, so it goes to the tab's storage.
-export function setMoment({ moment, navigation }) {
+// The place in a run changes with every frame. Browsers limit the changes of their history, so it goes to the
+// tab's storage.
+export function setPlace({ place, navigation }) {
   if (navigation === navigations) {
-    ifStorageIsAllowed(() => sessionStorage.setItem(momentKey(), moment));
+    ifStorageIsAllowed(() => sessionStorage.setItem(placeKey(), place));
   }
 }
 
-function storedMoment() {
-  return history.state && ifStorageIsAllowed(() => JSON.parse(sessionStorage.getItem(momentKey())));
+function storedPlace() {
+  return history.state && ifStorageIsAllowed(() => JSON.parse(sessionStorage.getItem(placeKey())));
 }
 
-function momentKey() {
+function placeKey() {
   return `swarmscope ${location.href} ${history.state?.recording}`;
 }
 

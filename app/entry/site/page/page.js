@@ -1,12 +1,12 @@
 // Connects the terminal on the page to the worker that runs Swarmscope.
-import { followAddress, forgetAddress, restart, setAddress, setMoment } from "./address.js";
+import { followAddress, forgetAddress, restart, setAddress, setPlace } from "./address.js";
 import { IS_IN_FRAME, isLeavingFrame, shareInputWithPage } from "./frame.js";
+import { acceptRecordings, pickRecording } from "./recordings.js";
 import { scrollOnSwipe, setTyping } from "./touch.js";
 import { isOutdated } from "./version.js";
 import { isVisible, onVisibilityChange, untilVisible } from "./visibility.js";
 
 const STUCK_AFTER_PINGS = 10; // one a second
-const MAX_DROPPED_BYTES = 500e6 + 1; // above the limit for a recording, so that a larger file is refused and not cut
 const CANNOT_RUN =
   "Swarmscope cannot run. Check the connection, and use a current browser. A security policy of the host must allow " +
   "'self' and 'wasm-unsafe-eval', and a sandboxed frame needs allow-same-origin.";
@@ -91,24 +91,14 @@ async function copy(text) {
   }
 }
 
-async function openDroppedFile(event) {
-  event.preventDefault();
-  const file = event.dataTransfer.files[0];
-  if (file) {
-    // A folder cannot be read. As an empty file, it gets the application's error message.
-    const content = await file.slice(0, MAX_DROPPED_BYTES).arrayBuffer().catch(() => new ArrayBuffer(0));
-    send("drop", { name: file.name, content });
-    terminal.focus();
-  }
-}
-
 const handlers = {
   progress: showProgress,
   write,
   download,
   checkVersion,
+  pickRecording,
   address: setAddress,
-  moment: setMoment,
+  place: setPlace,
   typing: ({ isTyping }) => setTyping(terminal, isTyping),
   pong: () => (unansweredPings = 0),
   exit: ({ report }) => end("Swarmscope has exited.", report),
@@ -138,8 +128,10 @@ async function start() {
     container.classList.add("active");
     terminal.focus();
   }
-  addEventListener("dragover", (event) => event.preventDefault());
-  addEventListener("drop", openDroppedFile);
+  acceptRecordings((file) => {
+    send("drop", file);
+    terminal.focus();
+  });
 
   send("start", { address: location.href, columns: terminal.cols, rows: terminal.rows });
   followAddress((navigation) => send("Navigated", navigation));
@@ -155,5 +147,7 @@ element("#stuck button").addEventListener("click", () => {
   forgetAddress(); // The link's run would get stuck again.
   location.reload();
 });
-element("#copy").addEventListener("close", () => terminal.focus());
+for (const dialog of document.querySelectorAll("dialog")) {
+  dialog.addEventListener("close", () => terminal.focus());
+}
 start().catch((error) => fail(String(error)));

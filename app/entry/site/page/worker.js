@@ -74,7 +74,8 @@ const host = {
   write: (text) => tell("write", { text }),
   download: (name, content) => tell("download", { name, content: content.toJs() }),
   set_address: (json, isNew, navigation) => tell("address", { entry: JSON.parse(json), isNew, navigation }),
-  set_moment: (moment, navigation) => tell("moment", { moment, navigation }),
+  set_place: (place, navigation) => tell("place", { place, navigation }),
+  pick_recording: () => tell("pickRecording"),
   set_typing: (isTyping) => tell("typing", { isTyping }),
   exit: (report) => storage.save().then(() => tell("exit", { report })),
   start_command(argumentsJson) {

@@ -63,6 +63,8 @@ class RecentRun(Struct, frozen=True):
     """Whether the user only watched the run. Releases before 2.0.0 did not store this."""
     tutorial: TutorialProgress | None = None
     """The tutorial that guided the run, if any."""
+    file_name: str = ""
+    """The name under which the user knows the recording, or "" if Swarmscope has named it."""
 
     def is_in(self, folder: str) -> bool:
         """Return whether the run's recording is directly in `folder`, which is a resolved path."""
@@ -139,10 +141,16 @@ def remember_run(
     file, branch = split_branch_suffix(file)
     new = _make_recent_run(session, title, file and os.path.realpath(file), figure, about)
     new = replace(new, branch=branch, is_unchanged=is_unchanged)
+    if not new.is_in(os.path.realpath(autosave_folder())):
+        new = replace(new, file_name=Path(file).name)
+    elif is_replayed and session.replay is not None and session.replay.file != file:  # `file` is a copy of the user's
+        new = replace(new, file_name=Path(session.replay.file).name)
 
     def put_first(previous: list[RecentRun]) -> list[RecentRun]:
         before = next((one for one in previous if new.file and one.file == new.file), None)
         run = replace(new, tutorial=tutorial or (before and before.tutorial))
+        if is_replayed and before is not None:
+            run = replace(run, file_name=run.file_name or before.file_name)
         if is_replayed and before is not None and before.about:
             run = replace(
                 run, figure=before.figure, about=before.about, branch=before.branch, is_unchanged=before.is_unchanged

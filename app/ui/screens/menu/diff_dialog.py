@@ -90,7 +90,7 @@ def _compare(one: Recording, first: int, other: Recording, second: int) -> str:
 
 def _describe(run: RecentRun) -> str:
     """Describe a run in one line."""
-    words = [f"{run.title}, seed {run.seed}", run.about, run.figure, format_age(run.at, time.time())]
+    words = [f"{run.title}, seed {run.seed}", run.file_name, run.about, run.figure, format_age(run.at, time.time())]
     return clean(" · ".join(filter(None, words)))
 
 

@@ -12,8 +12,10 @@ from app.ui.screens.menu.entries import MenuEntry, Section, matches
 from app.ui.screens.menu.launchers import SavedRunLauncher
 from scenarios.inputs.access import is_visitor
 from widgets.kit.clickable import KeyOf, with_keys
+from widgets.kit.text import clip
 
 SCRIPT_LINES = 3  # commands of a run's script that the heading shows
+MAX_FILE_NAME_CELLS = 24  # so that the row keeps room for its label
 HINTS = (("menu.go-on", "Replay"), ("menu.compare", "Compare"), ("menu.open", "Open file"))
 
 
@@ -36,13 +38,10 @@ class SavedRunSource:
     def empty_text(self, query: str) -> str:
         if query:
             return f'No saved runs match "{query}".'
-        if IS_BROWSER:
-            return (
-                "No saved runs yet. Runs appear here after you leave them.\nDrop a recording on this page to open it."
-            )
-        if is_visitor():
+        if is_visitor() and not IS_BROWSER:
             return "No saved runs yet. Runs appear here after you leave them, until you close this tab."
-        advice = with_keys("Press {menu.open} to open a recording or a sweep folder.", self._key_of)
+        choices = "a recording, or drop one on this page" if IS_BROWSER else "a recording or a sweep folder"
+        advice = with_keys(f"Press {{menu.open}} to open {choices}.", self._key_of)
         return f"No saved runs yet. Runs appear here after you leave them.\n{advice}"
 
 
@@ -56,7 +55,7 @@ def _menu_entry(run: RecentRun) -> MenuEntry:
         subtitle=f"seed {run.seed}",
         summary=_run_details(run),
         hints=HINTS,
-        note=(run.figure if run.tutorial is None else _describe_progress(run.tutorial), "dim"),
+        note=(_run_note(run), "dim"),
     )
 
 
@@ -64,13 +63,19 @@ def _run_label(run: RecentRun) -> str:
     return f"{(run.tutorial or run).title}, seed {run.seed}"
 
 
+def _run_note(run: RecentRun) -> str:
+    if run.tutorial is not None:
+        return _describe_progress(run.tutorial)
+    return clip(run.file_name, MAX_FILE_NAME_CELLS) or run.figure
+
+
 def _describe_progress(tutorial: TutorialProgress) -> str:
     return f"step {tutorial.step + 1} of {tutorial.steps}" if tutorial.step < tutorial.steps else "completed"
 
 
 def _run_details(run: RecentRun) -> tuple[str, ...]:
-    """Return the run's outcome, its parameters and the start of its script, one paragraph each."""
-    outcome = ", ".join(filter(None, [run.about, run.figure]))
+    """Return the run's file and outcome, its parameters and the start of its script, one paragraph each."""
+    outcome = ", ".join(filter(None, [run.file_name, run.about, run.figure]))
     params = " ".join(f"{name}={value}" for name, value in run.params.items())
     script = "; ".join(run.script[:SCRIPT_LINES])
     return tuple(filter(None, [outcome, params, script]))

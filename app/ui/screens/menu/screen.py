@@ -40,7 +40,6 @@ from app.ui.screens.sized import SizedScreen
 from app.ui.screens.timers import call_after
 from engine.base.errors import SwarmscopeError
 from scenarios.catalog import FEATURED
-from scenarios.inputs.access import is_visitor
 from widgets.kit.pane import Pane
 
 if TYPE_CHECKING:
@@ -407,17 +406,7 @@ class MenuScreen(SizedScreen):
     # Other screens. Each is imported on first use, to keep the first paint fast.
 
     def action_open(self) -> None:
-        from app.runs.live.saving.recent import recent_runs
-        from app.ui.screens.menu.open_dialog import OpenDialog, list_recordings
-
-        if IS_BROWSER:
-            sweeps = needs_terminal("A sweep", f"{program_command()} sweep")
-            self.notify(f"To open a recording, drop its file on this page.\n{sweeps}", timeout=10)
-            return
-        if is_visitor():
-            self.notify("Visitors cannot open files on the server. Your own runs are under Saved runs.")
-            return
-        self.app.push_screen(OpenDialog(list_recordings([run.file for run in recent_runs() if run.file]), self._play))
+        app_services(self.app).choose_recording()
 
     def action_compare(self) -> None:
         """Compare the selected saved run, or else the newest one, with another run of its scenario."""
@@ -452,11 +441,16 @@ class MenuScreen(SizedScreen):
         self.app.push_screen(HuntScreen(HuntSpec(launcher.scenario, params, seed or 0), launcher.title))
 
     async def action_copy(self) -> None:
-        """Copy the text selected with the mouse, or else the shell command of the selected entry."""
+        """Copy the text selected with the mouse, or else the shell command or the link of the selected entry."""
         if text := self.get_selected_text():
             self.app.copy_to_clipboard(text)
         elif (launcher := self._selected_launcher) and (overrides := await self._valid_overrides(launcher)):
-            self.app.copy_to_clipboard(launcher.command(overrides))
+            try:
+                text = launcher.command(overrides) or launcher.link(overrides, app_services(self.app).site)
+            except SwarmscopeError as error:
+                self.notify(str(error), title="Cannot copy a link", severity="warning", timeout=10)
+            else:
+                self.app.copy_to_clipboard(text)
 
     def action_help(self) -> None:
         from app.ui.screens.help.scenario_sections import Topic

@@ -5,13 +5,16 @@ import shutil
 from pathlib import Path
 from unittest.mock import Mock
 
+import msgspec
 import pytest
 
 from app.entry.browser.commands import WorkerProcess
 from app.entry.browser.dropped import open_dropped_recording
-from app.entry.browser.host import CommandExit, CommandOutput, Host
+from app.entry.browser.host import AnyEvent, CommandExit, CommandOutput, Host
 from app.entry.browser.loop import SteppedLoop
-from app.runs.live.saving.recent import autosave_folder
+from app.entry.browser.screen_place import ScreenPlace
+from app.runs.live.replays import open_replay_session
+from app.runs.live.saving.recent import autosave_folder, recent_runs, remember_run
 from app.runs.recordings.recording import RecordingError
 from tests.support.paths import ROOT
 
@@ -60,3 +63,21 @@ def test_a_dropped_recording_runs_only_a_scenario_of_the_site_and_is_stored(tmp_
     session = open_dropped_recording("run.swarm", ["site.py"])
     assert (session.scenario, Path(session.file).parent) == ("site.py", autosave_folder())
     assert Path(session.file).read_bytes() == Path("run.swarm").read_bytes()
+
+
+@pytest.mark.integration
+def test_a_dropped_recording_has_one_row_which_keeps_the_name_of_its_file(tmp_path, monkeypatch, run_cli):
+    monkeypatch.chdir(tmp_path)
+    run_cli("run gossip --until 1 --record run.swarm")
+    autosave_folder().mkdir(parents=True)
+    (autosave_folder() / "run.swarm").touch()  # so that the copy gets another name
+    for _ in range(2):
+        dropped = open_dropped_recording("run.swarm", [])
+        remember_run(dropped, "Gossip", dropped.file)
+    remember_run(open_replay_session(dropped.file), "Gossip", dropped.file)
+    assert [(run.file_name, Path(run.file).name) for run in recent_runs()] == [("run.swarm", "run-2.swarm")]
+
+
+def test_the_place_that_an_earlier_release_stored_in_a_tab_is_read():
+    event = '{"type": "Navigated", "number": 1, "address": "", "place": {"events": 131, "now": 1000000}}'
+    assert msgspec.json.decode(event, type=AnyEvent).place == ScreenPlace(131, 1_000_000)

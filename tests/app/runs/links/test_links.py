@@ -14,9 +14,10 @@ from app.base.storage.link_address import LinkError, pack, unpack
 from app.entry.commandline.cli import main
 from app.runs.links.fragment import write_fragment
 from app.runs.links.reader import read_link
-from app.runs.links.writer import write_link
+from app.runs.links.writer import write_link, write_link_to_recording
 from app.runs.live.launch import start_session
-from app.runs.live.replays import ensure_checked
+from app.runs.live.replays import ensure_checked, open_replay_session
+from app.runs.live.saving.recording import LiveRecording
 from app.runs.live.session import Session, experiment_session
 from app.ui.application import SwarmscopeApp
 from app.ui.screens.replay_check import ReplayCheckDialog
@@ -378,3 +379,22 @@ async def test_an_endless_link_shows_progress_and_can_be_cancelled(stated_events
         await press(pilot, "escape")
         await until(pilot, lambda: not any(worker.node.__class__ is ReplayCheckDialog for worker in app.workers))
         assert not isinstance(app.screen, ReplayCheckDialog)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", ["raft", "delegation"])
+def test_a_recording_gives_the_link_of_its_end_without_a_replay(name):
+    session = Session(name, find(name).presets["demo"], 7)
+    driver = start_session(session)
+    for command in ("loss 10%", f"crash {driver.sim.names[1]}", "loss 30%"):
+        run_for(driver, 100)
+        give(driver, command)
+    driver.undo()
+    give(driver, "at 99s restart *")
+    run_for(driver, 100)
+    LiveRecording(driver, session, pytest.fail).open_recorder("run.swarm").finish()
+    replay = open_replay_session("run.swarm").replay
+    link = write_link_to_recording(SITE, replay.recording, replay.branch)
+    opened_session, opened = open_link(link)
+    assert opened_session.differences is None
+    assert (positions(opened), opened.future_commands()) == (positions(driver), driver.future_commands())

@@ -86,7 +86,7 @@ class LifecycleController:
         """Send the run so far to the browser, as a recording named `file`. Raises FileError."""
         self.recording.open_recorder(file).finish()
         send_download(self._host.app, file)
-        how = "by dropping it on this page" if IS_BROWSER else f"with: {self._replay_command(file)}"
+        how = "with Open file under Saved runs" if IS_BROWSER else f"with: {self._replay_command(file)}"
         self._host.inform(f"Downloading {file}. Replay it {how}")
 
     def save(self, file: str) -> None:

@@ -48,5 +48,5 @@ def _describe_recording() -> str:
         if is_visitor()
         else "The file is updated as the run continues, including your later faults."
     )
-    how = "by dropping it on this page." if IS_BROWSER else f"with: {program_command()} replay FILE"
+    how = "with Open file under Saved runs." if IS_BROWSER else f"with: {program_command()} replay FILE"
     return f"{content} Replay it {how}"

@@ -29,6 +29,12 @@ def test_the_last_run_comes_first_and_the_same_one_only_once() -> None:
     assert len(recent_runs()) == KEPT
 
 
+def test_a_run_in_a_file_of_the_user_has_the_name_of_that_file() -> None:
+    remember_run(Session("gossip", {}, 1), "Gossip", "mine.swarm#2")
+    remember_run(Session("gossip", {}, 2), "Gossip")
+    assert [run.file_name for run in recent_runs()] == ["", "mine.swarm"]
+
+
 def test_an_unreadable_entry_is_ignored() -> None:
     assert recent_runs() == []
     remember_run(Session("gossip", {}, 1), "Gossip")
