@@ -4,7 +4,16 @@ The featured five are `gossip`, `auction`, `pow`, `pbft` and `scaling`; read `go
 optional: only `swarmscope node` and `swarmscope watch` need it.
 """
 
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import TYPE_CHECKING
+
+from engine.protocols.trace_reader import set_trace_reader
 from engine.runtime.topology.from_file import NetworkGraph, set_graph_reader
+
+if TYPE_CHECKING:
+    from engine.protocols.workload import Task
 
 
 def _read_topology(path: str) -> NetworkGraph:
@@ -13,4 +22,11 @@ def _read_topology(path: str) -> NetworkGraph:
     return read_topology(path)
 
 
+def _read_trace(path: str) -> Sequence[Task]:
+    from scenarios.common.traces import read_trace_file
+
+    return read_trace_file(path)
+
+
 set_graph_reader(_read_topology)
+set_trace_reader(_read_trace)

@@ -12,9 +12,6 @@ from engine.base.errors import ParameterError
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored
 from engine.declarations.params import param
 from engine.protocols.workload import MIN_RATE_PER_S, Arrivals, Service, ServiceParams, ServiceRate
-from scenarios.common.traces import read_trace
-
-MAX_HORIZON_S = 1e7
 
 Policy = Literal["fixed", "target-utilisation", "queue-length", "predictive", "budget"]
 UTILIZATION_POLICIES = ("target-utilisation", "budget")  # those that use the workers' reports
@@ -164,15 +161,8 @@ class ScalingParams(ServiceParams, frozen=True, kw_only=True):
     )
 
     def with_derived_defaults(self, explicit: Collection[str]) -> Self:
-        """Fit the default sizes to the others, and extend the default horizon until all tasks of a trace arrive."""
-        params = super().with_derived_defaults(explicit)._with_derived_sizes(explicit)
-        if "horizon" in explicit or params.continuous or params.loop == "closed" or not params.file_parameters():
-            return params
-        try:
-            end = read_trace(params)[-1].time // SECOND + 1.0
-        except ParameterError:  # The run reports it.
-            return params
-        return replace(params, horizon=end) if params.horizon < end <= MAX_HORIZON_S else params
+        """Fit the default sizes to the others."""
+        return super().with_derived_defaults(explicit)._with_derived_sizes(explicit)
 
     def _with_derived_sizes(self, explicit: Collection[str]) -> Self:
         """Return the parameters with each size that was not set moved as little as the `explicit` ones require."""
