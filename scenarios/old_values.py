@@ -12,6 +12,7 @@ from engine.base.duration import SECOND, seconds
 from engine.base.errors import SwarmscopeError
 from engine.base.module_names import PREFIX
 from engine.declarations.params import find_spec, named_values, read_params, read_value, specs
+from engine.protocols.workload import LoadParams
 from engine.runtime.topology.placement import count_agents, topology_sizes
 
 if TYPE_CHECKING:
@@ -78,7 +79,11 @@ def with_old_values(kind: type[Scenario], params: Values) -> dict[str, Any]:
         bounds = POOL_BOUNDS if rule is _pool_sizes else ()
         sizes = topology_sizes(kind, {name: value for name, value in params.items() if name not in bounds})
         fitted = {name: sizes.get(name, value) for name, value in params.items()}
-        return _with_values(kind, fitted, rule(_written_values(kind, fitted | sizes))) if rule else fitted
+        written = _written_values(kind, fitted | sizes)
+        used = dict(rule(written)) if rule else {}
+        if issubclass(kind.Params, LoadParams) and (rule is not _pool_sizes or written["continuous"]):
+            used["horizon"] = written["horizon"]  # A trace extended it only in a finite run of `scaling`.
+        return _with_values(kind, fitted, used)
     except SwarmscopeError:
         return dict(params)
 
