@@ -157,10 +157,12 @@ def test_a_reload_keeps_the_speed_the_selection_and_the_panes(window, site):
     tab.page.reload()
     tab.wait_for(r"(?s)‖ PAUSED[^\n]*1/2×.*▌ w-3")
 
-    tab.press("3", "v", "z", "/", *"w-3", "Enter", until=r"(?s)\A(?!.*2 Agents)(?!.*keeps the filter).*/w-3")
-    panes = tab.text.splitlines()[2:-3]
+    tab.press("3", "v", until="from ↓ to →")
+    only_filtered_events = r"(?s)\A(?!.*2 Agents)(?!.*keeps the filter).*5 Events.*/w-3"
+    tab.press("5", "z", "/", *"w-3", "Enter", until=only_filtered_events)
     tab.page.reload()
-    tab.wait_until(lambda: tab.text.splitlines()[2:-3] == panes)
+    tab.wait_for(only_filtered_events)
+    tab.press("3", until="from ↓ to →")
     assert tab.errors == []
 
 

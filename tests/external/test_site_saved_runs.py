@@ -57,18 +57,20 @@ def test_the_file_picker_opens_a_recording(window, site, tmp_path, run_cli):
     for seed in (41, 42):
         run_cli(f"run raft --seed {seed} --until 1 --record {tmp_path}/raft-{seed}.swarm")
     tab = SiteTab(window, site)
+    pickers = []
+    tab.page.on("filechooser", lambda picker: pickers.append(picker))  # early, because listening starts slowly
     tab.wait_for(MENU)
-    with tab.page.expect_file_chooser() as picker:
-        tab.press("o")
-    picker.value.set_files(tmp_path / "raft-41.swarm")
+    tab.press("o")
+    tab.wait_until(lambda: pickers)
+    pickers.pop().set_files(tmp_path / "raft-41.swarm")
     tab.wait_for("raft · .*seed 41")
 
     tab.page.evaluate(REFUSE_PICKER)  # as a browser does if the key was pressed too long ago
     tab.press("m", until=MENU)
     tab.press("o")
-    with tab.page.expect_file_chooser() as picker:
-        tab.page.click("#open input")
-    picker.value.set_files(tmp_path / "raft-42.swarm")
+    tab.page.click("#open input")
+    tab.wait_until(lambda: pickers)
+    pickers.pop().set_files(tmp_path / "raft-42.swarm")
     tab.wait_for("raft · .*seed 42")
     tab.press("m", until=MENU)
     assert tab.errors == []
