@@ -60,7 +60,8 @@ def test_the_file_picker_opens_a_recording(window, site, tmp_path, run_cli):
     pickers = []
     tab.page.on("filechooser", lambda picker: pickers.append(picker))  # early, because listening starts slowly
     tab.wait_for(MENU)
-    tab.press("o")
+    tab.click("Saved runs", until="No saved runs yet")
+    tab.click("o Open")
     tab.wait_until(lambda: pickers)
     pickers.pop().set_files(tmp_path / "raft-41.swarm")
     tab.wait_for("raft · .*seed 41")

@@ -6,6 +6,7 @@ from enum import Enum, auto
 
 from textual.widget import Widget
 
+from app.base.system.platforms import IS_BROWSER
 from app.ui.bindings.actions import BY_ID, MENU_FOOTER, Action
 from app.ui.screens.key_hints import GAP_CELLS, Hint, KeyHints, displayed_key
 from app.ui.screens.menu.entries import MenuEntry
@@ -58,7 +59,11 @@ class MenuFooter(KeyHints):
         """Omit the actions that need an entry, unless the selected entry supports them."""
         hints = super()._hints()
         if self._entry is None:
-            return [hint for hint in hints if hint.action.id in WITHOUT_ENTRY]
+            hints = [hint for hint in hints if hint.action.id in WITHOUT_ENTRY]
+            if IS_BROWSER:  # A touch screen can press only the keys that it shows.
+                open_file = BY_ID["menu.open"]
+                hints.insert(0, Hint(displayed_key(self.app, open_file), open_file))
+            return hints
         if not self._entry.launcher.can_load:
             return [hint for hint in hints if hint.action.id in (ENTER_ID, *WITHOUT_ENTRY)]
         return hints
