@@ -266,8 +266,8 @@ LINES = [
     ),
     (
         "idle pool", After(notes.Held), "holds at",
-        "The stabilization window keeps the highest recommendation of the last 7s. The autoscaler recommended 5 or "
-        "more at t=0s, and 0 at t=4s.",
+        "The stabilization window keeps the highest recommendation of the last 7s. The autoscaler started at t=0s, "
+        "and counted its size of 5 as a recommendation. It recommended 0 at t=4s.",
     ),
 ]  # fmt: skip
 ATTACKS = [
