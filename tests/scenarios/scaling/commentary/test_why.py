@@ -55,9 +55,9 @@ def test_a_dead_worker_whose_results_arrived_is_not_called_silent():
 
 
 def test_a_queue_after_the_coordinators_restart_is_traced_to_the_scale_down():
-    moment = moment_at(
-        After(notes.Shrinks, plus=4), "at 12s crash coordinator", "at 18s restart coordinator", seed=40503
-    )
+    script = ("at 12s crash coordinator", "at 18s restart coordinator")
+    # A longer window would hold the pool until its workers are busy again.
+    moment = moment_at(After(notes.Shrinks, plus=4, since=18), *script, seed=40503, stabilisation=2)
     shrinks = notes_of(moment.sim, notes.Shrinks)[-1]
     sentence = f"At {format_moment(shrinks.time)}, the autoscaler shrank the pool from {shrinks.data.before} to"
     assert sentence in moment.status().text and sentence in moment.agent("coordinator").text
