@@ -6,6 +6,7 @@ Review each one first.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Awaitable, Callable
 from pathlib import Path
 from typing import Any
@@ -51,6 +52,18 @@ def _same_everywhere(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
         "app.ui.screens.help.key_section.settings_file", lambda: Path("/home/you/.config/swarmscope/settings.toml")
     )
+
+
+@pytest.fixture(autouse=True)
+def _small_diffs(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Remove the checksum from Rich's identifiers, and give each element a line, so that a change stays local."""
+    export = SwarmscopeApp.export_screenshot
+
+    def export_by_line(app: SwarmscopeApp, **options: Any) -> str:
+        svg = re.sub(r"terminal-\d+", "terminal-0", export(app, **options))
+        return re.sub(r"(/>|</text>)<", "\\1\n<", svg)
+
+    monkeypatch.setattr(SwarmscopeApp, "export_screenshot", export_by_line)
 
 
 @pytest.fixture
