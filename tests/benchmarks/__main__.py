@@ -50,7 +50,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("--json", action="store_true", help="print all results as one JSON object")
     parser.add_argument("--runs", type=int, default=1, metavar="N", help="print the median and range of N runs")
     selection = parser.add_mutually_exclusive_group()
-    selection.add_argument("--all", action="store_true", help="run every benchmark, which takes over two hours")
+    selection.add_argument("--all", action="store_true", help="run every benchmark, which takes about three hours")
     selection.add_argument(
         "--only", action="append", choices=BENCHMARKS, metavar="NAME",
         help=f"run only this benchmark; can be repeated: {', '.join(BENCHMARKS)}",
