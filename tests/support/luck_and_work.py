@@ -115,6 +115,26 @@ class Impatience(Small):
     roles = (Role("client", Pinger, 1), Role("server", Echo, 1))
 
 
+class Poller(Starter):
+    def on_timer(self, name):
+        self.ctx.send(1, Ask())
+        self.on_start()
+
+
+class LateServer(Agent):
+    """Has its deadline only in its code."""
+
+    def on_ask(self, sender, ask):
+        if self.ctx.steady > 24 * 3600 * SECOND:
+            self.ctx.send(sender, Answer())
+
+
+class LongWait(Small):
+    """A client polls a server that opens after a day."""
+
+    roles = (Role("client", Poller, 1), Role("server", LateServer, 1))
+
+
 class Submitter(Agent):
     def __init__(self, params):
         self.is_done = False

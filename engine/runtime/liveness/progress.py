@@ -10,11 +10,14 @@ import pickle
 from collections import deque
 from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping
 from enum import Enum
+from inspect import isfunction
 from types import CodeType, FunctionType
 from typing import TYPE_CHECKING, Any
 
+from engine.base.duration import MILLISECOND, SECOND
 from engine.base.streams import Stream
 from engine.declarations.agent import Agent, flat_state
+from engine.declarations.authoring.source import users_bases
 from engine.declarations.decorators import method_named
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.parts import parts_of_agent
@@ -26,6 +29,7 @@ if TYPE_CHECKING:
 
 MAX_DEPTH = 16  # of nested values
 _PLAIN_TYPES = frozenset({type(None), bool, int, float, str, bytes})
+_UNITS = {"MILLISECOND": MILLISECOND, "SECOND": SECOND}
 _DEADLINE = "a time in the near future"
 
 
@@ -60,6 +64,22 @@ def numbers_in(marks: Iterable[Hashable]) -> Iterator[float]:
             yield from numbers_in(value)
         elif isinstance(value, int | float):
             yield value
+
+
+def durations_in_code(sim: Simulation) -> Iterator[float]:
+    """Yield each number that may be a duration in µs, from the methods of a user's agents that read a clock.
+
+    Such a method may wait for a literal, a constant or a parameter, as in `self.ctx.now > 3600 * SECOND`.
+    """
+    for kind in {base for agent in sim.agents for base in users_bases(type(agent))}:
+        for method in filter(isfunction, vars(kind).values()):
+            names = set(_names_in(method.__code__))
+            if names.isdisjoint(("now", "steady")):
+                continue
+            values = [*method.__code__.co_consts, *[method.__globals__.get(name) for name in names - _UNITS.keys()]]
+            values += [getattr(owner, name, None) for owner in (kind, sim.params) for name in names]
+            units = [1, *[_UNITS[name] for name in names & _UNITS.keys()]]
+            yield from [value * unit for value in values if isinstance(value, int | float) for unit in units]
 
 
 def names_used_by(sim: Simulation, invariants: Collection[str]) -> frozenset[str]:

@@ -5,7 +5,7 @@ import pytest
 import swarmscope
 from engine.runtime.liveness import follow_up
 from swarmscope import simulate
-from tests.support.luck_and_work import ErasableJob, Impatience, Job, Locks, Lottery, Retries
+from tests.support.luck_and_work import ErasableJob, Impatience, Job, Locks, LongWait, Lottery, Retries
 from tests.support.slow_and_stuck import Copy, FlaggedCopy, FruitlessCopy, LazyCopy
 
 pytestmark = pytest.mark.integration
@@ -20,6 +20,7 @@ SLOW = {
     "lucky-round-trip": (Impatience, {}),
     "late-yield": (Locks, {"odds": 150}),
     "long-copy": (FlaggedCopy, {"size": 150}),
+    "deadline-in-code": (LongWait, {}),
     "deadline": (LazyCopy, {"size": 900}),
 }
 HUNG = {
