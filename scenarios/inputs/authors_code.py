@@ -40,7 +40,12 @@ def takes_attribute(kind: type, name: str) -> bool:
 
 
 def _can_open_files(module: UserModule, own: dict[str, UserModule]) -> bool:
-    if module.nodes is None or not _READING_NAMES.isdisjoint(_identifiers(module.nodes)):
+    if module.nodes is None:
+        return True
+    called = {node.func for node in module.nodes if isinstance(node, ast.Call)}
+    # An attribute `open` that is not called is data, such as the number of open requests.
+    code = [node for node in module.nodes if getattr(node, "attr", "") != "open" or node in called]
+    if not _READING_NAMES.isdisjoint(_identifiers(code)):
         return True
     packages = {name.partition(".")[0] for name in module.imports} - {name.partition(".")[0] for name in own}
     return any(

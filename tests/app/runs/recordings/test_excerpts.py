@@ -240,6 +240,12 @@ def test_a_file_that_the_author_also_reads_stays_whole_and_has_no_ignored_column
     assert whole == [name] and not warning.startswith(name)
 
 
+def test_an_attribute_called_open_reads_no_file(write):
+    source = own_scenario("self.open = 0; self.label = f'{self.params.trace}: {self.open} open'")
+    sim = launch(write("mine.py", source), {"trace": write("t.csv", WITH_ADDRESSES["trace"])}, 1)
+    assert b"example.com" not in stored_inputs(sim)["trace"]
+
+
 SECOND_TRACE = """\
 from typing import Annotated
 from msgspec.structs import replace
