@@ -2,7 +2,8 @@
 
 import pytest
 
-from swarmscope import simulate
+from scenarios import registry
+from swarmscope import liveness, simulate
 from tests.support.paths import RELEASES
 
 pytestmark = pytest.mark.integration
@@ -45,3 +46,15 @@ def test_a_run_that_ends_before_its_trace_does_not_pass(trace):
 
 def test_until_cuts_off_a_trace(trace):
     assert simulate(ARRIVALS, {"trace": trace}, until=95).evidence()["inconclusive"] is None
+
+
+def test_a_goal_is_not_reached_before_the_last_task_of_the_trace(trace):
+    class WithGoal(registry.find(ARRIVALS)):
+        goal = "no task waits"
+
+        @liveness
+        def none_waits(self, sim):
+            """Every task is served at once."""
+            return ""
+
+    assert simulate(WithGoal, {"trace": trace}).metrics()["tasks"] == 4
