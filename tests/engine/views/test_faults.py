@@ -9,6 +9,7 @@ from engine.views.badges import active_faults
 from engine.views.faults import agent_marks, side_labels
 from scenarios.launch import launch
 from scenarios.registry import find
+from tests.support.demos import recorded_demo
 from widgets.kit.text import line_cells
 from widgets.status.faults import fault_badges
 from widgets.status.line import compose_status
@@ -34,7 +35,7 @@ def text_of(line):
         (["partition a-01 | a-02"], ["PARTITIONED 1|1"]),
         (["partition a-01 | *", "partition a-01,a-02,a-03 | *"], ["PARTITIONED 1|2|3"]),
         (["partition a-01 | a-02 | a-03 | a-04 | a-05 | a-06"], ["PARTITIONED 6 ways"]),
-        (["partition a-01,a-02 > *"], ["PARTITIONED 2>4 one-way"]),
+        (["partition a-01,a-02 > *"], ["PARTITIONED 2|4 one-way"]),
         (["partition a-01,a-02 | *", "crash a-01"], ["PARTITIONED 2|4", "✕ 1 crashed"]),
         (["partition a-01,a-02 | *", "leave a-01"], ["PARTITIONED 1|4"]),
         (["partition a-01,a-02 | *", "join 2"], ["PARTITIONED 2|6"]),
@@ -153,3 +154,10 @@ def test_a_further_partition_adds_a_side_only_if_it_splits_one(other, badges, la
     sim = run_with("partition a-0[123] | *", f"partition {other}", agents=6)
     assert [fault.brief for fault in active_faults(sim)] == badges
     assert "".join([label for _, label in sorted(side_labels(sim).items())]) == labels
+
+
+def test_a_short_badge_says_in_words_that_a_partition_is_one_way():
+    (sim,) = recorded_demo("pbft", 7, "at 0s partition r0 > *")
+    sim.run(until=0.01)
+    (badge,) = active_faults(sim)
+    assert (badge.text, badge.brief) == ("PARTITIONED 1|3 replicas one-way", "PARTITIONED one-way")

@@ -241,7 +241,7 @@ async def test_restarting_a_running_agent_says_why_not():
 FAULTS = [
     ("c", "✕ r0 crashed", "r0  ✕ crashed", "r"),
     ("p1\r", "PARTITIONED 3|1 replicas", "r3  B", "h"),
-    ("p2o\r", "PARTITIONED 1>3 replicas one-way", "r0  A", "h"),
+    ("p2o\r", "PARTITIONED 1|3 replicas one-way", "r0  A", "h"),
     ("b\r", "☠ r0 Byzantine", "r0  ☠ Byzantine", ":byzantine r0 honest\r"),
     ("l200ms\r", "≈ latency 200ms", "", ":latency default\r"),
     (":loss 20% r1 > r2\r", "≈ loss 20% on 1 link", "r1  ≈ bad link", ":loss 0%\r"),
@@ -262,7 +262,7 @@ A fault of the whole network marks no agent.
 async def test_a_fault_shows_in_the_status_line_and_among_the_agents_while_paused(fault, size):
     keys, status, in_agents, undo = fault
     glyph = "✂" if "PARTITIONED" in status else status[0]
-    short_badges = f" {glyph} ", f"{glyph} ", " PARTITIONED 1>3 ", " bandwidth "  # beside a stop of the story
+    short_badges = f" {glyph} ", f"{glyph} ", " PARTITIONED one-way ", " bandwidth "  # beside a stop of the story
 
     async def visible(typed):
         for key in typed:
