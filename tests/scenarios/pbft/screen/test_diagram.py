@@ -172,5 +172,5 @@ def test_each_message_that_has_arrived_twice_is_marked():
     for script in ("", "at 1s duplicate 100%"):
         sim = at(4, script)
         lines = text_lines(compose(Framer(sim).main_view("seq 8").parts[:1], 138, 20))
-        counts.append((len(re.findall("[╭├╰]2", "".join(lines))), "2 arrived twice" in lines[-1]))
+        counts.append((len(re.findall("[╭├╰]2", "".join(lines))), "2 = duplicate" in lines[-1]))
     assert counts == [(0, False), (1 + 3 + 9 + 12 + 4, True)]

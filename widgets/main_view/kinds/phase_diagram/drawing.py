@@ -30,7 +30,7 @@ _LEGEND = (
     LegendEntry(marks.VOTE, "good!", "vote"),
 )
 _FALSE_ENTRY = LegendEntry(FALSE_MESSAGE, "bad!", "false")
-_TWICE_ENTRY = LegendEntry(TWICE, "warn!", "arrived twice")
+_TWICE_ENTRY = LegendEntry(TWICE, "warn!", "= duplicate")  # without the sign, it reads as a count
 _COPIED_ENTRY = LegendEntry("+", "warn!", "copied")
 _TIMER_ENTRY = LegendEntry("━", "warn!", "time to timeout")
 _STOPPED = (Health.CRASHED, Health.FAILED, Health.FROZEN)
