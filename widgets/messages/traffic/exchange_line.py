@@ -16,8 +16,7 @@ from widgets.messages.traffic.readings import outcome_ink, outcome_of
 _MIN_WORDS_WITH_TIME = 24  # cells beside two names, below which a time crowds a row
 _MAX_NAMES = 4
 _MIN_NAME_WIDTH = 5
-_MIN_WORDS_WIDTH = 7
-_MIN_CLIPPED_WORDS_WIDTH = 4
+_MIN_WORDS_WIDTH = 9  # of a clipped type, which must still be recognized
 _GAP = 1
 
 
@@ -78,9 +77,9 @@ def time_text(view: NetworkView, time: int) -> str:
 
 
 def _routes(view: NetworkView, exchange: ListedExchange, until: int, room: int) -> Iterator[list[_Piece]]:
-    """Yield the ways to say who sent to whom and what did not arrive, the longest first. The last one clips names.
+    """Yield the ways to say who sent to whom and what did not arrive, the longest first.
 
-    If even that leaves too little for the type, it omits the sender instead.
+    The last one is for a clipped type. It omits the sender if both names would leave too little for that.
     """
     lane = exchange.lane
     senders = _groups(view, exchange.senders, lane.senders)
@@ -89,12 +88,13 @@ def _routes(view: NetworkView, exchange: ListedExchange, until: int, room: int) 
     for level in range(max(len(senders), len(receivers), len(outcomes))):
         source, target, outcome = [forms[min(level, len(forms) - 1)] for forms in (senders, receivers, outcomes)]
         yield [*source, _Piece(ARROW), *target, *outcome]
-    route = [*source, _Piece(ARROW), *target, *outcome]
-    left_for_names = room - min(_MIN_WORDS_WIDTH, cells(clean(lane.short_words))) - len(ARROW) - _width(outcome)
-    limit = max(_MIN_NAME_WIDTH, left_for_names // 2, left_for_names - min(_width(source), _width(target)))
-    clipped = [piece if piece.agent is None else piece._replace(text=shorten(piece.text, limit)) for piece in route]
-    is_crowded = room - _width(clipped) < min(_MIN_CLIPPED_WORDS_WIDTH, cells(clean(lane.short_words)))
-    yield [_Piece(ARROW.lstrip()), *target, *outcome] if is_crowded else clipped
+    limit = room - min(_MIN_WORDS_WIDTH, cells(clean(lane.short_words))) - len(ARROW) - _width(outcome)
+    if _width(source) + _width(target) <= limit:
+        yield [*source, _Piece(ARROW), *target, *outcome]
+    else:
+        limit = max(_MIN_NAME_WIDTH, limit + _GAP)
+        target = [piece if piece.agent is None else piece._replace(text=shorten(piece.text, limit)) for piece in target]
+        yield [_Piece(ARROW.lstrip()), *target, *outcome]
 
 
 def _groups(view: NetworkView, agents: frozenset[int], role: str) -> list[list[_Piece]]:
