@@ -39,7 +39,7 @@ def _fork_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
     fork_height = fork_height_of(trees)
     heights = sorted([tree.tip.height for tree in trees], reverse=True)
     first, second = [height - fork_height for height in heights[:2]]
-    full = f"Fork: branches of {first:,} and {second:,} blocks"
+    full = f"Fork: one branch has {plural(first, 'block')}, the other {second:,}"
     if len(trees) > 2:  # the two longest may share blocks
         full = f"Fork: the longest branch has {plural(first, 'block')}"
     answer = "heal" if sim.network.cuts else ""

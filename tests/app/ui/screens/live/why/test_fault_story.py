@@ -148,7 +148,7 @@ async def test_w_in_the_list_explains_that_line_and_escape_returns_to_the_list()
 async def test_a_fork_in_the_status_line_is_explained_instead_of_an_earlier_attack():
     script = "at 30s hashpower miner-1 0.51; at 30s double-spend miner-1 miner-2 2"
     async with demo_at("pow", 31, script, 120) as (screen, pilot):
-        assert screen.renderer.headline.texts[0].startswith("Fork: branches of 2 and 1 blocks")
+        assert screen.renderer.headline.texts[0].startswith("Fork: one branch has 2 blocks, the other 1")
         await press(pilot, "W", "down")
         assert "at height 24, competing with" in dialog_text(pilot)
         assert pilot.app.screen.events[-1].time > 110 * SECOND
