@@ -245,7 +245,7 @@ class Scaled(Note):
 
 class Grows(Scaled):
     event_text = "{before} → {wanted}: {why}. {who} scales up."
-    key_event = "↑ {who} scales up: {before} → {wanted}"
+    key_event = "↑ {who} scales up: {before} → {wanted} workers"
     tone = "accent"
 
     display = NoteDisplay(label="scale-up")
@@ -253,7 +253,7 @@ class Grows(Scaled):
 
 class Shrinks(Scaled):
     event_text = "{before} → {wanted}: {why}. {who} scales down."
-    key_event = "↓ {who} scales down: {before} → {wanted}"
+    key_event = "↓ {who} scales down: {before} → {wanted} workers"
 
     display = NoteDisplay(label="scale-down")
 

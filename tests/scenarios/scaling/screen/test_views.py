@@ -442,7 +442,7 @@ def test_a_pool_that_grows_in_steps_has_one_key_event() -> None:
     turns = [kind for kind, _, _ in key_events(sim)]
     assert len(turns) < len(steps)
     assert turns[:4] == ["scale up", "scale down", "scale up", "scale down"]
-    assert key_events(sim)[0] == ("scale up", "↑", f"coordinator scales up: {steps[0][0]} → {steps[0][1]}")
+    assert key_events(sim)[0] == ("scale up", "↑", f"coordinator scales up: {steps[0][0]} → {steps[0][1]} workers")
 
 
 @pytest.mark.integration
