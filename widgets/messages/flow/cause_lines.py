@@ -27,7 +27,7 @@ def cause_lines(
     An active fault keeps its line between its losses, so that the line does not flicker, until the run has recovered.
     """
     hitting = {obstacle for mark in marks if mark is not STOPPED for obstacle in mark.obstacles}
-    hitting.update([obstacle_of(one, view.faults) for one in missed_messages(hidden, window)])
+    hitting.update([obstacle_of(one, view.faults) for one in missed_messages(hidden, view, window)])
     others = set() if view.faults.has_recovered else set(STOPPED.obstacles) - {Hindrance.BYZANTINE}
     causes = cause_texts(view.faults, hitting, STOPPED.obstacles if STOPPED in marks else others)
     if not causes or not rows:

@@ -332,3 +332,14 @@ def test_the_title_does_not_count_zero_above_listed_messages_just_after_a_repair
     view = Framer(sim).network()
     assert "→" in diagram_lines(view, MEDIUM)[-1]
     assert all(re.match(r"[1-9][\d.]*/s", text) for text in captions(view))
+
+
+@pytest.mark.integration
+def test_an_arrow_loses_its_mark_once_the_sender_avoids_the_frozen_agent():
+    (sim,) = recorded_demo("scaling", 7, "at 6s freeze w-1")
+    found = []
+    for seconds in (8, 14):
+        sim.run(until=seconds)
+        is_dead = any(note.kind == "dead" for note in sim.trace.notes)
+        found.append((is_dead, marks(diagram_lines(Framer(sim).network(), LARGE))["assigned task"]))
+    assert found == [(False, "1 held for w-1"), (True, "")]
