@@ -9,6 +9,7 @@ import pytest
 from app.ui.guides.effects import apply_command
 from app.ui.guides.repairs import repair_since
 from engine.base.viewdata.panes import Concern
+from engine.views.framing import Framer
 from engine.views.rows import shown_row
 from scenarios.common.wordings import Activity
 from scenarios.guides import demo_runs, suggested_faults
@@ -195,3 +196,12 @@ def test_words_stay_still_without_a_fault(name, seed):
     lengths = [[len(list(run)) for _, run in groupby(categories)] for categories in history.values()]
     too_short = [length for of_row in lengths for length in of_row[1:-1] if length < samples_per_s / 2]
     assert len(too_short) <= len(history)  # once in 30 s for each row
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("name", ["auction", "scaling"])
+def test_no_agent_has_a_concern_while_a_healthy_run_starts(name):
+    sim = demo(name, 7)
+    while sim.lifecycle.is_starting:
+        assert [row.wordings for row in Framer(sim).agents().rows if row.concern] == []
+        sim.step()

@@ -70,7 +70,8 @@ def _manager(sim: ScalingRun, manager: Manager) -> Activity:
     if manager.sizing.degraded:
         return differs("saturated", "saturated, sheds load")
     queued = cluster.count_queued(sim) if manager.id == COORDINATOR else manager.dispatcher.waiting
-    if not any(record.state == "ready" for record in manager.records.values()):
+    # At time 0, a manager that has not started has no records.
+    if sim.now and not any(record.state == "ready" for record in manager.records.values()):
         return waits(f"has no ready worker, {queued:,} queued", f"no worker, {queued:,} queued", "no worker")
     if not manager.open and all(_is_idle(sim, one) for one in map(sim.agent, sim.present()) if isinstance(one, Worker)):
         return ordinary("idle", "has no task")
