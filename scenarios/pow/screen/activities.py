@@ -23,11 +23,13 @@ def activities(sim: PowRun) -> dict[int, Activity]:
     best = cluster.canonical_chain(sim)
     holders = {node.id for node in cluster.running_miners(sim) if node.tree.tip.id == best.tip.id}
     smaller, unreached = outnumbered_agents(sim), unreached_agents(sim, holders)
+    others = [cluster.miner(sim, agent).tree.tip for agent in unreached - smaller if sim.lifecycle.is_up(agent)]
+    rival = max([tip.height for tip in others if not best.holds(tip.id, tip.height)], default=None)
     found = {}
     for node in cluster.miners(sim):
         if sim.lifecycle.is_up(node.id):
             is_apart = node.id in unreached
-            activity = _miner(sim, node, best, is_apart=is_apart)
+            activity = _miner(sim, node, best, None if node.id in smaller else rival, is_apart=is_apart)
             if node.id in smaller:  # its side shows the partition, so a narrow row keeps the lag
                 activity = cut_off(activity, *(activity.texts if activity.concern else ()))
             elif is_apart:  # it lacks the best tip, but its side is not the smaller one
@@ -42,14 +44,19 @@ def _lag_texts(lag: int) -> tuple[str, ...]:
     return f"{plural(lag, 'block')} behind", f"{lag:,} behind"
 
 
-def _miner(sim: PowRun, node: Miner, best: cluster.CanonicalChain, *, is_apart: bool) -> Activity:
-    """Return the activity of `node`. It `is_apart` if a partition keeps the best tip from it."""
+def _miner(sim: PowRun, node: Miner, best: cluster.CanonicalChain, rival: int | None, *, is_apart: bool) -> Activity:
+    """Return the activity of `node`. It `is_apart` if a partition keeps the best tip from it.
+
+    `rival` is the height of another branch on a side that is as large as its own.
+    """
     tip, lag = node.tree.tip, cluster.blocks_behind(sim, node)
     if node.eclipsed_by:
         return differs("eclipsed", *[f"eclipsed, {text}" for text in _lag_texts(lag) if lag])
     if node.public_tip is not None:
         hidden = [f"hides {plural(len(node.hidden), 'block')}"] if node.hidden else []
         return ordinary("private", *hidden, "mines in private")
+    if rival is not None and not is_apart and best.holds(tip.id, tip.height):
+        return _on_fork(max(0, best.tip.height - rival), "ahead")._replace(concern=Concern.NONE)
     if tip.id == best.tip.id or not (is_apart or lag > MAX_USUAL_LAG or _is_late(sim, node, best)):
         verb, category = ("mines on", "mining") if node.power else ("follows", "following")
         if not best.holds(tip.id, tip.height):
@@ -57,16 +64,16 @@ def _miner(sim: PowRun, node: Miner, best: cluster.CanonicalChain, *, is_apart: 
         blocks = (f"#{tip.height} {short_id(tip.id)}", f"#{tip.height}") if tip.height else ("genesis",)
         return ordinary(category, *[f"{verb} {block}" for block in blocks])
     if not best.holds(tip.id, tip.height):
-        return _on_fork(lag if lag > 1 or is_apart else 0)  # the block that decides a tie is in flight
+        return _on_fork(lag if lag > 1 or is_apart else 0, "behind")  # the block that decides a tie is in flight
     if node.downloader.pending_headers:
         return differs("syncing", *[f"syncing, {text}" for text in _lag_texts(lag)], *_lag_texts(lag))
     return differs(BEHIND, *_lag_texts(lag))
 
 
-def _on_fork(lag: int) -> Activity:
-    if not lag:
+def _on_fork(gap: int, direction: str) -> Activity:
+    if not gap:
         return differs("on a fork", "mines on a fork")
-    blocks, _ = _lag_texts(lag)
+    blocks = f"{plural(gap, 'block')} {direction}"
     return differs("on a fork", f"on a fork, {blocks}", f"fork, {blocks}")
 
 
