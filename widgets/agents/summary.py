@@ -12,15 +12,18 @@ from widgets.agents.status import FAULTS
 from widgets.kit.glyphs import HEALTH, HEALTH_TONE
 from widgets.kit.text import Line, append_fitting, clean, format_count, line_cells
 
-SIDE_TONES = ("warn", "blue", "violet", "rose")
+SIDE_TONES = ("blue", "violet", "rose", "warn")
 MAX_NAMED = 3  # faulty agents of one kind
+
+
+def side_tone(side: str) -> str:
+    """Return the colour of the side with this label."""
+    return SIDE_TONES[(ord(side[-1]) - ord("A")) % len(SIDE_TONES)]
 
 
 def side_badge(side: str, width: int) -> tuple[str, str]:
     """Return a side's label in that side's colour, in `width` cells. No side gives blanks."""
-    if not side:
-        return " " * width, "plain"
-    return side.ljust(width), f"{SIDE_TONES[(ord(side[-1]) - ord('A')) % len(SIDE_TONES)]}!"
+    return side.ljust(width), f"{side_tone(side)}!" if side else "plain"
 
 
 def side_legend(sides: Mapping[int, str]) -> tuple[str, ...]:

@@ -3,9 +3,11 @@
 import pytest
 
 from engine.base.duration import SECOND
+from engine.views.faults import side_labels
 from engine.views.framing import Framer
 from scenarios.pow.screen.views import main_view
 from tests.support.told_stories import press_through, start_demo
+from widgets.agents.summary import side_badge
 from widgets.kit.viewport import DEFAULT_VIEWPORT, Viewport
 from widgets.main_view.layout import compose
 
@@ -87,3 +89,16 @@ def test_the_title_names_a_selected_block():
     block = framer.main_view("").parts[0].blocks[2]
     assert framer.main_view(block.id).title.endswith(f"following the selected block #{block.height}")
     assert not framer.main_view("miner-1").follows_selection
+
+
+@pytest.mark.parametrize("split", ["4 | *", "miner-5,miner-6,miner-7,miner-8 > *", "miner-1 | miner-[2-5] | *"])
+def test_the_blocks_of_a_side_have_the_colour_of_its_letter(split):
+    driver = start_demo("pow", 7, f"at 30s partition {split}")
+    driver.go_to_time(120 * SECOND)
+    parts, letters = main_view(driver.sim).parts, side_labels(driver.sim)
+    picture = compose(parts, *SIZES[-1])
+    for branch in parts[0].fork.branches:
+        tile = next(item for item in picture.items if item.key == branch.blocks[-1])
+        inks = [ink for text, ink in picture.lines[tile.y] for _ in text]
+        _, letter_ink = side_badge(letters[branch.agents[0]], 1)
+        assert inks[tile.x] == f"{letter_ink.removesuffix('!')}/reverse"

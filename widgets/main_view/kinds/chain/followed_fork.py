@@ -10,6 +10,7 @@ from typing import NamedTuple
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import ChainBlock
 from engine.base.viewdata.main_view.followed_fork import ChainWithFork, FollowedBranch
+from widgets.agents.summary import side_tone
 from widgets.kit.glyphs import OMITTED
 from widgets.kit.sheet import Sheet
 from widgets.kit.text import cells, clean, first_fitting, fit
@@ -29,7 +30,6 @@ _LABEL_WIDTH = 16  # after a branch
 _DIVIDER_LABEL_WIDTH = 12
 _LEFT_MARGIN = 1
 _JUNCTION_WIDTH = 2
-_COLOURS = ("blue", "violet")  # of the upper and the lower branch
 _UNPUBLISHED = ("private", "abandoned")
 
 
@@ -101,7 +101,7 @@ class _Painter:
     def paint(self) -> Picture:
         sheet, fork, middle = self.sheet, self.chain.fork, self.middle
         self._draw_trunk()
-        for branch, top, colour in zip(fork.branches, (middle - _TILE_ROWS, middle + 1), _COLOURS, strict=True):
+        for branch, top, colour in zip(fork.branches, (middle - _TILE_ROWS, middle + 1), self._colours(), strict=True):
             self._label_branch(branch, self._draw_branch(branch, top, colour), top, colour)
         self._draw_captions(fork.branches[0], middle - _TILE_ROWS - 1, "▼")
         below = middle + _TILE_ROWS + 1
@@ -111,6 +111,13 @@ class _Painter:
             draw_separator(sheet, max(self.start, used + 1), middle, is_healed=fork.divider == "healed")
         self._mark_folded_branches()
         return Picture(sheet.lines(), self.items, has_older=self.plan.trunk[0].parent in self.blocks)
+
+    def _colours(self) -> list[str]:
+        """Return the colours of the branches: those of their sides, if they are on two sides of a partition."""
+        labels = {agent: side.label for side in self.chain.sides for agent in side.agents}
+        sides = [labels.get(agent) for branch in self.chain.fork.branches for agent in branch.agents[:1]]
+        colours = [side_tone(side) for side in sides if side]
+        return colours if len(set(colours)) == 2 else [side_tone("A"), side_tone("B")]
 
     def _draw_trunk(self) -> None:
         sheet, middle, trunk = self.sheet, self.middle, self.plan.trunk
