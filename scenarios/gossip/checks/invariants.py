@@ -36,7 +36,7 @@ def measure_work(sim: GossipRun) -> Work:
         is_broadcast=True,
         spread_time=counters.SPREAD_TIME.name,
         open_arrivals=spread.publication_times,
-        chart_label="agents missing an update",
+        chart_label=f"agents missing {spread.name_of_missing(sim)}",
     )
 
 

@@ -139,7 +139,7 @@ class GossipMetrics(GossipObservers):
         tracked = propagation.followed(sim)
         is_superseded = tracked and tracked.is_superseded
         update = propagation.latest_update(sim) if is_superseded else propagation.followed_update(sim)
-        name = "an update" if update is None else update.key + (f" v{update.version}" if update.version != 1 else "")
+        name = "an update" if update is None else update.brief_name
         labels = f"agents with {name}", f"with {name}"
         return AgentMargin(labels, propagation.count_current(sim), cluster.live_count(sim))
 

@@ -67,3 +67,13 @@ def count_out_of_date(sim: GossipRun) -> int:
     if propagation.count_up_to_date(sim) and (sim.params.protocol == "anti-entropy" or cluster.is_spreading(sim)):
         holders.append(set(propagation.latest_receipts(sim)))
     return cluster.live_count(sim) - len(set.intersection(*holders) - tally_of(sim).absent) if holders else 0
+
+
+def name_of_missing(sim: GossipRun) -> str:
+    """Name what the agents in `count_out_of_date` lack: the latest version, unless another update spreads too."""
+    if sim.params.protocol == "rumour":
+        return "an active rumour"  # one that has died out does not count
+    latest = propagation.latest_update(sim)
+    if latest is None or any(one.version.key != latest.key for one in _open_versions(sim)):
+        return "an update"
+    return latest.brief_name

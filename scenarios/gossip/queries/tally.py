@@ -48,6 +48,11 @@ class Version(NamedTuple):
         return f"{self.key} v{self.version}"
 
     @property
+    def brief_name(self) -> str:
+        """`f1` for a first version, `f1 v3` for a later one."""
+        return self.key if self.version == 1 else self.name
+
+    @property
     def label(self) -> str:
         """`update f1` for a first version, `version 3 of update f1` for a later one."""
         return f"update {self.key}" if self.version == 1 else f"version {self.version} of update {self.key}"

@@ -12,6 +12,7 @@ from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 from engine.views.framing import Framer
+from scenarios.gossip.queries.propagation import latest_update
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from swarmscope import Agent, Role, Scenario, Work, liveness, safety
@@ -248,7 +249,7 @@ def test_replicas_that_have_all_updates_after_the_heal_stay_recovered(seed, scri
 
 def test_gossip_is_not_slower_during_a_partition():
     run = Run("gossip", 8200, "at 10s partition a-0[1-8] | *; at 40s heal")
-    assert run.sentence(35) == f"Backlog: {work_of(run.sim).waiting} agents missing an update"
+    assert run.sentence(35) == f"Backlog: {work_of(run.sim).waiting} agents missing {latest_update(run.sim).name}"
     assert run.sentence(50).startswith("Recovered after")
 
 

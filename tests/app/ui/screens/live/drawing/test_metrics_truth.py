@@ -193,8 +193,10 @@ def numbers_elsewhere(name, frame):
             for pattern in patterns:
                 for number in re.findall(pattern, line):
                     yield label, row.value, number, line
-    informed = re.search(r"(\d+) of (\d+)(?: live agents)? informed", " ".join(frame.main_view))
-    if "coverage" in frame.rows and re.search(r"All (\d+ )?(live (agents )?)?informed", " ".join(frame.main_view)):
+    informed = re.search(r"(\d+) of (\d+)(?: live agents)? (?:informed|have)", " ".join(frame.main_view))
+    if "coverage" in frame.rows and re.search(
+        r"All (\d+ )?(live )?(informed|have)|to all \d", " ".join(frame.main_view)
+    ):
         yield "coverage", frame.rows["coverage"].value, "100%", "All informed"
     elif informed and "coverage" in frame.rows:
         drawn = frame.rows["coverage"].value
@@ -288,6 +290,6 @@ async def test_gossip_labels_the_mean_coverage_of_several_updates():
         assert "coverage" in (await read(screen, pilot)).rows
         play_until(screen, 5_100_000)
         frame = await read(screen, pilot)
-        assert "1 of 40 informed" in " ".join(frame.main_view)
+        assert "1 of 40 have f2" in " ".join(frame.main_view)
         assert "coverage" not in frame.rows
         assert frame.rows["mean coverage"].value == "51.2%"
