@@ -23,13 +23,15 @@ UNLABELLED_FIRST = ("pause",)
 """The actions whose labels a narrow footer drops first. Their keys are the easiest to guess."""
 BESIDE_PANE_KEYS = ("manual", "help", "back", UNDO_ID, "pause", LIST_ID, "command", "face", "export", "menu", "quit")
 """The actions that follow the keys of a pane, the most useful first."""
+AFTER_NOTICE = ("help", "quit")
+"""The last actions, which a notice covers only if it does not fit before them."""
 
 
 class LiveFooter(KeyHints):
     """The main keys. Their positions depend only on the width and on the user's key bindings.
 
     Actions of rank 0 are always shown. Unavailable keys are dimmed and keep their place.
-    While the timeline has the focus, its legend covers the last keys, and so do the offer of an item's history, the
+    While the timeline has the focus, its legend covers some keys, and so do the offer of an item's history, the
     breakpoint at which the run has stopped, and a remark about `N` that has no room beside its offer.
     The keys of a focused pane take the place of the main keys.
     """
@@ -155,9 +157,15 @@ class LiveFooter(KeyHints):
         self._append_after_first_keys(line, [(STOPPED, "warn!"), (text, "title")], width)
 
     def _append_after_first_keys(self, line: Line, end: Line, width: int, replaced: str = "") -> None:
-        """Append the keys that fit before `end` in their usual places, except for the action `replaced`."""
-        free = width - line_cells(end)
-        for hint in self._hints_that_fit(width):
+        """Append `end`, and the keys that it does not cover in their usual places, except for the action `replaced`."""
+        hints, free = self._hints_that_fit(width), width - line_cells(end)
+        last = [hint for hint in hints if hint.action.id in AFTER_NOTICE]
+        before_last = sum([hint.width for hint in hints if hint not in last]) - line_cells(end) - GAP_CELLS
+        if sum([hint.width for hint in hints]) > free and before_last >= 0:
+            free = before_last
+        else:
+            last = []
+        for hint in hints:
             if hint.width > free:
                 break
             if hint.action.id == replaced:
@@ -165,7 +173,8 @@ class LiveFooter(KeyHints):
             else:
                 self._append_key(line, hint, GAP_CELLS)
             free -= hint.width
-        line += [(" " * free, "plain"), *end]
+        line += [(" " * free, "plain"), *end, (" " * GAP_CELLS, "plain")]
+        self._append_hints(line, last)
 
     def _append_keys(self, line: Line, width: int) -> None:
         hints = self._hints_that_fit(width)

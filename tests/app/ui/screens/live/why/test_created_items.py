@@ -33,7 +33,7 @@ async def test_w_opens_the_offered_history_after_a_fault(name, seconds, command,
     async with demo_at(name, 5, "", seconds, NARROW) as (screen, pilot):
         assert "History" not in footer(pilot)
         await type_command(pilot, command)
-        offered = footer(pilot).partition("w History of ")[2]
+        offered = footer(pilot).partition("w History of ")[2].partition("  ")[0]
         assert item in offered and offered and "c Crash" in footer(pilot)
         await type_command(pilot, "loss 10%")
         screen.driver.history.advance((seconds + 2) * SECOND, NEVER)
@@ -48,7 +48,7 @@ async def test_a_request_that_waits_at_a_busy_client_is_offered():
         client = screen.sim.agent(screen.sim.ids["c-1"])
         assert client.pending is not None
         await type_command(pilot, "pay c-1 c-2 5")
-        assert footer(pilot).endswith(f"w History of request {client.timestamp + len(client.backlog)} of c-1")
+        assert f"w History of request {client.timestamp + len(client.backlog)} of c-1  " in footer(pilot)
         assert "w Why" not in footer(pilot)
 
 
@@ -57,9 +57,9 @@ async def test_a_form_makes_the_offer_and_another_item_replaces_it():
         await choose_action(pilot, "submit 2")
         if "History" not in footer(pilot):
             await press(pilot, "enter")
-        assert footer(pilot).endswith("w History of task 38")
+        assert "w History of task 38  " in footer(pilot)
         await type_command(pilot, "submit 1")
-        assert footer(pilot).endswith("w History of task 40")
+        assert "w History of task 40  " in footer(pilot)
 
 
 @pytest.mark.parametrize("key", ["down", "2", "5", "tab", "backspace", "escape"])
