@@ -24,7 +24,7 @@ UNLABELLED_FIRST = ("pause",)
 BESIDE_PANE_KEYS = ("manual", "help", "back", UNDO_ID, "pause", LIST_ID, "command", "face", "export", "menu", "quit")
 """The actions that follow the keys of a pane, the most useful first."""
 AFTER_NOTICE = ("help", "quit")
-"""The last actions, which a notice covers only if it does not fit before them."""
+"""The last actions, which stay in view beside a notice."""
 
 
 class LiveFooter(KeyHints):
@@ -123,12 +123,17 @@ class LiveFooter(KeyHints):
                 hints[replaced] = Hint(hint.key, hint.action._replace(label=label, rank=BY_ID[replaced].rank))
         return list(hints.values())
 
+    def _room_for_notice(self, width: int) -> int:
+        """Return the cells between the first key and those of `AFTER_NOTICE`."""
+        between = [hint for hint in self._hints_that_fit(width)[1:] if hint.action.id not in AFTER_NOTICE]
+        return sum([hint.width for hint in between]) - GAP_CELLS
+
     def _remarks_that_fit(self, width: int) -> str:
-        """Join the remarks, leaving out each one that would cover the first key."""
+        """Join the remarks, leaving out each one that does not fit."""
         text = ""
         for remark in self._remarks:
             longer = f"{text} {remark}".lstrip()
-            if cells(longer) + sum([hint.width for hint in self._hints_that_fit(width)[:1]]) <= width:
+            if cells(longer) <= self._room_for_notice(width):
                 text = longer
         return text
 
@@ -153,18 +158,15 @@ class LiveFooter(KeyHints):
         self._append_after_first_keys(line, offer, width, replaced=action.id)
 
     def _append_breakpoint(self, line: Line, width: int) -> None:
-        text = clip(f" {clean(self._breakpoint)}", 2 * width // 3 - cells(STOPPED))
+        text = clip(f" {clean(self._breakpoint)}", max(width // 2, self._room_for_notice(width)) - cells(STOPPED))
         self._append_after_first_keys(line, [(STOPPED, "warn!"), (text, "title")], width)
 
     def _append_after_first_keys(self, line: Line, end: Line, width: int, replaced: str = "") -> None:
         """Append `end`, and the keys that it does not cover in their usual places, except for the action `replaced`."""
         hints, free = self._hints_that_fit(width), width - line_cells(end)
-        last = [hint for hint in hints if hint.action.id in AFTER_NOTICE]
-        before_last = sum([hint.width for hint in hints if hint not in last]) - line_cells(end) - GAP_CELLS
-        if sum([hint.width for hint in hints]) > free and before_last >= 0:
-            free = before_last
-        else:
-            last = []
+        spare, last = self._room_for_notice(width) - line_cells(end), []
+        if spare >= 0 and sum([hint.width for hint in hints]) > free:
+            free, last = hints[0].width + spare, [hint for hint in hints if hint.action.id in AFTER_NOTICE]
         for hint in hints:
             if hint.width > free:
                 break
