@@ -102,9 +102,7 @@ def _parse_timestamp(row: int, text: str) -> _Timestamp:
     if days == (None, None):
         raise TimestampError(row, "there is no such date")
     if days is None and not match["second"] and not match["half"]:
-        raise TimestampError(
-            row, "it could be hours and minutes, or minutes and seconds; use the form 00:01:30"
-        )
+        raise TimestampError(row, "it could be hours and minutes, or minutes and seconds; use the form 00:01:30")
     hour, minute, second = (int(match[name] or 0) for name in ("hour", "minute", "second"))
     max_hour = 12 if match["half"] else 24
     if minute > 59 or second > 60 or (hour > max_hour and (days or match["half"])):
