@@ -1,12 +1,15 @@
-"""Lets the engine, which reads no files, ask for the tasks of a trace file. It is small, so that it imports quickly."""
+"""Lets the engine, which reads no files, ask when a trace file ends. It is small, so that it imports quickly."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
+from engine.base.errors import ParameterError
+
 if TYPE_CHECKING:
-    from engine.protocols.workload import Task
+    from engine.protocols.workload import LoadParams, Task
 
 _reader: Callable[[str], Sequence[Task]] | None = None
 
@@ -17,6 +20,9 @@ def set_trace_reader(reader: Callable[[str], Sequence[Task]]) -> None:
     _reader = reader
 
 
-def tasks_in_file(path: str) -> Sequence[Task]:
-    """Return the tasks of the trace file at `path`, or none without a reader. Raises ParameterError."""
-    return () if _reader is None else _reader(path)
+def last_arrival(params: LoadParams) -> int:
+    """Return the time (µs) of the last task of the trace file that `params` play, or -1 without a valid one."""
+    if _reader and params.trace and params.arrivals == "trace" and params.loop == "open":
+        with suppress(ParameterError):  # The run reports it.
+            return _reader(params.trace)[-1].time
+    return -1

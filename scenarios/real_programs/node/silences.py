@@ -64,7 +64,8 @@ def count_timeout(memory: dict[str, Any], call: Call) -> None:
 
 def unexplained_timeouts(sim: NodeRun, memory: dict[str, Any]) -> str:
     """Describe the timeouts that `count_timeout` has counted, unless a fault or `--availability` allows them."""
-    if not memory.get("timeouts") or sim.params.availability or _has_excuse(sim):
+    has_invalid_reply = "valid-replies" in sim.invariant_checker.broken  # such a call has no reply either
+    if not memory.get("timeouts") or sim.params.availability or has_invalid_reply or _has_excuse(sim):
         return ""
     return (
         f"{plural(memory['timeouts'], 'request')} timed out although the test had no fault; "
