@@ -104,7 +104,7 @@ async def test_the_hints_of_the_timeline_and_the_offer():
         assert 0 < screen.sim.events < 50
         await press(pilot, "escape")
         await click(pilot, r"(?<= )N \w")
-        assert screen.sim.network.cuts and "m Menu" in screen_text(pilot.app)
+        assert screen.sim.network.cuts and ": Command" in screen_text(pilot.app)
 
 
 @pytest.mark.integration
