@@ -10,9 +10,9 @@ from engine.base.duration import format_moment
 from engine.base.plural import join_with_and
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.declarations.message_words import words_of
+from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MISSED, Fates, MessageFate, MessageOutcome
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.parts.countdowns import timer_countdown
 from engine.views.stopped import STOP_KINDS

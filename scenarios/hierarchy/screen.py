@@ -10,7 +10,7 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MatrixCell, MessageKind, OrgChart, OrgMessage, OrgNode, StageView, Wait
 from engine.base.viewdata.panes import AgentRow, Column, Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.views.messages.traffic import in_flight, spacetime
@@ -78,9 +78,9 @@ def headlines(sim: HierarchyRun) -> Iterator[Headline]:
     yield from _reassignment(sim)
     if stopped := stopped_label(sim, ROOT):
         brief = f"The root is {stopped.text}"
-        yield Obstacle((f"{brief}: teams finish their orders and keep the results", brief), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"{brief}: teams finish their orders and keep the results", brief), "warn", OUTAGE_RANK)
     elif isolation := describe_isolation(sim, ROOT, range(ROOT + 1, len(sim.agents)), "other agent"):
-        yield Obstacle((f"The root {isolation}",), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"The root {isolation}",), "warn", OUTAGE_RANK)
     elif acting := next((member for member in running(sim, Member) if member.is_acting_lead), None):
         yield Headline((f"{acting.name} leads the team of {sim.names[acting.home]}",), "accent", ACTING_RANK)
 

@@ -10,10 +10,10 @@ from app.runs.cause_search.failures import ReplayFailedError, failure_from, runn
 from engine.base.duration import format_moment
 from engine.base.plural import plural_noun
 from engine.declarations.work import Work, delay_names, work_of
+from engine.judge.harms import Measure, ReportedHarm
 from engine.runtime.observers.work_trail import WorkPoint, mean_latency, point_of
 from engine.simulation import Simulation
 from engine.tools.explanation.causes.sentences import Quantity
-from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 
 
 class ReplayReading(NamedTuple):

@@ -7,21 +7,25 @@ from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
-from engine.declarations.stories import Stories, StoryStop, fitting_brief
+from engine.base.viewdata.story_lines import ObstacleHeadline
+from engine.declarations.obstacles import Reach
+from engine.declarations.stories import Stories, StoryStop, fitting_brief, obstacle_of
 from engine.runtime.liveness.stalls import stall_of
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 
-def worst_obstacle(headlines: Iterable[Headline]) -> Obstacle | None:
+def worst_obstacle(headlines: Iterable[Headline]) -> ObstacleHeadline | None:
     """Return the obstacle with the highest rank among the `headlines`, or None."""
-    return max([one for one in headlines if isinstance(one, Obstacle)], key=attrgetter("rank"), default=None)
+    return max([one for one in headlines if isinstance(one, ObstacleHeadline)], key=attrgetter("rank"), default=None)
 
 
 def has_obstacle(sim: Simulation) -> bool:
     """Return whether the scenario reports work that cannot be done until a repair."""
+    obstacle = obstacle_of(sim)
+    if obstacle is not None:
+        return obstacle.reach > Reach.SLOWS
     return worst_obstacle(sim.scenario.headlines(sim) or ()) is not None
 
 

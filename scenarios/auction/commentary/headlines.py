@@ -7,7 +7,7 @@ from functools import partial
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
@@ -37,11 +37,11 @@ def explained_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
         leader = waiting.working_leader(sim, managers)
         if leader is None:
             can_elect = any(waiting.can_lead(sim, one) for one in managers)
-            kind = Headline if can_elect and not waiting.renewing_manager(sim, managers) else Obstacle
+            kind = Headline if can_elect and not waiting.renewing_manager(sim, managers) else ObstacleHeadline
             headline = kind(_no_leader_texts(sim, managers), "warn", NO_LEADER_RANK, remedy)
             yield ExplainedHeadline(headline, partial(leadership.no_leader, managers=managers))
         elif isolation := waiting.contractor_isolation(sim, leader):
-            headline = Obstacle((f"{leader.name} {isolation}",), "warn", NO_LEADER_RANK, remedy)
+            headline = ObstacleHeadline((f"{leader.name} {isolation}",), "warn", NO_LEADER_RANK, remedy)
             yield ExplainedHeadline(headline, partial(status.no_contractor, leader=leader))
         else:
             yield from _failed_awards(sim, leader, remedy)

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from scenarios.blackboard.protocol.identification import latest_posterior
 from scenarios.blackboard.protocol.messages import BOARD, CONTROLLER
 from scenarios.blackboard.protocol.sudoku.grid import grid_of
@@ -26,9 +26,9 @@ def headlines(sim: BlackboardRun) -> Iterator[Headline]:
         return
     if stopped := [agent for agent in (BOARD, CONTROLLER) if not sim.lifecycle.is_up(agent)]:
         texts = (f"The {sim.names[stopped[0]]} is not running",)
-        yield Obstacle(texts, "warn", OUTAGE_RANK, agent=stopped[0], consequence="No source gets another turn")
+        yield ObstacleHeadline(texts, "warn", OUTAGE_RANK, agent=stopped[0], consequence="No source gets another turn")
     elif not can_exchange(sim, BOARD, CONTROLLER):
-        yield Obstacle(("The controller is cut off from the board",), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline(("The controller is cut off from the board",), "warn", OUTAGE_RANK)
     elif sim.params.problem == "sudoku":
         if contradiction := conflicting_entries(sim):
             text = f"Contradiction between {plural(len(contradiction), 'entry')}, marked !"

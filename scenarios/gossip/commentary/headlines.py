@@ -9,7 +9,7 @@ from functools import partial
 from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.runtime.behaviours import active_attackers
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.headline import ATTACK, NEWS, QUIET
@@ -51,7 +51,7 @@ def _obstacles(sim: GossipRun) -> Iterator[ExplainedHeadline]:
         brief = f"{lacking} cannot get update {update.version.name}"
         has_source = any(map(sim.lifecycle.is_up, update.receipts))
         texts = (brief,) if has_source else (f"{brief}, because no running agent has it", brief)
-        yield ExplainedHeadline(Obstacle(texts, "warn", BLOCKED_RANK), partial(explain_spread, update=update))
+        yield ExplainedHeadline(ObstacleHeadline(texts, "warn", BLOCKED_RANK), partial(explain_spread, update=update))
 
 
 def _warning_headlines(sim: GossipRun) -> Iterator[ExplainedHeadline]:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from scenarios.knowledge.queries.cluster import casualties, frozen_agents, groups, latest_versions, stopped_agents
 from scenarios.knowledge.queries.run import KnowledgeRun
 
@@ -20,7 +20,9 @@ def headlines(sim: KnowledgeRun) -> Iterator[Headline]:
         text = f"Failing without {abbreviate_list(stopped_agents(sim))}: {abbreviate_list(failing)}"
         cause = f"{plural(len(failing), 'dependent')} {'fails' if len(failing) == 1 else 'fail'}"
         causes = f"{cause} without {abbreviate_list(stopped_agents(sim))}", cause
-        yield Obstacle((text, f"{plural(len(failing), 'dependent')} failing"), "warn", IMPACT_RANK, causes=causes)
+        yield ObstacleHeadline(
+            (text, f"{plural(len(failing), 'dependent')} failing"), "warn", IMPACT_RANK, causes=causes
+        )
     if all_groups := groups(sim):
         running = sum([len(group.members) for group in all_groups])
         latest = latest_versions(sim)

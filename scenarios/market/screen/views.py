@@ -9,7 +9,7 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BookOrder, Curve, OrderBook, Plot, StageView, TapeTrade, Words, at_least
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
@@ -148,7 +148,7 @@ def headlines(sim: MarketRun) -> Iterator[Headline]:
     maker = maker_of(sim)
     period = maker.period
     if not (sim.lifecycle.is_up(HOST) or maker.is_finished):
-        yield Obstacle(("The market maker is not running",), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline(("The market maker is not running",), "warn", OUTAGE_RANK)
     elif period.number and not sim.params.rate:
         texts = ("Traders wait for orders: use the bid, ask and withdraw commands", "Traders wait for orders")
         yield Headline(texts, "dim", PROGRESS_RANK)
@@ -160,6 +160,6 @@ def headlines(sim: MarketRun) -> Iterator[Headline]:
         traders = running(sim, Trader) if sim.disturbed else ()
         if cut_off := sum([not sim.network.is_open(trader.id, HOST) for trader in traders]):
             harm = f"{plural(cut_off, 'trader')} cannot reach the market maker"
-            yield Obstacle((f"{brief}; {harm}", harm), "warn", PROGRESS_RANK, causes=(harm,))
+            yield ObstacleHeadline((f"{brief}; {harm}", harm), "warn", PROGRESS_RANK, causes=(harm,))
             return
         yield Headline(texts, "accent", PROGRESS_RANK)

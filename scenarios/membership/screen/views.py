@@ -14,7 +14,7 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.main_view import Matrix, MatrixCell, StageView, TableCell, TextTable, Words
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.views.rows import row_of
@@ -241,7 +241,7 @@ def headlines(sim: MembershipRun) -> Iterator[Headline]:
     if stopped := [member.name for member in group.running if member.is_in_minority]:
         names, count = abbreviate_list(stopped), plural(len(stopped), "member")
         texts = f"No majority: {names} stopped serving", f"No majority: {count} stopped serving", f"{count} not serving"
-        yield Obstacle(texts, "warn", MINORITY_RANK)
+        yield ObstacleHeadline(texts, "warn", MINORITY_RANK)
     for member in _notable_members(group, MAX_COMPARED_VIEWS):
         opinions = Opinions(sim, group, member)
         name, counts = sim.names[member], opinions.counts

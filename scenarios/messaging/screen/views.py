@@ -19,7 +19,7 @@ from engine.base.viewdata.main_view import (
     at_least,
 )
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
@@ -258,5 +258,5 @@ def _stuck_headline(sim: MessagingRun, stuck: Counter[int]) -> Headline:
     dead = f"; {plural(dead_letters, 'dead letter')}" if dead_letters else ""
     texts = dict.fromkeys((f"{brief}{target}{dead}", f"{brief}{target}", brief, shortest))
     links = {(agent.id, to) for agent in running(sim, MessagingAgent) for to, _ in agent.unacked if to in stuck}
-    kind = Headline if all(can_exchange(sim, *link) for link in links) else Obstacle
+    kind = Headline if all(can_exchange(sim, *link) for link in links) else ObstacleHeadline
     return kind(tuple(texts), "warn", UNACKED_RANK, "heal" if sim.network.cuts else "")

@@ -23,7 +23,7 @@ from engine.base.viewdata.main_view import (
     Words,
 )
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.views.parts.countdowns import deadline_countdown
@@ -302,7 +302,9 @@ def headlines(sim: NegotiationRun, configuration: Configuration) -> Iterator[Hea
     for knot in current_deadlocks(sim)[:1]:
         brief = f"deadlock: {abbreviate_list([sim.names[process] for process in sorted(knot)], 5)}"
         is_detected = configuration.params.policy == "detect"
-        kind, outlook = (Headline, "a probe will find it") if is_detected else (Obstacle, "no owner will break it")
+        kind, outlook = (
+            (Headline, "a probe will find it") if is_detected else (ObstacleHeadline, "no owner will break it")
+        )
         yield kind((f"{brief} wait for each other · {outlook}", brief), "bad", DEADLOCK_RANK)
     for owner, session, state in islice(_stopped_holders(sim), 1):
         remaining = brief_duration(_lease_left(owner, session))
@@ -316,7 +318,7 @@ def headlines(sim: NegotiationRun, configuration: Configuration) -> Iterator[Hea
     for agent in map(sim.agent, sim.present()):
         if isinstance(agent, Owner) and not sim.lifecycle.is_up(agent.id):
             brief = f"{agent.name} is not running"
-            yield Obstacle((f"{brief}: processes that need its resources wait", brief), "warn", DEAD_OWNER_RANK)
+            yield ObstacleHeadline((f"{brief}: processes that need its resources wait", brief), "warn", DEAD_OWNER_RANK)
     if not configuration.params.has_demands:
         yield _summary(sim, *(("eating", "meal") if configuration.role == "philosopher" else ("working", "job")))
 

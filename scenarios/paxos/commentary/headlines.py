@@ -8,7 +8,7 @@ from itertools import islice
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from scenarios.common.silence import can_exchange
 from scenarios.paxos.protocol import notes
@@ -32,7 +32,7 @@ def headlines(sim: PaxosRun) -> Iterator[Headline]:
         reached = max([_reached_acceptors(sim, proposer) for proposer in proposers])
         quorum = max(sim.params.phase1_quorum, sim.params.phase2_quorum)
         full = f"No quorum: a proposer gets replies from at most {plural(reached, 'acceptor')} and needs {quorum}"
-        yield Obstacle((full, "No quorum"), "warn", NO_QUORUM_RANK, "heal" if sim.network.cuts else "")
+        yield ObstacleHeadline((full, "No quorum"), "warn", NO_QUORUM_RANK, "heal" if sim.network.cuts else "")
     elif len(failing) > 1 or any(proposer.failed_ballots >= LONE_FAILED_BALLOTS for proposer in failing):
         yield _failed_ballots_headline(sim, failing)
     elif stranded := [one for one in proposers if isinstance(one, MultiProposer) and _has_lost_leader(sim, one)]:

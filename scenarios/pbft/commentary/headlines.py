@@ -7,7 +7,7 @@ from functools import partial
 
 from engine.base.plural import abbreviate_list, list_names, plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.fault_kinds import HONEST
@@ -86,7 +86,9 @@ def _no_quorum_headline(sim: PbftRun, reachable: int) -> ExplainedHeadline:
         state = "connected"
     brief = f"No quorum: {reachable} of {sim.params.replicas} replicas {state}"
     texts = (f"{brief}, {sim.params.quorum} needed", brief, "No quorum")
-    return ExplainedHeadline(Obstacle(texts, "bad", NO_QUORUM_RANK, "heal" if is_partitioned else ""), status.no_quorum)
+    return ExplainedHeadline(
+        ObstacleHeadline(texts, "bad", NO_QUORUM_RANK, "heal" if is_partitioned else ""), status.no_quorum
+    )
 
 
 def describe_stranded(sim: PbftRun, stranded: list[Client]) -> tuple[str, ...]:
@@ -104,7 +106,7 @@ def describe_stranded(sim: PbftRun, stranded: list[Client]) -> tuple[str, ...]:
 def _stranded_clients_headline(sim: PbftRun, stranded: list[Client]) -> ExplainedHeadline:
     first, texts = stranded[0], describe_stranded(sim, stranded)
     agent, consequence = first.id if len(stranded) == 1 else None, f"{first.name} gets no result"
-    headline = Obstacle(texts, "warn", STRANDED_CLIENT_RANK, agent=agent, consequence=consequence)
+    headline = ObstacleHeadline(texts, "warn", STRANDED_CLIENT_RANK, agent=agent, consequence=consequence)
     return ExplainedHeadline(headline, partial(status.stranded_clients, clients=stranded))
 
 
@@ -114,7 +116,7 @@ def _excess_faults_headline(sim: PbftRun) -> Iterator[ExplainedHeadline]:
     faulty = [one for one in replicas(sim) if one.mode != HONEST or one.id not in working]
     if len(faulty) > sim.params.f:
         brief = f"{plural(len(faulty), 'replica')} faulty"
-        headline = Obstacle((f"{brief}; PBFT tolerates {sim.params.f}", brief), "bad", NO_QUORUM_RANK)
+        headline = ObstacleHeadline((f"{brief}; PBFT tolerates {sim.params.f}", brief), "bad", NO_QUORUM_RANK)
         yield ExplainedHeadline(headline, partial(status.excess_faults, faulty=faulty))
 
 

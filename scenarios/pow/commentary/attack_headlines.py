@@ -10,7 +10,7 @@ from operator import attrgetter
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.headline import ACTED, ATTACK
@@ -39,7 +39,7 @@ def attack_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
     for node in running_miners(sim):
         if node.eclipsed_by:
             behind = plural(blocks_behind(sim, node), "block")
-            eclipse = Obstacle((f"{node.name} is eclipsed, and {behind} behind the chain",), "warn", RACE_RANK)
+            eclipse = ObstacleHeadline((f"{node.name} is eclipsed, and {behind} behind the chain",), "warn", RACE_RANK)
             yield ExplainedHeadline(eclipse, partial(explain_eclipse, node=node))
         elif isinstance(node.strategy, faults.DoubleSpender):
             headline = Headline(_double_spend_texts(sim, node, node.strategy), "warn", RACE_RANK)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.duration import brief_duration
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.pow.commentary.miner_names import name_miners
@@ -29,7 +29,7 @@ def obstacles(sim: PowRun) -> Iterator[ExplainedHeadline]:
         yield _obstacle(RATE_RULE, text)
         return
     if len(sides(sim)) > 1:
-        headline = Obstacle(_describe_split(sim), "warn", OBSTACLE_RANK, "heal" if sim.network.cuts else "")
+        headline = ObstacleHeadline(_describe_split(sim), "warn", OBSTACLE_RANK, "heal" if sim.network.cuts else "")
         yield ExplainedHeadline(headline, lambda run: [*describe_sides(run)] or [by_rule(relay_rule(sim))])
     late = min(nodes, key=lambda node: node.ctx.now)
     early = max([node for node in nodes if node.power], key=lambda node: node.ctx.now)
@@ -40,7 +40,7 @@ def obstacles(sim: PowRun) -> Iterator[ExplainedHeadline]:
 
 
 def _obstacle(rule: str, *texts: str) -> ExplainedHeadline:
-    return ExplainedHeadline(Obstacle(texts, "warn", OBSTACLE_RANK), lambda _: [by_rule(rule)])
+    return ExplainedHeadline(ObstacleHeadline(texts, "warn", OBSTACLE_RANK), lambda _: [by_rule(rule)])
 
 
 def _describe_split(sim: PowRun) -> tuple[str, ...]:

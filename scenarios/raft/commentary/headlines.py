@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.stopped import running
 from scenarios.common.silence import can_exchange
@@ -55,7 +55,7 @@ def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
         yield from _waiting_client_headline(sim, leader)
         if not running(sim, Client):
             yield ExplainedHeadline(
-                Obstacle(("no client runs, so no request arrives",), "warn", CUT_OFF_CLIENT_RANK), progress
+                ObstacleHeadline(("no client runs, so no request arrives",), "warn", CUT_OFF_CLIENT_RANK), progress
             )
         for server in [one for one in disruptors(sim, leader) if one.leader != leader.id][:1]:
             texts = (
@@ -63,11 +63,11 @@ def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
                 f"{server.name} forces elections",
             )
             reasons = partial(status.next_election, followers=[server])
-            yield ExplainedHeadline(Obstacle(texts, "warn", DISRUPTOR_RANK), reasons)
+            yield ExplainedHeadline(ObstacleHeadline(texts, "warn", DISRUPTOR_RANK), reasons)
     elif (leader is None or not sim.lifecycle.is_up(leader.id)) and (best := best_connected_loser(sim)):
         shortage, needed = describe_shortage(sim, best)
         texts = f"no leader can be elected: {shortage}, and {needed}", "no leader can be elected"
-        yield ExplainedHeadline(Obstacle(texts, "warn", NO_QUORUM_RANK), status.no_leader)
+        yield ExplainedHeadline(ObstacleHeadline(texts, "warn", NO_QUORUM_RANK), status.no_leader)
     elif leader is None or (not sim.lifecycle.is_up(leader.id) and _has_had_successor(sim, leader)):
         yield ExplainedHeadline(_no_leader_headline(sim), status.no_leader)
     elif not sim.lifecycle.is_up(leader.id):
@@ -87,7 +87,9 @@ def _waiting_client_headline(sim: RaftRun, leader: Server) -> Iterator[Explained
         agent, harm = cut_off[0].id if len(cut_off) == 1 else None, f"{cut_off[0].name} can get no answer"
         texts = describe_cut_off(sim, cut_off, leader), harm
         reasons = partial(clients.cut_off, client=cut_off[0], leader=leader)
-        yield ExplainedHeadline(Obstacle(texts, "warn", CUT_OFF_CLIENT_RANK, agent=agent, consequence=harm), reasons)
+        yield ExplainedHeadline(
+            ObstacleHeadline(texts, "warn", CUT_OFF_CLIENT_RANK, agent=agent, consequence=harm), reasons
+        )
         return
     for client in running(sim, Client):
         if (
@@ -125,7 +127,7 @@ def _no_quorum_headline(sim: RaftRun, leader: Server) -> Headline:
         later = len(answering - supporting)
         cause = f"{later}/{len(voters)} voters {'is' if later == 1 else 'are'} in a later term"
     brief = f"leader {leader.name} cannot commit"
-    kind = Headline if is_election_due(sim) else Obstacle
+    kind = Headline if is_election_due(sim) else ObstacleHeadline
     return kind((f"{brief}: {cause}", brief), "warn", NO_QUORUM_RANK)
 
 
@@ -134,7 +136,7 @@ def _no_leader_headline(sim: RaftRun) -> Headline:
         texts = f"no leader · {advice}", advice, "no leader"
         if are_votes_late(sim):
             causes = f"the votes arrive too late, because {advice}", advice, "the votes arrive too late"
-            return Obstacle((f"no leader · {causes[0]}", *texts), "warn", ELECTION_RANK, causes=causes)
+            return ObstacleHeadline((f"no leader · {causes[0]}", *texts), "warn", ELECTION_RANK, causes=causes)
         return Headline(texts, "warn", ELECTION_RANK)
     if candidates := running_candidates(sim):
         return _election_headline(sim, candidates)

@@ -8,7 +8,7 @@ from functools import partial
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import CauseHeadline, Obstacle
+from engine.base.viewdata.story_lines import CauseHeadline, ObstacleHeadline
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Reason
 from engine.views.headline import ATTACK
@@ -54,7 +54,9 @@ def coordinator_obstacle(sim: ScalingRun) -> ExplainedHeadline | None:
     if not sim.lifecycle.is_up(COORDINATOR):
         brief = f"the coordinator is {'frozen' if sim.lifecycle.is_alive(COORDINATOR) else 'down'}"
         harm = "no tasks are assigned and no results accepted"
-        headline = Obstacle((f"{brief}: {harm}", brief), "warn", OBSTACLE_RANK, agent=COORDINATOR, consequence=harm)
+        headline = ObstacleHeadline(
+            (f"{brief}: {harm}", brief), "warn", OBSTACLE_RANK, agent=COORDINATOR, consequence=harm
+        )
         return ExplainedHeadline(headline, partial(status.stopped_manager, manager=coordinator))
     if not coordinator.has_leads and sim.network.is_open_to_newcomer(COORDINATOR):
         return None
@@ -62,7 +64,7 @@ def coordinator_obstacle(sim: ScalingRun) -> ExplainedHeadline | None:
     if not (isolation := describe_isolation(sim, COORDINATOR, peers, "team" if coordinator.has_leads else "worker")):
         return None
     texts = (f"the coordinator {isolation}", "the coordinator is cut off")
-    headline = Obstacle(texts, "warn", OBSTACLE_RANK, "heal" if sim.network.cuts else "")
+    headline = ObstacleHeadline(texts, "warn", OBSTACLE_RANK, "heal" if sim.network.cuts else "")
     return ExplainedHeadline(headline, status.cut_off_coordinator)
 
 
@@ -78,7 +80,7 @@ def client_obstacle(sim: ScalingRun) -> ExplainedHeadline | None:
     else:
         return None
     harm = "no new task is accepted"
-    headline = Obstacle((f"{brief}, so {harm}", brief), "warn", OBSTACLE_RANK, agent=clients, consequence=harm)
+    headline = ObstacleHeadline((f"{brief}, so {harm}", brief), "warn", OBSTACLE_RANK, agent=clients, consequence=harm)
     return None if cluster.all_arrived(sim) else ExplainedHeadline(headline, status.absent_clients)
 
 

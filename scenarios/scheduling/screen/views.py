@@ -12,7 +12,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_decimal, format_percent
 from engine.base.viewdata.main_view import BarRow, Bars, MainViewPart, StageView, Wait, Words
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
@@ -45,9 +45,9 @@ def headlines(sim: SchedulingRun) -> Iterator[Headline]:
     """Yield a status line if work is blocked, a silent worker has a task, or tasks are overdue."""
     if stopped := stopped_label(sim, SCHEDULER):
         brief = f"The scheduler is {stopped.text}"
-        yield Obstacle((f"{brief}: workers finish their tasks and get no new ones", brief), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"{brief}: workers finish their tasks and get no new ones", brief), "warn", OUTAGE_RANK)
     elif isolation := describe_isolation(sim, SCHEDULER, scheduler_of(sim).workers, "worker"):
-        yield Obstacle((f"The scheduler {isolation}",), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"The scheduler {isolation}",), "warn", OUTAGE_RANK)
     else:
         yield from _reassignment(sim)
     if overdue := cluster.overdue(sim):

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from scenarios.security.checks.adversary import adversary_of
 from scenarios.security.protocol import messages as m
 from scenarios.security.queries.evidence import evidence_of
@@ -20,7 +20,7 @@ def headlines(sim: SecurityRun) -> Iterator[Headline]:
     """Yield the status line: how the attack fares, or why no request arrives."""
     if not sim.lifecycle.is_up(m.BROKER):
         brief = "The broker is not running"
-        yield Obstacle((f"{brief}: no request or response is relayed", brief), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"{brief}: no request or response is relayed", brief), "warn", OUTAGE_RANK)
     attack = adversary_of(sim).attack
     if attack == "none":
         return

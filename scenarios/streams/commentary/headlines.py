@@ -8,7 +8,7 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.views.parts.countdowns import status_texts
 from engine.views.stopped import stopped_label
 from scenarios.common.silence import silence_countdown
@@ -30,9 +30,9 @@ def headlines(sim: StreamsRun) -> Iterator[Headline]:
     yield from _broker_headlines(sim)
     yield from _group_headlines(sim)
     for agent, kind, effect in (
-        (cluster.coordinator(sim), Obstacle, "consumers cannot commit offsets or rebalance"),
+        (cluster.coordinator(sim), ObstacleHeadline, "consumers cannot commit offsets or rebalance"),
         (cluster.controller(sim), Headline, "no partition can get a new leader"),
-        (cluster.orchestrator(sim), Obstacle, "no new records are produced"),
+        (cluster.orchestrator(sim), ObstacleHeadline, "no new records are produced"),
     ):
         if not sim.lifecycle.is_up(agent.id):
             brief = f"the {agent.name} is not running"
@@ -45,7 +45,7 @@ def _broker_headlines(sim: StreamsRun) -> Iterator[Headline]:
     if offline := [partition for partition, state in states.items() if state.leader == NO_LEADER]:
         brief = f"{plural(len(offline), 'partition')} {'is' if len(offline) == 1 else 'are'} offline"
         cause = f"no in-sync replica is available for {abbreviate_list(offline)}"
-        yield Obstacle((f"{brief}: {cause}", brief), "bad", OFFLINE_RANK)
+        yield ObstacleHeadline((f"{brief}: {cause}", brief), "bad", OFFLINE_RANK)
     for leader in sorted({state.leader for state in states.values()} - {NO_LEADER}):
         ticks = controller.silent_ticks.get(leader, 0)
         if problem := _silence(sim, leader, ticks):

@@ -10,7 +10,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.views.headline import NEWS
 from engine.views.messages.traffic import spacetime
@@ -114,7 +114,7 @@ def headlines(sim: VotingRun) -> Iterator[Headline]:
     rank = CLOSED_RANK if poll.counted and not sim.lifecycle.yet_to_act else OPEN_RANK
     if not sim.lifecycle.is_up(CHAIR) and (sim.params.poll_gap or not poll.counted):
         brief = "the chair is not running"
-        yield Obstacle((f"{brief}: no poll opens or closes", brief), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"{brief}: no poll opens or closes", brief), "warn", OUTAGE_RANK)
     elif tally.weight_present < poll.quorum:
         votes = f"{tally.weight_present:,} of {poll.quorum:,} required votes"
         if poll.counted:

@@ -8,7 +8,7 @@ from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.main_view import Countdown, Wait
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.decorators import one_of
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from engine.views.stopped import stopped_label
@@ -56,25 +56,25 @@ def headlines(sim: WorkflowRun) -> Iterator[Headline]:
         yield Headline((f"Still on an earlier definition: {abbreviate_list(older)}",), "warn", OLDER_DEFINITION_RANK)
     if not sim.lifecycle.is_alive(ORCHESTRATOR):
         brief = "The orchestrator is down"
-        yield Obstacle(
+        yield ObstacleHeadline(
             (f"{brief}; a restart replays the history of {plural(running, 'execution')}", brief), "warn", OUTAGE_RANK
         )
     elif sim.lifecycle.is_frozen(ORCHESTRATOR):
         brief = "The orchestrator is frozen"
-        yield Obstacle((f"{brief}; no execution advances", brief), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"{brief}; no execution advances", brief), "warn", OUTAGE_RANK)
     elif stopped := stopped_label(sim, SERVICE):
         brief = f"The service is {stopped.text}"
-        yield Obstacle((f"{brief}; workers repeat their calls", brief), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"{brief}; workers repeat their calls", brief), "warn", OUTAGE_RANK)
     elif isolation := describe_isolation(sim, ORCHESTRATOR, [worker.id for worker in sim.alive(Worker)], "worker"):
-        yield Obstacle((f"The orchestrator {isolation}",), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"The orchestrator {isolation}",), "warn", OUTAGE_RANK)
     elif callers := [sim.names[worker] for worker in orchestrator.leases if is_cut_off_from_service(sim, worker)]:
-        yield Obstacle((f"{abbreviate_list(callers)} cannot call the service",), "warn", OUTAGE_RANK)
+        yield ObstacleHeadline((f"{abbreviate_list(callers)} cannot call the service",), "warn", OUTAGE_RANK)
     elif silent := [worker for worker in orchestrator.leases if is_silent(sim, worker, ORCHESTRATOR)]:
         yield from _lease_headline(sim, min(silent, key=lambda worker: orchestrator.leases[worker].heard_at))
     elif queued and not orchestrator.leases:
         brief = f"{plural(queued, 'task')} queued"
         dead = filter(orchestrator.is_declared_dead, [worker.id for worker in sim.alive(Worker)])
-        kind = Headline if any(can_exchange(sim, worker, ORCHESTRATOR) for worker in dead) else Obstacle
+        kind = Headline if any(can_exchange(sim, worker, ORCHESTRATOR) for worker in dead) else ObstacleHeadline
         yield kind((f"{brief}; no available worker can run them", brief), "warn", OUTAGE_RANK)
     elif running and not orchestrator.leases and not orchestrator.polls:
         execution = next(iter(orchestrator.running.values()))

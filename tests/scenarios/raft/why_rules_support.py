@@ -1,9 +1,9 @@
 """The small runs in which tests measure the rules of Raft. s1 is the first candidate, and clients send on command."""
 
 from engine.base.duration import MILLISECOND
+from engine.judge.harms import HarmPeriod, ReportedHarm
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.harms import HarmPeriod, ReportedHarm
 from scenarios.raft.commentary.why.hooks import REASONS
 from scenarios.raft.protocol import messages
 from tests.support.guilty_faults import history_of

@@ -16,11 +16,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 if TYPE_CHECKING:
     from engine.base.viewdata.panes import Headline
     from engine.declarations.notes import Note
+    from engine.judge.harms import HarmPeriod
     from engine.runtime.trace.trace import Noted
     from engine.simulation import Simulation
     from engine.tools.explanation.reasons.evidence import RunEvidence
     from engine.tools.explanation.reasons.fates import Fates
-    from engine.tools.explanation.reasons.harms import HarmPeriod
     from engine.tools.explanation.reasons.statements import Statement
 
 type Points = Iterable[str | Statement | Fates | Noted[Any]]

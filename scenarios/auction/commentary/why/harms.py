@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
+from engine.judge.harms import Measure
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MessageOutcome
-from engine.tools.explanation.reasons.harms import Measure
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction.checks.invariants import EXPIRED_TASKS, LOST_LEASES, REFUSED_TASKS, SHILLED_MONEY
@@ -26,11 +26,11 @@ from scenarios.common.reason_facts import (
 )
 
 if TYPE_CHECKING:
+    from engine.judge.harms import HarmPeriod
     from engine.runtime.observers.fault_spans import FaultSpan
     from engine.runtime.trace.trace import Noted
     from engine.tools.explanation.reasons.evidence import Kinds
     from engine.tools.explanation.reasons.fates import Fates, MessageFate
-    from engine.tools.explanation.reasons.harms import HarmPeriod
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.auction.queries.run import AuctionEvidence
 

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.duration import NEVER, format_moment
 from engine.base.plural import plural
+from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip.commentary.why import exchanges

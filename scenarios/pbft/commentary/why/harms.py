@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration
+from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import stopped_label
 from scenarios.common.quorum_reasons import ABSENT_KINDS, hindered_clients, slow_request

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING
 from engine.base.duration import SECOND, format_moment
 from engine.base.plural import plural
 from engine.declarations.work import ChainFork
+from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import describe_spans

@@ -6,8 +6,8 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import SECOND, brief_duration
+from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import running
 from scenarios.common.quorum_reasons import (

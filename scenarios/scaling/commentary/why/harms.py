@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
+from engine.judge.harms import Measure
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import MISSED
-from engine.tools.explanation.reasons.harms import Measure
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import faults_of, own_fault
@@ -25,9 +25,9 @@ from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster
 
 if TYPE_CHECKING:
+    from engine.judge.harms import HarmPeriod
     from engine.runtime.observers.fault_spans import FaultSpan
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.harms import HarmPeriod
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.scaling.queries.run import ScalingEvidence
 

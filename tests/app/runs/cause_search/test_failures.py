@@ -12,12 +12,12 @@ from app.runs.cause_search.harm_gauges import HarmGauge
 from app.runs.cause_search.harm_search import HarmSearch
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
+from engine.judge.harms import Measure, ReportedHarm
 from engine.runtime.liveness.follow_up import FollowUp
 from engine.runtime.liveness.outlook import look_ahead
 from engine.runtime.liveness.verdict import judge_liveness
 from engine.tools.explanation.causes.likeness import TargetNote
 from engine.tools.explanation.causes.suspects import faults_before
-from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 from engine.tools.explanation.violations.symptom import symptom_of
 from scenarios.launch import launch
 from swarmscope import Agent, Message, Note, Role, Scenario, Work, liveness, safety

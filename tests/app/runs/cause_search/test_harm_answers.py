@@ -9,9 +9,9 @@ from app.runs.cause_search.harm_search import HarmSearch
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
 from engine.declarations.work import Work
+from engine.judge.harms import Measure, ReportedHarm
 from engine.runtime.observers.work_trail import NO_WORK
 from engine.tools.explanation.causes.suspects import faults_before
-from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 from swarmscope import Agent, Role, Scenario, simulate
 
 CRASH, FREEZE = "the crash of p1, since t=3s", "the freeze of p2, since t=4s"

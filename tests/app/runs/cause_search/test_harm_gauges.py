@@ -5,8 +5,8 @@ import pytest
 from app.runs.cause_search.harm_gauges import HarmGauge, ReplayReading
 from engine.base.duration import SECOND
 from engine.declarations.work import ChainFork, Harm, Work
+from engine.judge.harms import Measure, ReportedHarm
 from engine.runtime.observers.work_trail import NO_WORK
-from engine.tools.explanation.reasons.harms import Measure, ReportedHarm
 
 # For each second from 0 to 7. The gauges span t=2s to t=6s.
 DONE = (0, 10, 20, 20, 20, 20, 27, 90)

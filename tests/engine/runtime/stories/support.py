@@ -1,7 +1,7 @@
 """A client that sends a request each second, and repeats it after a timeout, with the stories of that protocol."""
 
 from engine.base.duration import SECOND
-from engine.base.viewdata.story_lines import Obstacle
+from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage
 from engine.views.framing import Framer
 from scenarios.common.silence import can_exchange
@@ -98,7 +98,7 @@ class Requests(Scenario):
 
     def headlines(self, sim):
         if not can_exchange(sim, CLIENT, SERVER):
-            yield Obstacle(
+            yield ObstacleHeadline(
                 ("the client cannot reach its server",), "warn", 50, agent=CLIENT, consequence="it gets no answer"
             )
 

@@ -9,9 +9,9 @@ from t=0s, and leads for 2s from each.
 import pytest
 
 from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import KIND, MESSAGE, TARGET, TIME, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.auction.commentary.why.harms import harm, no_harm
 from scenarios.auction.protocol import messages, notes
 from tests.scenarios.auction.small_market import LONG, SALE, SHORT, arrived, has_no_leader, run_of

@@ -3,9 +3,9 @@
 import pytest
 
 from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import MESSAGE, SOURCE, TARGET
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.gossip.commentary.why.harms import explain_harm
 from scenarios.gossip.commentary.why.trust import CONFLICT_RULE
 from scenarios.gossip.protocol import notes

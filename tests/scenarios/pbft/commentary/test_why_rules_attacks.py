@@ -4,9 +4,9 @@ from collections import Counter
 
 import pytest
 
+from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.protocols.replicated import Request
 from engine.runtime.events import MESSAGE
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import messages, notes
 from scenarios.pbft.queries import observed

@@ -11,9 +11,9 @@ import pytest
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.viewdata.countdown_text import format_remaining
+from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import SENT, TIME
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.pbft.commentary.why import status, view_changes
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import notes

@@ -10,9 +10,9 @@ from statistics import median_low
 import pytest
 
 from engine.base.duration import SECOND, brief_duration, format_moment
+from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from engine.tools.explanation.reasons.statements import Statement
 from scenarios.pow.commentary.why.harms import explain_harm
 from scenarios.pow.protocol import notes

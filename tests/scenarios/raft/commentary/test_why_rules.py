@@ -5,9 +5,9 @@ from itertools import pairwise
 import pytest
 
 from engine.base.duration import MILLISECOND
+from engine.judge.harms import Measure
 from engine.runtime.events import MESSAGE, SENT, TIME
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.harms import Measure
 from scenarios.raft.commentary.why import clients, elections
 from scenarios.raft.protocol import messages, notes
 from scenarios.raft.protocol.client import Answered, Redirect

@@ -2,8 +2,8 @@
 
 import pytest
 
+from engine.judge.harms import Measure
 from engine.runtime.events import MESSAGE
-from engine.tools.explanation.reasons.harms import Measure
 from scenarios.raft.commentary.why import attacks
 from scenarios.raft.protocol import messages, notes
 from scenarios.raft.protocol.client import Answered

@@ -11,9 +11,9 @@ import pytest
 
 from engine.base.duration import SECOND, format_moment
 from engine.base.viewdata.countdown_text import format_remaining
+from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import TIME
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from engine.tools.explanation.reasons.statements import Statement
 from scenarios.raft.commentary.why.hooks import REASONS
 from scenarios.raft.protocol import notes

@@ -5,8 +5,8 @@ import re
 import pytest
 
 from engine.base.duration import SECOND, format_moment
+from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.scaling.commentary.headlines import headlines
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.queries import cluster

@@ -9,9 +9,9 @@ last tests compare the numbers that depend on it with the run.
 import pytest
 
 from engine.base.duration import SECOND, format_moment
+from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.harms import HarmPeriod, Measure, ReportedHarm
 from scenarios.scaling.commentary.headlines import headlines
 from scenarios.scaling.commentary.why.hooks import REASONS
 from scenarios.scaling.protocol import messages, notes
