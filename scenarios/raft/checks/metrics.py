@@ -138,7 +138,7 @@ class RaftMetrics(Scenario):
     @metric(cumulative=True, row=Row("new leaders", place=7))
     def leader_changes(self, sim: RaftRun) -> int:
         """leaders elected after the first"""
-        return max(0, sum([leader != NOBODY for (leader,) in leaders_by_term(sim).values()]) - 1)
+        return counters.count_new_leaders(sim)
 
     @metric(theory="1 without failures or split votes", cumulative=True, row=Row("elections", place=3, summary_place=1))
     def elections(self, sim: RaftRun) -> int:

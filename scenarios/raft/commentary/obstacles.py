@@ -1,15 +1,126 @@
-"""The lasting states in which Raft cannot do some of its work until a repair."""
+"""The states that hold up the work of a Raft cluster, and the response that a lasting fault repeats."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from functools import partial
+
 from engine.base.plural import list_names, plural
+from engine.declarations.obstacles import Obstacle, Pattern, Reach
 from engine.views.stopped import running
-from scenarios.common.silence import can_exchange
-from scenarios.raft.protocol.client import Client
-from scenarios.raft.protocol.rules import QUORUM
+from scenarios.raft.commentary.why import clients, replication, status
+from scenarios.raft.protocol.client import NOBODY, Client
+from scenarios.raft.protocol.rules import QUORUM, quorum_size
 from scenarios.raft.protocol.server import Server
-from scenarios.raft.queries.electorate import count_reachable, running_voters
+from scenarios.raft.queries import cluster
+from scenarios.raft.queries.counters import count_new_leaders
+from scenarios.raft.queries.electorate import (
+    are_votes_late,
+    best_connected_loser,
+    could_win,
+    count_reachable,
+    disruptors,
+    latest_winner,
+    running_voters,
+)
 from scenarios.raft.queries.run import RaftRun
+
+TOO_MANY_CANDIDATES = 6  # With this many at once, nearly every vote is split.
+
+# It counts only the elections that were won, because a server that is cut off starts many that depose no leader.
+PATTERNS = (Pattern("Leaders keep falling", "new leader", count_new_leaders),)
+
+
+def obstacles(sim: RaftRun) -> Iterator[Obstacle]:
+    """Yield the states that hold up the requests, the worst first."""
+    leader = cluster.current_leader(sim)
+    if leader is None or not sim.lifecycle.is_up(leader.id):
+        yield Obstacle(Reach.ALL, partial(_no_leader_texts, sim), status.no_leader)
+    elif cluster.can_commit(sim, leader):
+        yield from _obstacles_despite(sim, leader)
+    elif leader.transfer_target == NOBODY:
+        yield Obstacle(Reach.ALL, partial(_no_quorum_texts, sim, leader), partial(status.no_quorum, leader=leader))
+
+
+def _obstacles_despite(sim: RaftRun, leader: Server) -> Iterator[Obstacle]:
+    """Yield the obstacles of a cluster whose `leader` can commit."""
+    running_clients = running(sim, Client)
+    if not running_clients:
+        texts = "No client runs, so no request arrives", "No client runs"
+        yield Obstacle(Reach.ALL, lambda: texts, partial(replication.commit_wait, leader=leader))
+    elif cut_off := cluster.cut_off_clients(sim, leader):
+        yield Obstacle(
+            Reach.ALL if len(cut_off) == len(running_clients) else Reach.SOME,
+            partial(_cut_off_texts, sim, cut_off, leader),
+            partial(clients.cut_off, client=cut_off[0], leader=leader),
+            agents=tuple([client.id for client in cut_off]),
+        )
+    if deaf := disruptors(sim, leader):
+        reason = partial(status.next_election, followers=deaf[:1])
+        yield Obstacle(Reach.SLOWS, partial(_disruptor_texts, deaf[0], leader), reason)
+
+
+def _no_leader_texts(sim: RaftRun) -> tuple[str, ...]:
+    if best := best_connected_loser(sim):
+        shortage, needed = describe_shortage(sim, best)
+        brief = "No leader can be elected"
+        return f"{brief}: {shortage}, and {needed}", f"{brief}: {shortage}", brief
+    brief = "No running leader" if cluster.current_leader(sim) else "No leader"
+    with_term = f"{brief} · term {max([server.term for server in running_voters(sim)]):,}"
+    advice = cluster.slow_network_advice(sim)
+    if are_votes_late(sim):
+        late = f"{brief}: the votes arrive too late"
+        return *([f"{late}, because {advice}"] if advice else []), late, brief
+    if advice:
+        return f"{brief} · {advice}", with_term, brief
+    deposed = latest_winner(sim)
+    if deposed and could_win(sim, deposed) and (deaf := disruptors(sim, deposed)):
+        return f"{brief}: {deaf[0].name} forces elections", brief
+    return *[f"{brief} · {text}" for text in _election_texts(sim)], with_term, brief
+
+
+def _election_texts(sim: RaftRun) -> Iterator[str]:
+    """Yield the wordings of the election in progress, longest first."""
+    if candidates := cluster.running_candidates(sim):
+        front_runner = cluster.leading_candidate(candidates)
+        granted, _, needed = cluster.vote_counts(sim, front_runner)
+        text = f"{front_runner.name} is a candidate in term {front_runner.term}: {granted} of {needed} votes"
+        if len(candidates) >= TOO_MANY_CANDIDATES:
+            yield f"{text} · {len(candidates)} candidates at once: widen election_timeout"
+        yield text
+
+
+def _no_quorum_texts(sim: RaftRun, leader: Server) -> tuple[str, ...]:
+    """Say whether the leader lacks a majority for its requests, for their replies, or for its term."""
+    supporting = cluster.supporters(sim, leader)
+    voters = set(leader.members.voters_without_quorum(supporting) or ())
+    needed = quorum_size(len(voters))
+    reached = voters & cluster.reached_members(sim, leader)
+    answering = voters & {server.id for server in cluster.reachable_members(sim, leader)}
+    if len(reached) < needed:
+        cause = f"it reaches {len(reached)}/{len(voters)} voters and needs {needed}"
+    elif len(answering) < needed:
+        others = answering - {leader.id}
+        heard = f"only {len(others)}" if others else "none"
+        cause = f"it reaches {len(reached)}/{len(voters)} voters, but hears from {heard}"
+    else:
+        later = len(answering - supporting)
+        cause = f"{later}/{len(voters)} voters {'is' if later == 1 else 'are'} in a later term"
+    brief = f"Leader {leader.name} cannot commit"
+    return f"{brief}: {cause}", brief
+
+
+def _cut_off_texts(sim: RaftRun, cut_off: list[Client], leader: Server) -> tuple[str, ...]:
+    verb = "hear" if any(sim.network.is_open(client.id, leader.id) for client in cut_off) else "reach"
+    names = list_names([client.name for client in cut_off])
+    return (
+        f"{names} cannot {verb} the leader {leader.name}, and can get no answer",
+        f"{names if len(cut_off) == 1 else plural(len(cut_off), 'client')} can get no answer",
+    )
+
+
+def _disruptor_texts(server: Server, leader: Server) -> tuple[str, ...]:
+    return f"{server.name} cannot hear {leader.name}, so it forces elections", f"{server.name} forces elections"
 
 
 def describe_reach(sim: RaftRun, server: Server) -> str:
@@ -30,16 +141,3 @@ def describe_shortage(sim: RaftRun, best: Server) -> tuple[str, str]:
     if count_reachable(sim, best) == 1:
         return "no two servers can exchange messages", needed
     return f"at most {reach} can reach each other", needed
-
-
-def cut_off_clients(sim: RaftRun, leader: Server) -> list[Client]:
-    """Return the running clients that cannot exchange messages with `leader`."""
-    return [client for client in running(sim, Client) if not can_exchange(sim, client.id, leader.id)]
-
-
-def describe_cut_off(sim: RaftRun, clients: list[Client], leader: Server) -> str:
-    """Return a clause on the `clients` that are cut off from `leader`. An idle client has missed no answer yet."""
-    verb = "hear" if any(sim.network.is_open(client.id, leader.id) for client in clients) else "reach"
-    names, gets = list_names([client.name for client in clients]), "gets" if len(clients) == 1 else "get"
-    harm = f", and {gets} no answer" if all(client.command for client in clients) else ""
-    return f"{names} cannot {verb} the leader {leader.name}{harm}"

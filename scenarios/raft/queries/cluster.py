@@ -7,9 +7,11 @@ from engine.base.viewdata.main_view import Countdown
 from engine.runtime.topology.latency import FileLatency
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import timeout_countdown
+from engine.views.stopped import running
+from scenarios.common.activities import is_separated
 from scenarios.common.silence import can_exchange, may_have_closed_links
 from scenarios.raft.protocol import rules
-from scenarios.raft.protocol.client import NOBODY
+from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.params import timeout_advice
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.run import RaftRun
@@ -64,16 +66,33 @@ def log_rank(server: Server) -> tuple[int, ...]:
 def reachable_members(sim: RaftRun, leader: Server) -> list[Server]:
     """Return the running members that can exchange messages with `leader`, including the leader."""
     members = set(leader.members.servers)
-    running = [server for server in servers(sim) if server.id in members and sim.lifecycle.is_up(server.id)]
+    up = [server for server in servers(sim) if server.id in members and sim.lifecycle.is_up(server.id)]
     if not may_have_closed_links(sim):
-        return running
-    return [server for server in running if server is leader or can_exchange(sim, leader.id, server.id)]
+        return up
+    return [server for server in up if server is leader or can_exchange(sim, leader.id, server.id)]
 
 
 def reached_members(sim: RaftRun, leader: Server) -> set[int]:
     """Return the ids of the running members that messages from `leader` can reach, including the leader."""
-    running = filter(sim.lifecycle.is_up, leader.members.servers)
-    return {member for member in running if member == leader.id or sim.network.is_open(leader.id, member)}
+    up = filter(sim.lifecycle.is_up, leader.members.servers)
+    return {member for member in up if member == leader.id or sim.network.is_open(leader.id, member)}
+
+
+def is_cut_off(sim: RaftRun, agent: Server | Client) -> bool:
+    """Return whether a partition separates a server from every majority, or a client from every server."""
+    if not sim.network.cuts:
+        return False
+    if isinstance(agent, Client):
+        return all(is_separated(sim, agent.id, server.id) for server in servers(sim))
+    side = [other for other in agent.members.servers if not is_separated(sim, agent.id, other)]
+    return bool(agent.members.voters) and not agent.members.is_quorum(side)
+
+
+def cut_off_clients(sim: RaftRun, leader: Server) -> list[Client]:
+    """Return the running clients that cannot exchange messages with the running `leader`."""
+    if not may_have_closed_links(sim):
+        return []
+    return [client for client in running(sim, Client) if not can_exchange(sim, client.id, leader.id)]
 
 
 def supporters(sim: RaftRun, leader: Server) -> set[int]:
@@ -98,13 +117,13 @@ def slow_network_advice(sim: RaftRun) -> str:
 
     Raft needs a round trip to take much less than the election timeout (§5.6), and does not adapt that timeout.
     """
-    running = [server for server in sim.alive(Server) if server.can_campaign]
-    if len(running) < 2:
+    voters = [server for server in sim.alive(Server) if server.can_campaign]
+    if len(voters) < 2:
         return ""
-    candidate = max(running, key=lambda server: server.term)
+    candidate = max(voters, key=lambda server: server.term)
     round_trips = {
         peer.id: typical_delay(sim, candidate.id, peer.id) + typical_delay(sim, peer.id, candidate.id)
-        for peer in running
+        for peer in voters
         if peer is not candidate
     }
     timely = {peer for peer, round_trip in round_trips.items() if round_trip < candidate.min_election_timeout}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.counters import Count, Gauge, Rate, SampleSet
+from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.queries.run import RaftRun
 
 # Requests
@@ -29,6 +30,11 @@ AVAILABLE = -1  # in `UNAVAILABLE_SINCE`
 def leaders_by_term(sim: RaftRun) -> dict[int, tuple[int, ...]]:
     """Return a table that maps each term with an election to (its leader,) or (NOBODY,)."""
     return sim.meters.tables.setdefault("terms", {})
+
+
+def count_new_leaders(sim: RaftRun) -> int:
+    """Count the leaders that were elected after the first."""
+    return max(0, sum([leader != NOBODY for (leader,) in leaders_by_term(sim).values()]) - 1)
 
 
 def commits_by_term(sim: RaftRun) -> dict[int, tuple[int, ...]]:

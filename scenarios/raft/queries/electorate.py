@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 from engine.base.duration import NEVER
+from engine.declarations.decorators import one_of
 from engine.views.memoize import memoize
+from scenarios.common.silence import may_have_closed_links
+from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.messages import RequestVote
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.cluster import (
@@ -15,11 +18,18 @@ from scenarios.raft.queries.cluster import (
     servers_ever,
     typical_delay,
 )
+from scenarios.raft.queries.counters import leaders_by_term
 from scenarios.raft.queries.run import RaftRun
 
 
 def running_voters(sim: RaftRun) -> list[Server]:
     return [server for server in servers(sim) if sim.lifecycle.is_up(server.id) and server.can_campaign]
+
+
+def latest_winner(sim: RaftRun) -> Server | None:
+    """Return the winner of the latest election that had one. It may have stopped or stepped down."""
+    wins = [(term, winner) for term, (winner,) in leaders_by_term(sim).items() if winner != NOBODY]
+    return one_of(Server, sim, max(wins)[1]) if wins else None
 
 
 def _faults_and_voters(sim: RaftRun) -> object:
@@ -66,6 +76,8 @@ def are_votes_late(sim: RaftRun) -> bool:
 
 def disruptors(sim: RaftRun, leader: Server) -> list[Server]:
     """Return the voters that cannot hear `leader`, and whose requests for votes will depose it (thesis §9.6)."""
+    if not may_have_closed_links(sim):
+        return []
     reached = reached_members(sim, leader)
     return [
         server

@@ -11,7 +11,7 @@ from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
-from scenarios.raft.queries.cluster import election_timer, vote_counts
+from scenarios.raft.queries.cluster import election_timer, is_cut_off, vote_counts
 from scenarios.raft.queries.run import RaftRun
 
 LATE_HEARTBEATS = 2  # heartbeat intervals of silence, after which a follower is shown as waiting
@@ -23,25 +23,17 @@ def activities(sim: RaftRun) -> dict[int, Activity]:
     leaders = [server for server in servers if server.raft_state == "leader"]
     leader = max(leaders, key=lambda server: server.term, default=None)
     clients = [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Client)]
-    found = {client.id: _client(sim, client, servers) for client in clients if sim.lifecycle.is_up(client.id)}
+    found = {client.id: _client(sim, client) for client in clients if sim.lifecycle.is_up(client.id)}
     for server in servers:
         if sim.lifecycle.is_up(server.id):
             activity = _server(sim, server, leader, usual_lag=len(clients))
-            found[server.id] = isolated(sim, server.id, activity) if _is_cut_off(sim, server) else activity
+            found[server.id] = isolated(sim, server.id, activity) if is_cut_off(sim, server) else activity
         elif server is leader:
             found[server.id] = ordinary("was leader", f"was leader of term {server.term}")
     return found
 
 
-def _is_cut_off(sim: RaftRun, server: Server) -> bool:
-    """Return whether a partition separates `server` from every majority."""
-    members = server.members
-    if not sim.network.cuts or not members.voters:
-        return False
-    return not members.is_quorum([other for other in members.servers if not is_separated(sim, server.id, other)])
-
-
-def _client(sim: RaftRun, client: Client, servers: list[Server]) -> Activity:
+def _client(sim: RaftRun, client: Client) -> Activity:
     waited = sim.now - client.issued_at
     is_unreachable = client.leader != NOBODY and is_silent(sim, client.leader, client.id)
     if client.command and (
@@ -54,7 +46,7 @@ def _client(sim: RaftRun, client: Client, servers: list[Server]) -> Activity:
         activity = ordinary("sending", "sends requests")
     else:
         activity = ordinary("idle", "has no request to send")
-    return cut_off(activity) if all(is_separated(sim, client.id, server.id) for server in servers) else activity
+    return cut_off(activity) if is_cut_off(sim, client) else activity
 
 
 def _server(sim: RaftRun, server: Server, leader: Server | None, usual_lag: int) -> Activity:
@@ -68,10 +60,10 @@ def _server(sim: RaftRun, server: Server, leader: Server | None, usual_lag: int)
     if server.raft_state != "follower":
         return _candidate(sim, server)
     if leader is not None and sim.lifecycle.is_up(leader.id):
-        lag, is_cut_off = _entries_behind(server, leader), _is_cut_off(sim, server)
-        if lag > usual_lag or (lag and is_cut_off):
+        lag, is_isolated = _entries_behind(server, leader), is_cut_off(sim, server)
+        if lag > usual_lag or (lag and is_isolated):
             return differs(BEHIND, f"{plural(lag, 'entry')} behind", f"{lag:,} behind")
-        if is_separated(sim, server.id, leader.id) and not is_cut_off and not _is_cut_off(sim, leader):
+        if is_separated(sim, server.id, leader.id) and not is_isolated and not is_cut_off(sim, leader):
             return differs(CUT_OFF, f"cut off from leader {leader.name}", f"cut off from {leader.name}")
     return _follower(sim, server)
 

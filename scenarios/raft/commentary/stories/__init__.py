@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.stories import Stories
+from scenarios.raft.commentary.obstacles import PATTERNS, obstacles
 from scenarios.raft.commentary.stories.elections import Disruption, Election, LeaderCutOff, LeaderStops
 from scenarios.raft.commentary.stories.followers import FollowerLoss, Rejoin
 from scenarios.raft.commentary.stories.outages import NoMajority, SlowNetwork
@@ -19,5 +20,7 @@ STORIES = Stories(
     guarantee=f"{GUARANTEE}.",
     role=lambda sim, agent: "leader" if sim.agents[agent] is current_leader(sim) else "",
     response_time=lambda sim: RESPONSE_TIMEOUTS * sim.params.request_timeout,
+    obstacles=obstacles,
+    patterns=PATTERNS,
     reasons=REASONS,
 )

@@ -12,7 +12,7 @@ from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.observers.fault_kinds import NORMAL_SLOWNESS
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
-from scenarios.raft.commentary.obstacles import cut_off_clients, describe_cut_off, describe_reach
+from scenarios.raft.commentary.obstacles import describe_reach
 from scenarios.raft.commentary.stories.subject import GUARANTEE, describe_span
 from scenarios.raft.commentary.why.attacks import BROKEN_RULES
 from scenarios.raft.commentary.why.clients import retry_rule
@@ -33,13 +33,13 @@ def _silence(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop |
         brief = f"{leader.name} cannot commit, but its heartbeats prevent an election."
         cure = f"With check_quorum=yes, a leader steps down if no {QUORUM} answers it."
         return StoryStop(f"{GUARANTEE}. {brief} {cure}", brief, tone="warn", names_harm=True)
-    if clients := cut_off_clients(sim, leader):
-        harm, first = describe_cut_off(sim, clients, leader), clients[0]
+    if clients := cluster.cut_off_clients(sim, leader):
+        first = clients[0]
         rule = f"{retry_rule(first)} Only the leader can answer."
         if sim.network.is_open(first.id, leader.id):
             rule = f"Its retries still arrive. {EXECUTED_ONCE}" if len(clients) == 1 else EXECUTED_ONCE
         brief = f"{first.name} gets no answer, because only the leader {leader.name} can give one."
-        return StoryStop(fitting_text(f"{harm}. {rule}", brief), brief, tone="warn", names_harm=True)
+        return StoryStop(fitting_text(f"{brief} {rule}", brief), brief, tone="warn", names_harm=True)
     if any(isinstance(sim.agents[agent], Client) and not sim.lifecycle.is_up(agent) for agent in change.agents):
         brief = "No server waits for a client: it has no vote, and stores no entry."
         return StoryStop(f"{brief} The leader {leader.name} keeps serving the other clients.", brief)
