@@ -9,6 +9,7 @@ from engine.declarations.recent import MeanLatency, Percentile, Ratio
 from engine.declarations.sampled_metrics import Unsampled
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted
+from scenarios.common.silence import can_exchange
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.queries import cluster, counters, task_times
@@ -34,6 +35,16 @@ class ScalingMetrics(Scenario):
     ) -> None:
         """Count the notes of `counters.SCALINGS` and `counters.WORKER_LOSSES`."""
         sim.meters.count(noted.kind)
+
+    @hears(notes.Suspected, notes.Dead)
+    def count_false_alarm(self, sim: ScalingRun, noted: Noted[notes.Suspected | notes.Dead]) -> None:
+        """Count the suspicion or the removal of a worker that is running and reachable."""
+        if can_exchange(sim, sim.ids[noted.data.worker], noted.agent):
+            (counters.FALSE_DEATHS if isinstance(noted.data, notes.Dead) else counters.FALSE_SUSPICIONS).add(sim)
+
+    @hears(notes.Resent)
+    def count_resend(self, sim: ScalingRun, noted: Noted[notes.Resent]) -> None:
+        counters.RESENDS.add(sim)
 
     @hears(notes.Shed)
     def count_shed(self, sim: ScalingRun, noted: Noted[notes.Shed]) -> None:

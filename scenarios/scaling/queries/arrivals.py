@@ -51,6 +51,23 @@ def format_rate(rate: float) -> str:
     return f"{round(rate, 1):,.10g}"
 
 
+def largest_capacity(sim: ScalingRun) -> float:
+    """Return an upper bound on the tasks per second that the largest pool can finish."""
+    return float(sum(map(cluster.size_limit, cluster.managers(sim))) * sim.params.service_rate * sim.params.spread)
+
+
+def exceeds_largest_pool(sim: ScalingRun) -> bool:
+    """Return whether tasks arrive faster than the largest pool can finish them."""
+    return bool(cluster.clients(sim).load.rate(sim.now) > largest_capacity(sim))
+
+
+def has_commanded_spike(sim: ScalingRun) -> bool:
+    """Return whether the command `spike` multiplies a known rate of arrivals at present."""
+    params, clients = sim.params, cluster.clients(sim)
+    has_rate = params.loop == "open" and params.arrivals != "trace" and params.arrival_rate and not clients.closed
+    return bool(has_rate and clients.load.boost > 1000 and clients.load.boost_until > sim.now)
+
+
 def has_periodic_spike(sim: ScalingRun, start: int, end: int) -> bool:
     """Return whether a spike of `arrivals=spike` covers any time from `start` to `end` (µs)."""
     params = sim.params

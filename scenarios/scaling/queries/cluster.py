@@ -80,6 +80,11 @@ def desired_size(sim: ScalingRun) -> int:
     return sum(manager.sizer.desired for manager in managers(sim))
 
 
+def size_limit(manager: Manager) -> int:
+    """Return the number of workers beyond which the pool of `manager` cannot grow."""
+    return manager.sizer.desired if manager.sizer.policy == "fixed" else manager.sizer.max_size
+
+
 def total_worker_time(sim: ScalingRun) -> int:
     """Return the total worker time so far in µs, including start-up."""
     return sum(manager.health.total_worker_time(sim.now) for manager in managers(sim))

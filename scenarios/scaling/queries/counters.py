@@ -45,6 +45,9 @@ SUCCESS_RATE = Rate("succeeded")
 # The pool
 SCALINGS = (Count.of(notes.Grows), Count.of(notes.Shrinks))
 WORKER_LOSSES = (Count.of(notes.Suspected), Count.of(notes.Draining), Count.of(notes.Dead), Count.of(notes.Ejected))
+RESENDS = Count.of(notes.Resent)
+FALSE_SUSPICIONS = Count("false suspicions")  # of workers that are running and reachable
+FALSE_DEATHS = Count("false deaths")  # likewise
 ELAPSED = Gauge("elapsed")  # µs, when the pool last had no open task
 COST = Gauge("cost")  # µs of worker time, at that moment
 KILLS = Count("kills")

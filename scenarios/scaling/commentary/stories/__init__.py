@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.stories import Stories
+from scenarios.scaling.commentary.obstacles import PATTERNS, obstacles
 from scenarios.scaling.commentary.stories.load import Burst, CatchUp, Overload
 from scenarios.scaling.commentary.stories.network import IdleWorkers
 from scenarios.scaling.commentary.stories.pool import GUARANTEE
@@ -26,5 +27,7 @@ STORIES = Stories(
     role=lambda sim, agent: sim.names[agent] if sim.names[agent] in ("coordinator", "clients") else "",
     response_time=_response_time,
     has_other_cause=lambda sim, start: arrivals.has_periodic_spike(sim, start, sim.now),
+    obstacles=obstacles,
+    patterns=PATTERNS,
     reasons=REASONS,
 )

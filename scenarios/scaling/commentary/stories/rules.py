@@ -9,7 +9,8 @@ from engine.base.plural import plural
 from engine.declarations.stories import Effect, Rule, StoryStop, fitting_text
 from engine.runtime.behaviours import count_during_attack
 from engine.runtime.stories.change import FaultOrRepair
-from scenarios.scaling.commentary.headlines import client_obstacle, coordinator_obstacle, has_backlog
+from scenarios.scaling.commentary.headlines import has_backlog
+from scenarios.scaling.commentary.obstacles import client_obstacle, coordinator_obstacle
 from scenarios.scaling.commentary.stories.pool import describe_pool
 from scenarios.scaling.commentary.why import attacks, autoscaler, health, status, tasks
 from scenarios.scaling.protocol.manager.silence import SilenceRule
@@ -22,7 +23,7 @@ from scenarios.scaling.queries.run import ScalingRun
 
 def _silence(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     if obstacle := coordinator_obstacle(sim) or client_obstacle(sim):
-        harm = f"{obstacle.headline.texts[-1].capitalize()}."
+        harm = f"{obstacle.texts()[-1]}."
         return StoryStop(
             f"{harm} {_describe_outage(sim)}", f"{harm} No new task can run.", tone="warn", names_harm=True
         )

@@ -15,7 +15,7 @@ from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, is_silent
 from scenarios.scaling.checks.faults import SLOWDOWN
-from scenarios.scaling.commentary.headlines import coordinator_obstacle
+from scenarios.scaling.commentary.obstacles import coordinator_obstacle
 from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool, tell_decision
 from scenarios.scaling.commentary.why.health import ejection_rule
 from scenarios.scaling.protocol import notes

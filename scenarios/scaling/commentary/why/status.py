@@ -14,6 +14,7 @@ from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.reason_facts import is_disturbed
 from scenarios.common.silence import is_silent
 from scenarios.scaling.commentary.why import autoscaler, health, load, tasks
+from scenarios.scaling.commentary.why.obstacles import find_obstacle
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.records import NOTABLE_PACE
@@ -63,6 +64,36 @@ def absent_clients(evidence: ScalingEvidence) -> Points:
     is_running = evidence.sim.lifecycle.is_up(cluster.clients(evidence.sim).id)
     yield by_rule(tasks.client_resend_rule(evidence.sim.params) if is_running else tasks.RESUME_RULE)
     yield from filter(is_disturbed, [evidence.fates(messages.Submit, since=0)])
+
+
+def empty_pool(evidence: ScalingEvidence) -> Points:
+    """Yield why no worker can take a task, and when the next one can."""
+    sim = evidence.sim
+    if stopped := [manager for manager in cluster.managers(sim) if not sim.lifecycle.is_up(manager.id)]:
+        yield from stopped_manager(evidence, stopped[0])
+        return
+    yield from troubled_workers(evidence, with_details=True)
+    if starting := cluster.starting_workers(sim):
+        yield autoscaler.starting_workers(evidence, starting)
+    else:
+        yield by_rule("The autoscaler replaces a worker only once it has been declared dead.")
+
+
+def full_pool(evidence: ScalingEvidence) -> Points:
+    """Yield the arrivals against the capacity, and the rule that keeps the pool from growing."""
+    manager = cluster.busiest_manager(evidence.sim)
+    yield load.recent_flow(evidence)
+    if obstacle := find_obstacle(evidence.sim, manager):
+        yield obstacle.rule()
+    if manager.sizing.degraded:
+        yield by_rule(load.shedding_rule(evidence))
+
+
+def slow_network(evidence: ScalingEvidence) -> Points:
+    """Yield why a slow network leaves the workers idle."""
+    round_trip = brief_duration(2 * evidence.sim.network.median_delay)
+    yield by_rule(delay_rule(cluster.managers(evidence.sim)[0]), f"A round trip takes {round_trip}.")
+    yield load.recent_flow(evidence)
 
 
 def overdue_results(evidence: ScalingEvidence, plans: Sequence[WorkerPlan]) -> Points:

@@ -8,7 +8,6 @@ from engine.simulation import Simulation
 from scenarios.scaling.commentary.headlines import headlines
 from scenarios.scaling.screen import details, views
 from swarmscope import simulate
-from tests.support.handlers import started_run
 
 
 def backlog(until: float = 0.5, script: str = "", **params) -> Simulation:
@@ -46,13 +45,13 @@ def test_a_worker_that_crashes_during_startup_is_not_shown_as_starting() -> None
     ],
 )
 def test_a_backlog_is_shown_with_the_reason_for_not_scaling_up(params: dict, reason: str) -> None:
-    assert status(backlog(**params)) == f"17 tasks queued; not scaling up: {reason}"
+    assert status(backlog(**params)) == f"Not scaling up: {reason}"
 
 
 def test_a_utilization_at_the_target_is_a_reason_for_not_scaling_up() -> None:
     sim = backlog(15, target=1, interval=60)
     assert status(sim).endswith(
-        "not scaling up: reported utilization is now 100%, not above 110% (target 100% plus tolerance)"
+        "Not scaling up: reported utilization is now 100%, not above 110% (target 100% plus tolerance)"
     )
 
 
@@ -61,7 +60,7 @@ def test_an_expired_budget_is_not_blamed_for_being_too_small() -> None:
         sim = backlog(1, policy="budget", horizon=3, budget=50, continuous=True)
     assert views.timelines(sim).notes == (("budget: 47 of 50 worker-seconds left, until 3s", "plain"),)
     sim.run(until=5)
-    assert status(sim).endswith("not scaling up: the budget expired at 3s (the horizon)")
+    assert status(sim).endswith("Not scaling up: the budget expired at 3s (the horizon)")
 
 
 @pytest.mark.parametrize(("command", "health"), [("crash", "crashed"), ("freeze", "frozen")])
@@ -75,7 +74,7 @@ def test_a_stopped_worker_has_no_work_and_adds_no_capacity(command: str, health:
 
 
 def test_a_backlog_during_a_spike_names_the_load() -> None:
-    assert status(backlog(script="at 0.1s spike x3 for 5s", arrival_rate=0.01)).startswith("3× load: 17 tasks queued")
+    assert status(backlog(script="at 0.1s spike x3 for 5s", arrival_rate=0.01)).startswith("3× load: ")
 
 
 def test_a_script_selects_a_frozen_worker_by_its_last_state() -> None:
@@ -91,36 +90,17 @@ def test_the_rate_limit_is_named_after_the_pool_has_grown_by_four() -> None:
 @pytest.mark.parametrize("policy", ["queue-length", "predictive"])
 def test_a_pool_that_can_grow_counts_down_to_its_next_decision(policy: str) -> None:
     text = status(backlog(policy=policy))
-    assert text.startswith("17 tasks queued; 3 of 3 desired workers ready · next scaling decision in")
+    assert text.startswith("3 of 3 desired workers ready · next scaling decision in")
     assert text.endswith("1.5 s")
 
 
-def test_a_frozen_coordinator_outranks_its_backlog() -> None:
-    assert (
-        status(backlog(script="at 0.4s freeze coordinator"))
-        == "the coordinator is frozen: no tasks are assigned and no results accepted"
-    )
+def test_a_frozen_autoscaler_has_no_status_line() -> None:
+    assert not list(headlines(backlog(script="at 0.4s freeze coordinator")))
 
 
 def test_overdue_results_are_the_reason_for_a_backlog() -> None:
     sim = backlog(3, "at 0s byzantine w-1 hoarder", service_rate=1, policy="fixed")
-    assert status(sim).endswith("results overdue from 1/3 workers")
-
-
-def test_the_coordinator_is_cut_off_only_if_it_reaches_no_worker() -> None:
-    sim = started_run("scaling")
-    sim.apply("partition w-1,w-2 | *")
-    assert not list(headlines(sim))
-    sim.apply("partition coordinator | *")
-    assert [(line.texts[0], line.answer) for line in headlines(sim)] == [
-        ("the coordinator can reach no worker", "heal")
-    ]
-
-
-def test_a_coordinator_whose_tasks_arrive_only_hears_nothing() -> None:
-    sim = started_run("scaling")
-    sim.apply("partition * > coordinator")
-    assert [line.texts[0] for line in headlines(sim)] == ["the coordinator hears from no worker"]
+    assert status(sim).endswith("Results overdue from 1/3 workers")
 
 
 @pytest.mark.parametrize(

@@ -469,7 +469,6 @@ def test_workers_show_their_real_state_while_the_coordinator_is_down() -> None:
     assert {line.stretches[-1].state + 1 for line in views.timelines(sim).lines} == {views.IDLE}
     row = views.agent_row(sim, sim.agent(1))
     assert (row.state, row.load) == ("idle", 0.0)
-    assert next(sim.scenario.headlines(sim)).texts[-1] == "the coordinator is down"
 
 
 @pytest.mark.integration
