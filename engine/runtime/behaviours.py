@@ -55,14 +55,15 @@ def shared_intent(sim: Simulation, names: Sequence[str], mode: str) -> str:
     return summaries[0] if all(summary.startswith(_FUTURE) for summary in summaries) else ""
 
 
-def describe_start(sim: Simulation, who: str, mode: str) -> str:
+def describe_start(sim: Simulation, who: str, mode: str, *, is_past: bool = False) -> str:
     """Return the sentence for the moment at which the agent named `who` gets the behaviour `mode`."""
+    start = f"{who} {'became' if is_past else 'is now'} Byzantine"
     if _is_unsuited(sim, who, mode):
-        return f"{who} is now Byzantine ({mode}), but that mode is not meant for its role"
+        return f"{start} ({mode}), but that mode is not meant for its role"
     summary = behaviour_summary(sim, who, mode)
     if summary.startswith(_FUTURE):
-        return f"{who} is now Byzantine ({mode}) and {summary}"
-    return f"{who} is now Byzantine ({mode}): {summary}" if summary else f"{who} is now Byzantine: {mode}"
+        return f"{start} ({mode}) and {summary.replace(_FUTURE, 'planned to ', 1) if is_past else summary}"
+    return f"{start} ({mode}): {summary}" if summary else f"{start}: {mode}"
 
 
 def describe_first_action(sim: Simulation, who: str, mode: str) -> str:

@@ -34,7 +34,7 @@ def story_headline(sim: Simulation, candidates: Sequence[Headline]) -> StoryHead
     if story is None:
         return None
     told = log.stops[-1]
-    stop = story.restate(sim) or told.stop
+    stop = told.stop
     texts, tone = [text for text in (stop.text, stop.brief) if text], stop.tone
     named = story.change.agents if told.is_opening and isinstance(story, Opening) else ()
     if harms := _describe_harm(sim, candidates, named):
@@ -43,7 +43,7 @@ def story_headline(sim: Simulation, candidates: Sequence[Headline]) -> StoryHead
     elif not log.has_conclusion:  # it only reports a past event, as the answer to a command does
         clauses = tuple([text.removesuffix(".") for text in texts])
         return StoryHeadline(clauses, tone, TOLD, index=told.event, time=told.time)
-    label = "" if told.total == 1 else f"{told.number}/{told.total or '…'}"
+    label = told.label
     labelled = tuple([f"{label} {text}".lstrip() for text in texts])
     return StoryHeadline(
         labelled, tone, TOLD, index=stop.note.index if stop.note else 0, label=label, is_numbered=bool(label)

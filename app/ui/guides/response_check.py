@@ -20,7 +20,7 @@ from engine.declarations.exceptions import SCENARIO_ERRORS, error_location, form
 from engine.declarations.params import specs
 from engine.declarations.responses import RUN_PLACEHOLDERS, Response, StopAt, rule_of
 from engine.declarations.scenario import Scenario
-from engine.declarations.stories import MAX_BRIEF_CELLS, MAX_TEXT_CELLS, StoryStop, stories_of
+from engine.declarations.stories import MAX_TEXT_CELLS, StoryStop, stories_of
 from engine.runtime.stories.response_story import ResponseStory, is_about
 from engine.simulation import Simulation
 from engine.views.headline import is_warning
@@ -28,6 +28,7 @@ from scenarios.guides import declared_faults, demo_runs
 
 SEEDS = 10  # for the stops that the first one does not reach
 MAX_STEP_EVENTS = 20_000
+MAX_LINE_CELLS = 72  # one line of 80 columns; the status line leaves out the time of a stop that needs the room
 MAX_CAUSE_CELLS = 50  # of a warning, which follows the length of a stall
 AGENT_FAULTS = ("crash {}", "freeze {}", "partition {} | *")
 NETWORK_FAULTS = ("loss 30%", "duplicate 30%")
@@ -97,7 +98,7 @@ def long_headline(kind: type[Scenario], seed: int) -> str:
             for _ in _under_faults(kind, sim, commands, WARM_UP_S):
                 for headline in sim.scenario.headlines(sim) or ():
                     text = min(headline.texts, key=cell_len)
-                    if cell_len(text) > (limit := MAX_CAUSE_CELLS if is_warning(headline) else MAX_BRIEF_CELLS):
+                    if cell_len(text) > (limit := MAX_CAUSE_CELLS if is_warning(headline) else MAX_LINE_CELLS):
                         advice = f"add a wording of at most {limit} characters to its texts"
                         return f"the headline {text!r} does not fit the status line at 80 columns; {advice}"
     return ""
@@ -127,7 +128,7 @@ def _placeholder_problems(kind: type[Scenario], stop: StopAt) -> Iterator[str]:
 
 
 def _length_problems(told: StoryStop) -> Iterator[str]:
-    limits = (("text", told.text, MAX_TEXT_CELLS), ("brief", told.brief, MAX_BRIEF_CELLS))
+    limits = (("text", told.text, MAX_TEXT_CELLS), ("brief", told.brief, MAX_LINE_CELLS))
     advice: Mapping[str, str] = {"text": "shorten it", "brief": "shorten it, or pass a shorter `brief`"}
     for name, text, limit in limits:
         if cell_len(text) > limit:

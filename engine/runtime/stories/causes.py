@@ -1,4 +1,7 @@
-"""Says what a fault or a repair does, from its record alone. Each function returns a clause, and a fuller form."""
+"""Says what a fault or a repair did, from its record alone. Each function returns a clause, and a fuller form.
+
+The clauses are in the past tense, because a stop stays on the screen while the run moves on.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ if TYPE_CHECKING:
 MAX_NAMES = 3
 MAX_NAMES_OF_SIDE = 6  # in the fuller form of a partition
 
-_SHARE_VERBS = {FaultKind.LOSS: "loses", FaultKind.DUPLICATE: "duplicates", FaultKind.REORDER: "reorders"}
+_SHARE_VERBS = {FaultKind.LOSS: "lose", FaultKind.DUPLICATE: "duplicate", FaultKind.REORDER: "reorder"}
 
 
 def agents_of(spans: Sequence[FaultSpan]) -> tuple[int, ...]:
@@ -40,7 +43,7 @@ def describe_fault(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[[
     who, is_one = _list(sim, agents), len(agents) == 1
     if is_one and (word := role(sim, agents[0])):
         who = f"The {word}" if word == who else f"The {word} {who}"
-    be = "is" if is_one and not who.endswith("s") else "are"
+    be = "was" if is_one and not who.endswith("s") else "were"
     if span.kind is FaultKind.PARTITION:
         return _describe_partition(sim, span, f"{who} {be}")
     if span.kind in LINK_COMMANDS:
@@ -50,53 +53,55 @@ def describe_fault(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[[
         case FaultKind.CRASH:
             cause = f"{who} crashed"
         case FaultKind.FREEZE:
-            cause, detail = f"{who} {be} frozen", f", so {'its' if be == 'is' else 'their'} messages and timers wait"
+            cause, detail = f"{who} froze", f", so {'its' if be == 'was' else 'their'} messages and timers had to wait"
         case FaultKind.DEPARTURE:
             cause = f"{who} left the run"
         case FaultKind.BYZANTINE:
-            cause = f"{who} {be} now Byzantine ({span.value})"
-            return cause, describe_start(sim, sim.names[span.target], span.value) if is_one else cause
+            cause = f"{who} became Byzantine ({span.value})"
+            return cause, describe_start(sim, sim.names[span.target], span.value, is_past=True) if is_one else cause
         case FaultKind.SLOWDOWN:
-            cause = f"{who} {be} now {span.value / NORMAL_SLOWNESS:g}× slower"
+            cause = f"{who} became {span.value / NORMAL_SLOWNESS:g}× slower"
         case FaultKind.SPEEDUP:
-            cause = f"{who} {be} now {round(NORMAL_SLOWNESS / span.value, 3):g}× faster"
+            cause = f"{who} became {round(NORMAL_SLOWNESS / span.value, 3):g}× faster"
         case FaultKind.SKEW:
-            cause = f"{_clocks(sim, agents)} {_format_time(abs(span.value))} {'ahead' if span.value > 0 else 'behind'}"
+            offset = f"{_format_time(abs(span.value))} {'ahead' if span.value > 0 else 'behind'}"
+            cause = f"{_clocks(sim, agents)} {'was' if is_one else 'were'} set {offset}"
         case FaultKind.DRIFT:
-            cause = f"{_clocks(sim, agents)} {_percent(abs(span.value))} too {'fast' if span.value > 0 else 'slow'}"
+            error = f"{_percent(abs(span.value))} too {'fast' if span.value > 0 else 'slow'}"
+            cause = f"{_clocks(sim, agents)} began to run {error}"
         case _ if span.traits.adjective:
-            cause = f"{who} {be} {span.traits.adjective}"
+            cause = f"{who} became {span.traits.adjective}"
         case _:
-            cause = f"The command “{span.start.command or span.noun}” has run"
+            cause = f"The command “{span.start.command or span.noun}” ran"
     return cause, cause + detail
 
 
 def describe_repair(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[[Any, int], str]) -> tuple[str, str]:
     """Describe the end of faults of one kind."""
     span, agents, active = spans[-1], agents_of(spans), sim.fault_log.spans.active
-    who, be, detail = _list(sim, agents), "is" if len(agents) == 1 else "are", ""
+    who, be, detail = _list(sim, agents), "was" if len(agents) == 1 else "were", ""
     if len(agents) == 1 and role(sim, agents[0]) == who:  # its name is a common noun
         who = f"The {who}"
     if span.kind is FaultKind.PARTITION:
-        cause = "A partition has healed" if sim.network.cuts else "The network has healed"
+        cause = "A partition healed" if sim.network.cuts else "The network healed"
     elif span.kind in DOWN_KINDS:
         cause = f"{who} restarted"
     elif span.kind is FaultKind.FREEZE:
-        cause, detail = f"{who} thawed", ", and can handle the messages that waited"
+        cause, detail = f"{who} thawed", ", and could handle the messages that waited"
     elif span.kind is FaultKind.BYZANTINE:
-        cause = f"{who} {be} honest again"
+        cause = f"{who} became honest again"
     elif span.kind in CLOCK_KINDS and not any(one.agent in agents for one in active(*CLOCK_KINDS)):
-        cause = f"{_clocks(sim, agents)} correct again"
+        cause = f"{_clocks(sim, agents)} {be} corrected"
     elif span.kind is FaultKind.LOSS and not span.target and (loss := sim.network.default_link.loss):
-        cause = f"The message loss is back to {_percent(loss)}"
+        cause = f"The message loss returned to {_percent(loss)}"
     elif span.kind is FaultKind.LATENCY and not active(FaultKind.LATENCY):
-        cause = "The latency is back to normal"
+        cause = "The latency returned to normal"
     elif span.agent is not None and (active(span.kind) or span.kind in CLOCK_KINDS):
-        cause = f"The {span.noun} of {who} has ended"
+        cause = f"The {span.noun} of {who} ended"
     elif span.kind in LINK_COMMANDS and active(span.kind):
-        cause = f"The {span.noun}{_name_links(sim, span) or ' of the whole network'} has ended"
+        cause = f"The {span.noun}{_name_links(sim, span) or ' of the whole network'} ended"
     else:
-        cause = f"The {span.noun} has ended"
+        cause = f"The {span.noun} ended"
     return cause, cause + detail
 
 
@@ -104,13 +109,13 @@ def _describe_partition(sim: Simulation, span: FaultSpan, subject: str) -> tuple
     """Describe a cut. `subject` names its smallest side, and ends with the verb."""
     cut = span.target
     if cut.one_way:
-        cause = f"Messages from {_name_side(sim, cut.source)} to {_name_side(sim, cut.target)} are blocked"
+        cause = f"Messages from {_name_side(sim, cut.source)} to {_name_side(sim, cut.target)} were blocked"
         return cause, f"{cause}, in that direction only"
     if len(cut.groups) > 2:
-        cause = f"The network is split into {len(cut.groups)} sides"
+        cause = f"The network split into {len(cut.groups)} sides"
         return cause, cause
     smaller, larger = sorted(cut.groups, key=len)
-    full_subject = subject if len(smaller) == 1 else f"{_list(sim, smaller, MAX_NAMES_OF_SIDE)} are"
+    full_subject = subject if len(smaller) == 1 else f"{_list(sim, smaller, MAX_NAMES_OF_SIDE)} were"
     return f"{subject} cut off", f"{full_subject} cut off from {_name_side(sim, larger, MAX_NAMES_OF_SIDE)}"
 
 
@@ -131,15 +136,15 @@ def _describe_links(sim: Simulation, span: FaultSpan) -> str:
     links = _name_links(sim, span)
     if span.kind in _SHARE_VERBS:
         share = "all" if span.value == MILLION else f"{_percent(span.value)} of the"
-        return f"The network {_SHARE_VERBS[span.kind]} {share} messages{links}"
+        return f"The network began to {_SHARE_VERBS[span.kind]} {share} messages{links}"
     if span.kind is FaultKind.BANDWIDTH:
-        return f"The messages{links} are limited to {span.value:,} bytes/s on each link"
+        return f"The messages{links} were limited to {span.value:,} bytes/s on each link"
     match span.value:
         case Constant(delay):
-            return f"A message{links} now takes {_format_time(delay)}"
+            return f"Messages{links} began to take {_format_time(delay)}"
         case Uniform(low, high):
-            return f"A message{links} now takes {_format_time(low)} to {_format_time(high)}"
-    return f"The latency{links} is now {span.value}"
+            return f"Messages{links} began to take {_format_time(low)} to {_format_time(high)}"
+    return f"The latency{links} changed to {span.value}"
 
 
 def _list(sim: Simulation, agents: Collection[int], limit: int = MAX_NAMES) -> str:
@@ -154,7 +159,7 @@ def _name_side(sim: Simulation, side: Collection[int], limit: int = MAX_NAMES) -
 
 
 def _clocks(sim: Simulation, agents: Collection[int]) -> str:
-    return f"The clock of {_list(sim, agents)} is" if len(agents) == 1 else f"The clocks of {_list(sim, agents)} are"
+    return f"The {'clock' if len(agents) == 1 else 'clocks'} of {_list(sim, agents)}"
 
 
 def _percent(millionths: int) -> str:

@@ -23,8 +23,8 @@ class FaultOrRepair(NamedTuple):
         effect: What the protocol can observe of it.
         agents: Those that have the fault, the smaller side of a partition, or the ends of the faulty links. It is empty
             for a fault of all links.
-        cause: A sentence without its full stop, such as `The leader s1 is frozen` or `s1 restarted`.
-        full_cause: The same, with any details, such as what a Byzantine mode will do.
+        cause: A sentence without its full stop, such as `The leader s1 froze` or `s1 restarted`.
+        full_cause: The same, with any details, such as the plan of a Byzantine agent.
         previous: The story that was told last before it, which may be over. None if the change before it had none.
         started: The faults that have started. Only the engine reads these and the `ended` ones.
     """
@@ -62,7 +62,7 @@ class FaultOrRepair(NamedTuple):
     @property
     def brief(self) -> str:
         """The `cause` as a sentence that fits `StoryStop.brief`."""
-        return fitting_brief(f"{self.cause}.", "A fault has ended." if self.is_repair else "A fault has begun.")
+        return fitting_brief(f"{self.cause}.", "A fault ended." if self.is_repair else f"The {self.noun} began.")
 
     @property
     def noun(self) -> str:

@@ -1,4 +1,4 @@
-"""Finds out whether work has stopped, so that no stop of a story reassures the user meanwhile."""
+"""Finds out whether work has stopped, so that no stop of a story is marked as good news meanwhile."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from engine.base.viewdata.panes import Headline
 from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.obstacles import Reach
-from engine.declarations.stories import Stories, StoryStop, fitting_brief, obstacle_of
+from engine.declarations.stories import Stories, StoryStop, obstacle_of
 from engine.runtime.liveness.stalls import stall_of
 
 if TYPE_CHECKING:
@@ -35,8 +35,5 @@ def has_stopped_work(sim: Simulation) -> bool:
 
 
 def guarantee_stop(sim: Simulation, stories: Stories) -> StoryStop:
-    """Return a last stop with the guarantee. The status line adds any stopped work, but Events does not."""
-    if not has_stopped_work(sim):
-        return StoryStop(stories.guarantee, is_ending=True)
-    brief = fitting_brief(f"Work has stopped. {stories.guarantee}", "Work has stopped.")
-    return StoryStop(stories.guarantee, brief, tone="warn", is_ending=True)
+    """Return a last stop with the guarantee."""
+    return StoryStop(stories.guarantee, tone="warn" if has_stopped_work(sim) else "plain", is_ending=True)

@@ -34,7 +34,7 @@ MAX_NOTES = 400  # of each class, in one story
 class ToldStop(NamedTuple):
     """The stop `number` of `total` in its story, which the run reached at `time` (µs), after the event `event`.
 
-    `total` is 0 while it is not known how the protocol will respond.
+    `total` is 0 before the last stop, because any story may end early or give way to another response.
     """
 
     stop: StoryStop
@@ -44,10 +44,16 @@ class ToldStop(NamedTuple):
     total: int
     is_missed: bool = False  # whether it only says that the awaited stop did not come in time
     is_opening: bool = False  # whether it reports the fault or the repair itself
+    is_sequel: bool = False  # whether its story follows one of the same change that has shown its total
 
     @property
     def is_last(self) -> bool:
         return self.number == self.total
+
+    @property
+    def label(self) -> str:
+        """Its number on the screen, such as `2/…` or `5/5`. A lone stop has none, and neither has a sequel."""
+        return "" if self.total == 1 or self.is_sequel else f"{self.number}/{self.total or '…'}"
 
 
 class StoryLog:
@@ -74,6 +80,7 @@ class StoryLog:
         self._listens_until = 0  # µs
         self._cued: dict[int, Story] = {}  # the stories that wait for their first stop, by their place
         self._offset = 0  # of the latest story's numbers: -1 without a first stop, more if it continues another's
+        self._is_sequel = False  # see `ToldStop`
         self._changes = 0  # to the faults, as of the latest look at them
         self._noticed = 0  # the time (µs) of that look
         self._active: frozenset[int] = frozenset()  # the numbers of the faults that were active then
@@ -97,12 +104,11 @@ class StoryLog:
 
     @property
     def current(self) -> Story | None:
-        """The story that is being told: it has a further stop, or its last one is still on display."""
+        """The story that is being told: it has a further stop, or its last one is recent."""
         story, sim = self.latest, self._sim
         if story is None or not story.is_over:
             return story
-        is_recent = sim.now < self.stops[-1].time + screen_time(sim, story.display_time_s)
-        return story if is_recent or story.lasts(sim) else None
+        return story if sim.now < self.stops[-1].time + screen_time(sim, story.display_time_s) else None
 
     @property
     def told_notes(self) -> list[Noted[Any]]:
@@ -174,7 +180,7 @@ class StoryLog:
         if story is None and is_asked_for and _has_sentence(change):
             story = Opening(sim, change, stories)
         self._serial = next((serial for serial, note in sim.trace.notes.newest() if note.index < sim.events), 0)
-        self.latest, self._offset = story, 0
+        self.latest, self._offset, self._is_sequel = story, 0, False
         if story is not None:
             story.change = change._replace(previous=None)  # or each story would keep all earlier ones
             self._read_notes()
@@ -204,12 +210,11 @@ class StoryLog:
         sim = self._sim
         for place, story in sorted(self._cued.items()):
             story.follow(sim)
-            before = int(self.has_conclusion and self.stops[-1].is_opening)  # otherwise that has no number
-            if isinstance(story, ResponseStory) and isinstance(self.latest, ResponseStory) and not self.latest.is_over:
-                before = self.stops[-1].number  # it continues the numbers, or else waits for the ending
-                if before + len(story.response(sim).stops) > MAX_STOPS:
-                    continue
+            before = self.stops[-1].number if self.next_stage else 0  # it continues the numbers of an open story
+            if before and isinstance(story, ResponseStory) and before + len(story.response(sim).stops) > MAX_STOPS:
+                continue  # it waits for the ending
             if stop := story.stages()[0].find(story, sim):
+                self._is_sequel |= self.has_conclusion and not before and self.stops[-1].total > 1
                 self.latest, self._place, self._offset = story, place, before - 1
                 self._cued = {other: cued for other, cued in self._cued.items() if other < place}
                 self._tell(story, stop, sim.now + 1)
@@ -273,8 +278,9 @@ class StoryLog:
         story.stops += 1
         last = story.stops if stop.is_ending else max(story.stops, 1 + len(story.stages()))
         story.is_over = story.stops == last
-        total = 0 if isinstance(story, Opening) and not story.is_over else last + self._offset
-        told = ToldStop(stop, time, sim.events, story.stops + self._offset, total, is_missed, story.stops == 1)
+        number = story.stops + self._offset
+        total = number if story.is_over else 0
+        told = ToldStop(stop, time, sim.events, number, total, is_missed, story.stops == 1, self._is_sequel)
         self.stops = [*self.stops, told][-MAX_KEPT_STOPS:]
         self.count += 1
 

@@ -10,7 +10,7 @@ from scenarios.scaling.commentary.stories.pool import GUARANTEE
 from scenarios.scaling.commentary.stories.rules import RULES
 from scenarios.scaling.commentary.stories.workers import LateWorker, ReturningWorker, SilentWorker
 from scenarios.scaling.commentary.why.hooks import REASONS
-from scenarios.scaling.queries import arrivals, cluster
+from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
 
 
@@ -26,7 +26,6 @@ STORIES = Stories(
     guarantee=GUARANTEE,
     role=lambda sim, agent: sim.names[agent] if sim.names[agent] in ("coordinator", "clients") else "",
     response_time=_response_time,
-    has_other_cause=lambda sim, start: arrivals.has_periodic_spike(sim, start, sim.now),
     obstacles=obstacles,
     patterns=PATTERNS,
     reasons=REASONS,
