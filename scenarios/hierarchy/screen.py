@@ -10,14 +10,13 @@ from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MatrixCell, MessageKind, OrgChart, OrgMessage, OrgNode, StageView, Wait
 from engine.base.viewdata.panes import AgentRow, Column, Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.views.messages.traffic import in_flight, spacetime
 from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
-from scenarios.common.silence import describe_isolation, is_silent, silence_countdown
+from scenarios.common.silence import is_silent, silence_countdown
 from scenarios.hierarchy.commentary.stories import LeadReplaced
 from scenarios.hierarchy.protocol.delegator import Delegator
 from scenarios.hierarchy.protocol.jobs import value_of
@@ -34,7 +33,6 @@ MAX_NODES = 400
 MAX_MESSAGES = 400
 MAX_AGENTS_FOR_REPORTS = 40  # in a larger tree, progress reports would hide the orders
 AFTERGLOW_US = 2 * SECOND // 5  # how long a delivered order or result stays on its link
-OUTAGE_RANK = 45  # ranks order the candidates for the status line
 SILENT_RANK = 40
 ACTING_RANK = 25
 
@@ -74,14 +72,9 @@ MESSAGE_KINDS = (
 
 
 def headlines(sim: HierarchyRun) -> Iterator[Headline]:
-    """Yield a status line if work is blocked, a silent member has tasks, or a team has an acting lead."""
+    """Yield a status line if a silent member has tasks, or a team has an acting lead."""
     yield from _reassignment(sim)
-    if stopped := stopped_label(sim, ROOT):
-        brief = f"The root is {stopped.text}"
-        yield ObstacleHeadline((f"{brief}: teams finish their orders and keep the results", brief), "warn", OUTAGE_RANK)
-    elif isolation := describe_isolation(sim, ROOT, range(ROOT + 1, len(sim.agents)), "other agent"):
-        yield ObstacleHeadline((f"The root {isolation}",), "warn", OUTAGE_RANK)
-    elif acting := next((member for member in running(sim, Member) if member.is_acting_lead), None):
+    if acting := next((member for member in running(sim, Member) if member.is_acting_lead), None):
         yield Headline((f"{acting.name} leads the team of {sim.names[acting.home]}",), "accent", ACTING_RANK)
 
 

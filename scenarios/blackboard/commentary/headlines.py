@@ -6,33 +6,25 @@ from collections.abc import Iterator
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from scenarios.blackboard.protocol.identification import latest_posterior
-from scenarios.blackboard.protocol.messages import BOARD, CONTROLLER
 from scenarios.blackboard.protocol.sudoku.grid import grid_of
 from scenarios.blackboard.protocol.sudoku.puzzles import CELLS
 from scenarios.blackboard.queries.cluster import board_of, conflicting_entries
 from scenarios.blackboard.queries.run import BlackboardRun
-from scenarios.common.silence import can_exchange
 
 PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
-OUTAGE_RANK = 45
+CONTRADICTION_RANK = 45
 
 
 def headlines(sim: BlackboardRun) -> Iterator[Headline]:
-    """Yield the status line: the progress on the problem, or why there is none."""
+    """Yield the status line: the progress on the problem, or a contradiction."""
     contents = board_of(sim).contents
     if not contents.is_open:
         return
-    if stopped := [agent for agent in (BOARD, CONTROLLER) if not sim.lifecycle.is_up(agent)]:
-        texts = (f"The {sim.names[stopped[0]]} is not running",)
-        yield ObstacleHeadline(texts, "warn", OUTAGE_RANK, agent=stopped[0], consequence="No source gets another turn")
-    elif not can_exchange(sim, BOARD, CONTROLLER):
-        yield ObstacleHeadline(("The controller is cut off from the board",), "warn", OUTAGE_RANK)
-    elif sim.params.problem == "sudoku":
+    if sim.params.problem == "sudoku":
         if contradiction := conflicting_entries(sim):
             text = f"Contradiction between {plural(len(contradiction), 'entry')}, marked !"
-            yield Headline((text, "Contradiction"), "warn", OUTAGE_RANK)
+            yield Headline((text, "Contradiction"), "warn", CONTRADICTION_RANK)
         else:
             filled = len(grid_of(contents.entries).filled)
             yield Headline((f"{filled} of {len(CELLS)} cells are filled",), "accent", PROGRESS_RANK)

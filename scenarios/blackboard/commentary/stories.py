@@ -11,6 +11,7 @@ from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.blackboard.checks.faults import Wrong
+from scenarios.blackboard.commentary.obstacles import obstacles
 from scenarios.blackboard.protocol import notes
 from scenarios.blackboard.protocol.entries import Claim, Entries, Entry, with_dependents
 from scenarios.blackboard.protocol.messages import BOARD, CONTROLLER, Change
@@ -172,4 +173,4 @@ class WrongEntry(Story):
         )
 
 
-STORIES = Stories(responses=(WrongEntry,))
+STORIES = Stories(responses=(WrongEntry,), obstacles=obstacles)

@@ -11,6 +11,7 @@ from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from engine.views.stopped import running
 from scenarios.common.silence import can_exchange, describe_absence
+from scenarios.hierarchy.commentary.obstacles import obstacles
 from scenarios.hierarchy.protocol import notes
 from scenarios.hierarchy.protocol.jobs import Job
 from scenarios.hierarchy.protocol.layout import ROOT
@@ -159,4 +160,4 @@ class LeadReplaced(Story):
         )
 
 
-STORIES = Stories(responses=(LeadReplaced,))
+STORIES = Stories(responses=(LeadReplaced,), obstacles=obstacles)

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import CauseHeadline
+from engine.declarations.stories import obstacle_of
 from engine.protocols.embedding import GuestTimer
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
@@ -31,10 +31,10 @@ def headlines(sim: Simulation) -> Iterator[Headline]:
         yield Headline((conflict + brief, brief), "bad", BROKEN + 1 if conflict else SLASHABLE_RANK)
     node = canonical_node(sim)
     unfinalized = node.tree.tip.height - node.final.height
-    if unfinalized > sim.params.min_finality_lag + sim.params.checkpoint_every and not stall_of(sim):
+    is_lagging = unfinalized > sim.params.min_finality_lag + sim.params.checkpoint_every
+    if is_lagging and not (stall_of(sim) or obstacle_of(sim)):
         brief = f"Finality lags at height {node.final.height}"
-        texts = f"{brief}: {unfinalized} blocks are not finalized", brief
-        yield CauseHeadline(texts, "warn", LAG_RANK, causes=(brief,))
+        yield Headline((f"{brief}: {unfinalized} blocks are not finalized", brief), "warn", LAG_RANK)
     if isinstance(node, CommitteeNode):
         yield from _view_change_headline(sim, node)
 

@@ -17,7 +17,7 @@ from engine.declarations.stories import (
 )
 from engine.runtime.stories.change import FaultOrRepair
 from engine.simulation import Simulation
-from scenarios.common.silence import can_exchange
+from scenarios.hybrid.commentary.obstacles import count_voters, most_voters, obstacles
 from scenarios.hybrid.protocol import notes
 from scenarios.hybrid.protocol.casper import is_supermajority
 from scenarios.hybrid.protocol.gadget import GadgetNode
@@ -31,15 +31,6 @@ def is_finality_current(sim: Simulation) -> bool:
     """Return whether every node has a finalized block, and has justified the newest checkpoint."""
     epoch = max([node.epoch_of(node.tree.tip) for node in nodes(sim)])
     return all(node.final.height and node.epoch_of(node.justified) == epoch for node in nodes(sim))
-
-
-def _count_voters(sim: Simulation, node: int) -> int:
-    """Return the number of validators that get the blocks of `node`, and send it their votes."""
-    return sum([sim.agents[one].mode != "silent" and can_exchange(sim, one, node) for one in sim.params.stakes])
-
-
-def _most_voters(sim: Simulation) -> int:
-    return max([_count_voters(sim, node.id) for node in nodes(sim)])
 
 
 def _is_mining(sim: Simulation) -> bool:
@@ -66,12 +57,12 @@ class Stall(FinalityStory):
 
     @classmethod
     def at_change(cls, sim: Simulation, change: FaultOrRepair) -> Story | None:
-        if is_supermajority(_most_voters(sim), len(sim.params.stakes)) or not _is_mining(sim):
+        if is_supermajority(most_voters(sim), len(sim.params.stakes)) or not _is_mining(sim):
             return None
         return cls(sim, change.previous.since if isinstance(change.previous, cls) else sim.now)
 
     def open(self, sim: Simulation) -> StoryStop:
-        final, count = canonical_node(sim).final.height, _most_voters(sim)
+        final, count = canonical_node(sim).final.height, most_voters(sim)
         silent = [sim.names[one] for one in sim.params.stakes if sim.agents[one].mode == "silent"]
         voters, rule = f"{count:,} of {self.validators:,} validators", "finality needs two thirds of the stake"
         if count + len(silent) == self.validators and self.change.effect is Effect.LIES:
@@ -87,7 +78,7 @@ class Stall(FinalityStory):
         votes, newest = node.statements.from_epoch(self.epoch), node.epoch_of(node.tree.tip)
         for epoch in range(self.epoch, newest + 1):
             count = len({vote.signer for vote in votes if vote.epoch == epoch})
-            is_complete = count >= _count_voters(sim, node.id) or epoch + STALLED_EPOCHS <= newest
+            is_complete = count >= count_voters(sim, node.id) or epoch + STALLED_EPOCHS <= newest
             if is_complete and not is_supermajority(count, self.validators):
                 self.epoch = epoch
                 height, share = epoch * sim.params.checkpoint_every, f"{count:,} of {self.validators:,} votes"
@@ -133,7 +124,7 @@ class Resumption(FinalityStory):
 
     def open(self, sim: Simulation) -> StoryStop:
         lag = plural(canonical_node(sim).tree.tip.height - self.final, "block")
-        count, total = _most_voters(sim), len(sim.params.stakes)
+        count, total = most_voters(sim), len(sim.params.stakes)
         fact = f"{'All' if count == total else f'{count:,} of'} {total:,} validators can vote again."
         return StoryStop(
             f"{fact} Finality is at height {self.final}, {lag} behind the tip.",
@@ -173,4 +164,4 @@ class Resumption(FinalityStory):
         )
 
 
-STORIES = Stories(responses=(Stall, Resumption))
+STORIES = Stories(responses=(Stall, Resumption), obstacles=obstacles)

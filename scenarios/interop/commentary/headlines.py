@@ -6,11 +6,8 @@ from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.views.stopped import running
-from scenarios.interop.protocol.legacy_agent import LegacyAgent
 from scenarios.interop.protocol.remote_agent import RemoteAgent
-from scenarios.interop.protocol.tool_server import ToolServer
 from scenarios.interop.queries import counters
 from scenarios.interop.queries.cluster import client_of
 from scenarios.interop.queries.run import InteropRun
@@ -30,15 +27,6 @@ def headlines(sim: InteropRun) -> Iterator[Headline]:
         yield Headline(
             (f"{brief} for an available agent with {abbreviate_list(list(waiting))}", brief), "warn", WAITING_RANK
         )
-    if not sim.lifecycle.is_up(client_of(sim).id):
-        brief = "the client is not running"
-        yield ObstacleHeadline(
-            (f"{brief}: agents finish their tasks and get no new ones", brief), "warn", WAITING_RANK + 1
-        )
-    for server in sim.agents:
-        if isinstance(server, ToolServer | LegacyAgent) and not sim.lifecycle.is_up(server.id):
-            brief = f"{server.name} is not running"
-            yield ObstacleHeadline((f"{brief}: its callers retry after every timeout", brief), "warn", WAITING_RANK + 1)
     tasks = [task for agent in running(sim, RemoteAgent) for task in agent.store.active.values()]
     if retried := sum([task.attempts > 1 for task in tasks]):
         brief = f"retrying {plural(retried, 'tool call')}"

@@ -15,6 +15,7 @@ from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, describe_absence
+from scenarios.interop.commentary.obstacles import obstacles
 from scenarios.interop.protocol import notes
 from scenarios.interop.protocol.messages.envelopes import request_id, subject_of
 from scenarios.interop.protocol.messages.mcp import CallTool, ToolResult
@@ -157,4 +158,4 @@ class LostResult(Story):
         )
 
 
-STORIES = Stories(responses=(LostResult,))
+STORIES = Stories(responses=(LostResult,), obstacles=obstacles)

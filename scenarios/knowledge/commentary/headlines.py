@@ -6,23 +6,14 @@ from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
-from scenarios.knowledge.queries.cluster import casualties, frozen_agents, groups, latest_versions, stopped_agents
+from scenarios.knowledge.queries.cluster import frozen_agents, groups, latest_versions
 from scenarios.knowledge.queries.run import KnowledgeRun
 
 PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
-IMPACT_RANK = 45
 
 
 def headlines(sim: KnowledgeRun) -> Iterator[Headline]:
-    """Yield the status line: what has failed with an agent, or how far the latest statements have spread."""
-    if failing := casualties(sim):
-        text = f"Failing without {abbreviate_list(stopped_agents(sim))}: {abbreviate_list(failing)}"
-        cause = f"{plural(len(failing), 'dependent')} {'fails' if len(failing) == 1 else 'fail'}"
-        causes = f"{cause} without {abbreviate_list(stopped_agents(sim))}", cause
-        yield ObstacleHeadline(
-            (text, f"{plural(len(failing), 'dependent')} failing"), "warn", IMPACT_RANK, causes=causes
-        )
+    """Yield the status line: how far the latest statements have spread."""
     if all_groups := groups(sim):
         running = sum([len(group.members) for group in all_groups])
         latest = latest_versions(sim)

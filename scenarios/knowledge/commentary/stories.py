@@ -20,6 +20,7 @@ from engine.declarations.stories import (
 )
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import describe_absence, side_of
+from scenarios.knowledge.commentary.obstacles import obstacles
 from scenarios.knowledge.protocol.facts import CAN, DEPENDS_ON, NEEDS, Fact, fact_text
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.protocol.questions import impact
@@ -187,4 +188,8 @@ class Recovery(Story):
         )
 
 
-STORIES = Stories((Absence, Recovery), rules=dict.fromkeys((Effect.LOSS, Effect.DELAY), lambda sim, change: NEXT_ROUND))
+STORIES = Stories(
+    (Absence, Recovery),
+    rules=dict.fromkeys((Effect.LOSS, Effect.DELAY), lambda sim, change: NEXT_ROUND),
+    obstacles=obstacles,
+)

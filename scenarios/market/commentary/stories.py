@@ -17,6 +17,7 @@ from engine.declarations.stories import (
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
 from scenarios.common.silence import is_silent
+from scenarios.market.commentary.obstacles import obstacles
 from scenarios.market.protocol import notes
 from scenarios.market.protocol.book import RestingOrder
 from scenarios.market.protocol.messages import HOST
@@ -181,4 +182,4 @@ def followed(sim: MarketRun) -> Halt | Resumption | None:
     return story if isinstance(story, Halt | Resumption) else None
 
 
-STORIES = Stories(responses=(Halt, Resumption))
+STORIES = Stories(responses=(Halt, Resumption), obstacles=obstacles)

@@ -7,16 +7,14 @@ from collections.abc import Iterator
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MatrixCell, Poll, Polls, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.views.messages.traffic import spacetime
 from engine.views.rows import row_of
-from scenarios.market.protocol.messages import HOST
 from scenarios.market.protocol.solvers import Solver
 from scenarios.market.queries import counters, history
 from scenarios.market.queries.cluster import aggregator_of, solvers_of
 from scenarios.market.queries.run import MarketRun
-from scenarios.market.screen.views import OUTAGE_RANK, PROGRESS_RANK
+from scenarios.market.screen.views import PROGRESS_RANK
 
 LEGEND = (MatrixCell("·", "none", "dim"), MatrixCell("✓", "correct", "good"), MatrixCell("✗", "wrong", "bad"))
 MAX_ROWS = 60
@@ -88,9 +86,7 @@ def agent_row(sim: MarketRun, agent: Agent) -> AgentRow:
 
 
 def headlines(sim: MarketRun) -> Iterator[Headline]:
-    """Yield the status line: the score so far, or why there are no verdicts."""
-    if not (sim.lifecycle.is_up(HOST) or aggregator_of(sim).is_finished):
-        yield ObstacleHeadline(("The aggregator is not running",), "warn", OUTAGE_RANK)
-    elif decided := counters.VERDICTS.value(sim):
+    """Yield the status line: the score so far."""
+    if decided := counters.VERDICTS.value(sim):
         text = f"{counters.CORRECT_VERDICTS.value(sim):,} of {decided:,} verdicts are correct"
         yield Headline((text,), "accent", PROGRESS_RANK)

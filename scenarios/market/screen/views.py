@@ -5,14 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND
-from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BookOrder, Curve, OrderBook, Plot, StageView, TapeTrade, Words, at_least
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.views.rows import row_of
-from engine.views.stopped import running, stopped_label
+from engine.views.stopped import stopped_label
 from scenarios.market.commentary import stories
 from scenarios.market.protocol.book import BookSide, RestingOrder
 from scenarios.market.protocol.messages import HOST, Trade
@@ -25,7 +23,6 @@ from scenarios.market.queries.run import MarketRun
 MAIN_VIEW_HEIGHT = at_least(12)  # ten orders on each side
 MAX_BOOK_ROWS = 60
 PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
-OUTAGE_RANK = 45
 PLOT_STEP_TRADES = 10  # the price plot's axis moves in steps of this many trades, so that its ticks rarely move
 
 
@@ -144,22 +141,13 @@ def agent_row(sim: MarketRun, agent: Agent) -> AgentRow:
 
 
 def headlines(sim: MarketRun) -> Iterator[Headline]:
-    """Yield the status line: the progress of the period, or why trading has stopped."""
-    maker = maker_of(sim)
-    period = maker.period
-    if not (sim.lifecycle.is_up(HOST) or maker.is_finished):
-        yield ObstacleHeadline(("The market maker is not running",), "warn", OUTAGE_RANK)
-    elif period.number and not sim.params.rate:
+    """Yield the status line: the progress of the period."""
+    period = maker_of(sim).period
+    if period.number and not sim.params.rate:
         texts = ("Traders wait for orders: use the bid, ask and withdraw commands", "Traders wait for orders")
         yield Headline(texts, "dim", PROGRESS_RANK)
     elif period.number:
         surplus, possible = period_surplus(sim)
         brief = f"Period {period.number}: surplus {surplus:,} of {possible:,}"
         full = f"{brief}, after {period.quotes:,} of {sim.params.quotes:,} orders"
-        texts = (full, brief)
-        traders = running(sim, Trader) if sim.disturbed else ()
-        if cut_off := sum([not sim.network.is_open(trader.id, HOST) for trader in traders]):
-            harm = f"{plural(cut_off, 'trader')} cannot reach the market maker"
-            yield ObstacleHeadline((f"{brief}; {harm}", harm), "warn", PROGRESS_RANK, causes=(harm,))
-            return
-        yield Headline(texts, "accent", PROGRESS_RANK)
+        yield Headline((full, brief), "accent", PROGRESS_RANK)

@@ -21,6 +21,7 @@ from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import describe_absence, side_of
 from scenarios.membership.checks.faults import OVERLOADED
+from scenarios.membership.commentary.obstacles import obstacles
 from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.peer import suspicion_timeout
@@ -237,4 +238,4 @@ class Rejoin(Story):
         )
 
 
-STORIES = Stories(responses=(Detection, Rejoin))
+STORIES = Stories(responses=(Detection, Rejoin), obstacles=obstacles)

@@ -10,11 +10,10 @@ from collections.abc import Iterator, Sequence
 from itertools import islice
 from math import ceil
 
-from engine.base.plural import abbreviate_list, plural
+from engine.base.plural import plural
 from engine.base.tone import Health, Tone
 from engine.base.viewdata.main_view import Matrix, MatrixCell, StageView, TableCell, TextTable, Words
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.views.rows import row_of
@@ -55,7 +54,7 @@ BAR_CELLS = (
 MAX_ROWS = 120
 MAX_CLIENTS = 16
 MAX_COMPARED_VIEWS = 8
-MINORITY_RANK, FAILURE_RANK, DISPUTE_RANK, STEADY_RANK = 55, 50, 45, 20
+FAILURE_RANK, DISPUTE_RANK, STEADY_RANK = 50, 45, 20
 
 
 def main_view(sim: MembershipRun) -> StageView:
@@ -234,14 +233,10 @@ def agent_row(sim: MembershipRun, agent: Agent) -> AgentRow:
 
 
 def headlines(sim: MembershipRun) -> Iterator[Headline]:
-    """Yield the status line: which members lack a majority, or how far the group is from the truth about one member."""
+    """Yield the status line: how far the group is from the truth about one member."""
     group = census_without_frozen(sim)
     if not group.running:
         return
-    if stopped := [member.name for member in group.running if member.is_in_minority]:
-        names, count = abbreviate_list(stopped), plural(len(stopped), "member")
-        texts = f"No majority: {names} stopped serving", f"No majority: {count} stopped serving", f"{count} not serving"
-        yield ObstacleHeadline(texts, "warn", MINORITY_RANK)
     for member in _notable_members(group, MAX_COMPARED_VIEWS):
         opinions = Opinions(sim, group, member)
         name, counts = sim.names[member], opinions.counts

@@ -11,6 +11,7 @@ from engine.runtime.events import KIND, SENT, SOURCE, Kind
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
+from scenarios.messaging.commentary.obstacles import obstacles
 from scenarios.messaging.protocol import notes
 from scenarios.messaging.protocol.params import MessagingParams
 from scenarios.messaging.queries.outstanding import describe_forgotten
@@ -161,4 +162,4 @@ class LostAck(Story):
         return super().stage_timeout(sim) + int(sim.params.retry_period_us)
 
 
-STORIES = Stories(responses=(LostAck,))
+STORIES = Stories(responses=(LostAck,), obstacles=obstacles)

@@ -19,11 +19,10 @@ from engine.base.viewdata.main_view import (
     at_least,
 )
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
+from engine.declarations.stories import obstacle_of
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
-from scenarios.common.silence import can_exchange
 from scenarios.messaging.protocol import messages
 from scenarios.messaging.protocol.broker import QUEUE_CAPACITY, Broker
 from scenarios.messaging.protocol.delivery import MessagingAgent
@@ -226,7 +225,7 @@ def headlines(sim: MessagingRun) -> Iterator[Headline]:
         for (to, _), (_, attempts) in agent.unacked.items()
         if attempts >= STUCK_ATTEMPTS
     )
-    if stuck.total() >= MIN_STUCK_MESSAGES:
+    if stuck.total() >= MIN_STUCK_MESSAGES and not obstacle_of(sim):
         yield _stuck_headline(sim, stuck)
     queued = sum([len(broker.queue) for broker in _brokers(sim)])
     workers = len(running(sim, Endpoint))
@@ -252,11 +251,8 @@ def _stuck_headline(sim: MessagingRun, stuck: Counter[int]) -> Headline:
     target = ""
     if 2 * count > stuck.total():
         share = "all" if len(stuck) == 1 else f"{count:,}"
-        state = f", which is {stopped.text}" if (stopped := stopped_label(sim, receiver)) else ""
-        target = f", {share} to {sim.name_of(receiver)}{state}"
+        target = f", {share} to {sim.name_of(receiver)}"
     dead_letters = counters.DEAD_LETTERS.value(sim)
     dead = f"; {plural(dead_letters, 'dead letter')}" if dead_letters else ""
     texts = dict.fromkeys((f"{brief}{target}{dead}", f"{brief}{target}", brief, shortest))
-    links = {(agent.id, to) for agent in running(sim, MessagingAgent) for to, _ in agent.unacked if to in stuck}
-    kind = Headline if all(can_exchange(sim, *link) for link in links) else ObstacleHeadline
-    return kind(tuple(texts), "warn", UNACKED_RANK, "heal" if sim.network.cuts else "")
+    return Headline(tuple(texts), "warn", UNACKED_RANK)

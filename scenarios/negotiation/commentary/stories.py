@@ -9,6 +9,7 @@ from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, describe_absence, is_silent
+from scenarios.negotiation.commentary.obstacles import obstacles
 from scenarios.negotiation.protocol import notes
 from scenarios.negotiation.protocol.amounts import format_amounts
 from scenarios.negotiation.protocol.first_come import FirstComeOwner
@@ -174,4 +175,4 @@ class ExpiringLease(Story):
         return StoryStop(f"{self.waiter_name} withdrew its request before it got {self.resource}.", is_ending=True)
 
 
-STORIES = Stories(responses=(ExpiringLease,))
+STORIES = Stories(responses=(ExpiringLease,), obstacles=obstacles)

@@ -23,13 +23,13 @@ from engine.base.viewdata.main_view import (
     Words,
 )
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.views.parts.countdowns import deadline_countdown
 from engine.views.rows import row_of
 from engine.views.stopped import running, stopped_label
 from scenarios.common.silence import is_silent
+from scenarios.negotiation.commentary.obstacles import describe_deadlock
 from scenarios.negotiation.commentary.stories import ExpiringLease
 from scenarios.negotiation.protocol.amounts import format_amount, format_amounts, format_vector, total
 from scenarios.negotiation.protocol.banker import Banker, completion_order, need
@@ -50,7 +50,6 @@ MAX_ROWS = 64
 MAX_QUEUE_NAMES = 8
 DEADLOCK_RANK = 55
 DEAD_HOLDER_RANK = 50
-DEAD_OWNER_RANK = 25
 SUMMARY_RANK = 10
 
 _STATE_TONES: dict[str, Tone] = {"working": "good", "eating": "good", "holding": "good", "waiting": "warn"}
@@ -298,14 +297,9 @@ def owner_detail(sim: NegotiationRun, owner: Owner) -> Words:
 
 
 def headlines(sim: NegotiationRun, configuration: Configuration) -> Iterator[Headline]:
-    """Yield the status lines for a deadlock, for a dead holder or owner, and for the ordinary state."""
-    for knot in current_deadlocks(sim)[:1]:
-        brief = f"deadlock: {abbreviate_list([sim.names[process] for process in sorted(knot)], 5)}"
-        is_detected = configuration.params.policy == "detect"
-        kind, outlook = (
-            (Headline, "a probe will find it") if is_detected else (ObstacleHeadline, "no owner will break it")
-        )
-        yield kind((f"{brief} wait for each other · {outlook}", brief), "bad", DEADLOCK_RANK)
+    """Yield the status lines for a deadlock that a probe will find, for a dead holder, and for the ordinary state."""
+    if configuration.params.policy == "detect" and (knots := current_deadlocks(sim)):
+        yield Headline(describe_deadlock(sim, knots[0], "a probe will find it"), "bad", DEADLOCK_RANK)
     for owner, session, state in islice(_stopped_holders(sim), 1):
         remaining = brief_duration(_lease_left(owner, session))
         name = sim.names[session.process]
@@ -315,10 +309,6 @@ def headlines(sim: NegotiationRun, configuration: Configuration) -> Iterator[Hea
             f"{name} is {state}",
         )
         yield Headline(texts, "warn", DEAD_HOLDER_RANK)
-    for agent in map(sim.agent, sim.present()):
-        if isinstance(agent, Owner) and not sim.lifecycle.is_up(agent.id):
-            brief = f"{agent.name} is not running"
-            yield ObstacleHeadline((f"{brief}: processes that need its resources wait", brief), "warn", DEAD_OWNER_RANK)
     if not configuration.params.has_demands:
         yield _summary(sim, *(("eating", "meal") if configuration.role == "philosopher" else ("working", "job")))
 

@@ -5,19 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import islice
 
-from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
 from scenarios.common.silence import can_exchange
+from scenarios.paxos.commentary.obstacles import reaches_quorum
 from scenarios.paxos.protocol import notes
-from scenarios.paxos.protocol.acceptor import Acceptor
 from scenarios.paxos.protocol.multi import MultiProposer
-from scenarios.paxos.protocol.proposer import IDLE, LEADING, Proposer
+from scenarios.paxos.protocol.proposer import IDLE, Proposer
 from scenarios.paxos.queries.run import PaxosRun
 
-NO_QUORUM_RANK = 55
 FAILED_BALLOTS_RANK = 50
 LOST_LEADER_RANK = 45
 DUEL_FAILED_BALLOTS = 2  # The status line appears when several proposers have failed this often,
@@ -25,28 +22,15 @@ LONE_FAILED_BALLOTS = 5  # or one has failed this often.
 
 
 def headlines(sim: PaxosRun) -> Iterator[Headline]:
-    """Yield a status line while no proposer reaches a quorum, ballots keep failing, or the leader is unreachable."""
+    """Yield a status line while ballots keep failing or the leader is unreachable, although there is a quorum."""
     proposers = [proposer for proposer in sim.alive(Proposer) if sim.lifecycle.is_up(proposer.id)]
     failing = [proposer for proposer in proposers if proposer.failed_ballots >= DUEL_FAILED_BALLOTS]
-    if proposers and not any(reaches_quorum(sim, proposer) for proposer in proposers):
-        reached = max([_reached_acceptors(sim, proposer) for proposer in proposers])
-        quorum = max(sim.params.phase1_quorum, sim.params.phase2_quorum)
-        full = f"No quorum: a proposer gets replies from at most {plural(reached, 'acceptor')} and needs {quorum}"
-        yield ObstacleHeadline((full, "No quorum"), "warn", NO_QUORUM_RANK, "heal" if sim.network.cuts else "")
-    elif len(failing) > 1 or any(proposer.failed_ballots >= LONE_FAILED_BALLOTS for proposer in failing):
+    if not any(reaches_quorum(sim, proposer) for proposer in proposers):
+        return
+    if len(failing) > 1 or any(proposer.failed_ballots >= LONE_FAILED_BALLOTS for proposer in failing):
         yield _failed_ballots_headline(sim, failing)
     elif stranded := [one for one in proposers if isinstance(one, MultiProposer) and _has_lost_leader(sim, one)]:
         yield from _lost_leader_headline(sim, stranded)
-
-
-def _reached_acceptors(sim: PaxosRun, proposer: Proposer) -> int:
-    return sum([can_exchange(sim, proposer.id, acceptor.id) for acceptor in sim.alive(Acceptor)])
-
-
-def reaches_quorum(sim: PaxosRun, proposer: Proposer) -> bool:
-    """Return whether `proposer` reaches the quorums that it needs. A leader has completed phase 1."""
-    phase1 = 0 if proposer.phase == LEADING else sim.params.phase1_quorum
-    return bool(_reached_acceptors(sim, proposer) >= max(phase1, sim.params.phase2_quorum))
 
 
 def _has_lost_leader(sim: PaxosRun, proposer: MultiProposer) -> bool:

@@ -19,7 +19,7 @@ from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import is_silent
-from scenarios.paxos.commentary.headlines import reaches_quorum
+from scenarios.paxos.commentary.obstacles import obstacles, reaches_quorum
 from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.acceptor import Acceptor
 from scenarios.paxos.protocol.learner import Learner
@@ -218,4 +218,4 @@ class Adoption(ProposerStory):
         return one_of(Proposer, sim, self.proposer).has_learned(self.slot)
 
 
-STORIES = Stories(responses=(MissedChoice, Adoption))
+STORIES = Stories(responses=(MissedChoice, Adoption), obstacles=obstacles)

@@ -19,6 +19,7 @@ from engine.declarations.stories import (
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
+from scenarios.quorum.commentary.obstacles import obstacles
 from scenarios.quorum.protocol import notes
 from scenarios.quorum.protocol.client import Client
 from scenarios.quorum.protocol.messages import Read, Write
@@ -230,4 +231,4 @@ class StaleReplica(Story):
         return any(isinstance(message, Write) and message.key == self.key for message in messages)
 
 
-STORIES = Stories(responses=(StaleReplica,))
+STORIES = Stories(responses=(StaleReplica,), obstacles=obstacles)

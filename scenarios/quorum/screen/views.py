@@ -11,7 +11,6 @@ from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import CopyStatus, HashRing, KeyCopy, RingKey, RingNode, StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
@@ -22,7 +21,6 @@ from scenarios.quorum.protocol.versions import Version, Versions, format_version
 from scenarios.quorum.queries import counters
 from scenarios.quorum.queries.cluster import (
     current_ring,
-    fewest_replicas,
     known_keys,
     lagging_keys,
     latest_versions,
@@ -216,11 +214,8 @@ def _node_detail(sim: QuorumRun, node: Node) -> Words:
 
 
 def headlines(sim: QuorumRun) -> Iterator[Headline]:
-    """Yield the status lines for a missing quorum, for replicas that disagree, and for the ordinary state."""
+    """Yield the status lines for replicas that disagree, and for the ordinary state."""
     params = sim.params
-    if sim.disturbed and not params.sloppy and fewest_replicas(sim) < (quorum := max(params.r, params.w)):
-        text = f"a client reaches {fewest_replicas(sim)} of a key's {params.n} replicas, and a quorum needs {quorum}"
-        yield ObstacleHeadline((text, "some keys have no quorum"), "warn", LAGGING_RANK + 1)
     if keys := lagging_keys(sim):
         brief = f"replicas of {abbreviate_list(keys)} disagree"
         remedy = "anti-entropy repairs those that it can reach" if params.anti_entropy else "anti-entropy is off"

@@ -13,6 +13,7 @@ from scenarios.common import busy_time
 from scenarios.common.last_sent import last_sent
 from scenarios.common.silence import can_exchange, describe_absence, is_silent
 from scenarios.common.tasks import Task
+from scenarios.scheduling.commentary.obstacles import obstacles
 from scenarios.scheduling.protocol import notes
 from scenarios.scheduling.protocol.messages import SCHEDULER, Assign
 from scenarios.scheduling.protocol.scheduler import SLOW_FACTOR
@@ -133,4 +134,4 @@ class LostTask(Story):
         return StoryStop(f"{self.task} waits: no reachable worker can run it.", tone="warn", is_ending=True)
 
 
-STORIES = Stories(responses=(LostTask,))
+STORIES = Stories(responses=(LostTask,), obstacles=obstacles)

@@ -12,12 +12,12 @@ from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_decimal, format_percent
 from engine.base.viewdata.main_view import BarRow, Bars, MainViewPart, StageView, Wait, Words
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.views.parts.countdowns import status_texts
 from engine.views.rows import row_of
-from engine.views.stopped import running, stopped_label
-from scenarios.common.silence import describe_isolation, is_silent, silence_countdown
+from engine.views.stopped import running
+from scenarios.common.coordinator import is_unreachable
+from scenarios.common.silence import is_silent, silence_countdown
 from scenarios.scheduling.checks import theory
 from scenarios.scheduling.protocol.fleet import Fleet
 from scenarios.scheduling.protocol.messages import SCHEDULER
@@ -36,19 +36,13 @@ from scenarios.scheduling.screen.gantt import KEY_PREFIX, gantt_chart, worker_st
 
 LISTED_TASKS = 30
 LISTED_STEALS = 4
-OUTAGE_RANK = 45  # ranks order the candidates for the status line
 SILENT_RANK = 40
 OVERDUE_RANK = 25
 
 
 def headlines(sim: SchedulingRun) -> Iterator[Headline]:
-    """Yield a status line if work is blocked, a silent worker has a task, or tasks are overdue."""
-    if stopped := stopped_label(sim, SCHEDULER):
-        brief = f"The scheduler is {stopped.text}"
-        yield ObstacleHeadline((f"{brief}: workers finish their tasks and get no new ones", brief), "warn", OUTAGE_RANK)
-    elif isolation := describe_isolation(sim, SCHEDULER, scheduler_of(sim).workers, "worker"):
-        yield ObstacleHeadline((f"The scheduler {isolation}",), "warn", OUTAGE_RANK)
-    else:
+    """Yield a status line if a silent worker has a task, or tasks are overdue."""
+    if not is_unreachable(sim, SCHEDULER, scheduler_of(sim).workers):
         yield from _reassignment(sim)
     if overdue := cluster.overdue(sim):
         brief = f"{plural(overdue, 'task')} overdue"

@@ -9,6 +9,7 @@ from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.security.checks.adversary import adversary_of
+from scenarios.security.commentary.obstacles import obstacles
 from scenarios.security.protocol import notes
 from scenarios.security.protocol.messages import BROKER
 from scenarios.security.protocol.worker import Worker
@@ -158,4 +159,4 @@ class Replay(AttackStory):
         )
 
 
-STORIES = Stories(responses=(Forgery, Replay))
+STORIES = Stories(responses=(Forgery, Replay), obstacles=obstacles)

@@ -8,7 +8,6 @@ from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.views.parts.countdowns import status_texts
 from engine.views.stopped import stopped_label
 from scenarios.common.silence import silence_countdown
@@ -17,7 +16,6 @@ from scenarios.streams.protocol.node import TICK, Node
 from scenarios.streams.queries import cluster, counters
 from scenarios.streams.queries.run import StreamsRun
 
-OFFLINE_RANK = 54
 UNAVAILABLE_RANK = 52
 REBALANCE_RANK = 50
 OUTAGE_RANK = 46
@@ -26,26 +24,17 @@ LATE_TICKS = 3  # an agent that sends heartbeats is never silent for this long
 
 
 def headlines(sim: StreamsRun) -> Iterator[Headline]:
-    """Yield the status lines about the brokers, the consumer group and the other agents."""
+    """Yield the status lines about the brokers, the consumer group and the controller."""
     yield from _broker_headlines(sim)
     yield from _group_headlines(sim)
-    for agent, kind, effect in (
-        (cluster.coordinator(sim), ObstacleHeadline, "consumers cannot commit offsets or rebalance"),
-        (cluster.controller(sim), Headline, "no partition can get a new leader"),
-        (cluster.orchestrator(sim), ObstacleHeadline, "no new records are produced"),
-    ):
-        if not sim.lifecycle.is_up(agent.id):
-            brief = f"the {agent.name} is not running"
-            yield kind((f"{brief}: {effect}", brief), "warn", OUTAGE_RANK)
+    if not sim.lifecycle.is_up(cluster.controller(sim).id):
+        brief = "the controller is not running"
+        yield Headline((f"{brief}: no partition can get a new leader", brief), "warn", OUTAGE_RANK)
 
 
 def _broker_headlines(sim: StreamsRun) -> Iterator[Headline]:
     controller = cluster.controller(sim)
     states = controller.metadata.partitions
-    if offline := [partition for partition, state in states.items() if state.leader == NO_LEADER]:
-        brief = f"{plural(len(offline), 'partition')} {'is' if len(offline) == 1 else 'are'} offline"
-        cause = f"no in-sync replica is available for {abbreviate_list(offline)}"
-        yield ObstacleHeadline((f"{brief}: {cause}", brief), "bad", OFFLINE_RANK)
     for leader in sorted({state.leader for state in states.values()} - {NO_LEADER}):
         ticks = controller.silent_ticks.get(leader, 0)
         if problem := _silence(sim, leader, ticks):

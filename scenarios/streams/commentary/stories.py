@@ -13,6 +13,7 @@ from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.agent_names import names_of
 from scenarios.common.silence import can_exchange, describe_absence
+from scenarios.streams.commentary.obstacles import obstacles
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.consumer import Consumer
 from scenarios.streams.protocol.coordinator import ASSIGNMENT_SESSIONS, SESSION_TIMED_OUT
@@ -156,4 +157,4 @@ class Takeover(Story):
         )
 
 
-STORIES = Stories(responses=(Takeover,), role=lambda sim, agent: sim.agents[agent].role)
+STORIES = Stories(responses=(Takeover,), role=lambda sim, agent: sim.agents[agent].role, obstacles=obstacles)

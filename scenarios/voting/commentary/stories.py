@@ -9,6 +9,7 @@ from engine.declarations.stories import Stories, Story, StoryStop, fitting_text,
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import absence_of, can_exchange, is_silent
+from scenarios.voting.commentary.obstacles import obstacles, present_votes
 from scenarios.voting.protocol import notes
 from scenarios.voting.protocol.roles import CHAIR, Voter
 from scenarios.voting.queries import VotingRun, chair_of, current_tally
@@ -25,10 +26,6 @@ def _has_voted(sim: VotingRun, voter: Voter) -> bool:
 
 def _absent_voters(sim: VotingRun) -> list[Voter]:
     return [one for one in sim.agents if isinstance(one, Voter) and not can_exchange(sim, one.id, CHAIR)]
-
-
-def _present_votes(sim: VotingRun) -> int:
-    return sum([weight for voter, weight in chair_of(sim).poll.roll.items() if can_exchange(sim, voter, CHAIR)])
 
 
 def _two_polls(sim: VotingRun) -> int:
@@ -54,7 +51,7 @@ class NoQuorum(Story):
         if (
             not sim.lifecycle.is_up(CHAIR)
             or set(sim.present()) != {CHAIR, *poll.roll}
-            or _present_votes(sim) >= poll.quorum
+            or present_votes(sim) >= poll.quorum
         ):
             return None
         may_count = any(_has_voted(sim, one) or not is_silent(sim, one.id, CHAIR) for one in _absent_voters(sim))
@@ -76,7 +73,7 @@ class NoQuorum(Story):
             self.votes = current_tally(sim).weight_present  # a vote that is delegated to an absent voter is lost
 
     def open(self, sim: VotingRun) -> StoryStop:
-        absent, votes = _absent_voters(sim), _present_votes(sim)
+        absent, votes = _absent_voters(sim), present_votes(sim)
         states = {absence_of(sim, one.id, CHAIR, is_plural=len(absent) > 1) for one in absent}
         state = states.pop() if len(states) == 1 else "take no part"
         fact = f"{len(absent):,} of {plural(len(chair_of(sim).poll.roll), 'voter')} {state}. Poll {self.poll} needs"
@@ -129,9 +126,9 @@ def _describe_supply(sim: VotingRun, change: FaultOrRepair) -> str:
     """Say that the chair has enough voters again, if `change` has brought any back."""
     poll = chair_of(sim).poll
     is_back = any(change.reconnects(CHAIR, voter) for voter in poll.roll) and sim.fault_log.periods
-    if not (is_back and sim.params.poll_gap and _present_votes(sim) >= poll.quorum):
+    if not (is_back and sim.params.poll_gap and present_votes(sim) >= poll.quorum):
         return ""
-    return f"A poll can get {plural(_present_votes(sim), 'vote')} again, and needs {poll.quorum:,}."
+    return f"A poll can get {plural(present_votes(sim), 'vote')} again, and needs {poll.quorum:,}."
 
 
 def _time_since_fault(sim: VotingRun, decided: Noted[notes.Decided]) -> str:
@@ -154,4 +151,9 @@ NEXT_DECISION = Response(
     opening=_describe_supply,
 )
 
-STORIES = Stories((NoQuorum, NEXT_DECISION), role=lambda sim, agent: sim.agents[agent].role, response_time=_two_polls)
+STORIES = Stories(
+    (NoQuorum, NEXT_DECISION),
+    role=lambda sim, agent: sim.agents[agent].role,
+    response_time=_two_polls,
+    obstacles=obstacles,
+)

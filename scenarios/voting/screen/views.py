@@ -10,8 +10,8 @@ from engine.base.plural import plural
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.main_view import StageView, Words
 from engine.base.viewdata.panes import AgentRow, Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
+from engine.declarations.stories import obstacle_of
 from engine.views.headline import NEWS
 from engine.views.messages.traffic import spacetime
 from engine.views.parts.countdowns import timer_countdown
@@ -25,7 +25,6 @@ from scenarios.voting.screen import tally_views
 MAIN_VIEW_HEIGHT = 10
 OPEN_RANK = 15  # this headline ranks below those about recent events and partitions
 CLOSED_RANK = NEWS + 1  # this one ranks above them
-OUTAGE_RANK = 45
 MAX_LIFELINES = 32  # agents in the sequence diagram
 
 
@@ -112,10 +111,9 @@ def headlines(sim: VotingRun) -> Iterator[Headline]:
     tally = current_tally(sim)
     # A result is in the status line for most of the time, and would hide what a Byzantine agent waits for.
     rank = CLOSED_RANK if poll.counted and not sim.lifecycle.yet_to_act else OPEN_RANK
-    if not sim.lifecycle.is_up(CHAIR) and (sim.params.poll_gap or not poll.counted):
-        brief = "the chair is not running"
-        yield ObstacleHeadline((f"{brief}: no poll opens or closes", brief), "warn", OUTAGE_RANK)
-    elif tally.weight_present < poll.quorum:
+    if obstacle_of(sim):
+        return
+    if tally.weight_present < poll.quorum:
         votes = f"{tally.weight_present:,} of {poll.quorum:,} required votes"
         if poll.counted:
             yield Headline((f"no quorum: {votes}",), "warn", rank)

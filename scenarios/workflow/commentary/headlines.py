@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND
-from engine.base.plural import abbreviate_list, plural
+from engine.base.plural import abbreviate_list
 from engine.base.viewdata.main_view import Countdown, Wait
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.decorators import one_of
+from engine.declarations.stories import obstacle_of
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
-from engine.views.stopped import stopped_label
-from scenarios.common.silence import can_exchange, describe_isolation, is_silent
+from scenarios.common.silence import is_silent
+from scenarios.workflow.commentary.obstacles import describe_queue
 from scenarios.workflow.protocol.asl.execution import Execution, Thread
-from scenarios.workflow.protocol.messages import ORCHESTRATOR, SERVICE
+from scenarios.workflow.protocol.messages import ORCHESTRATOR
 from scenarios.workflow.protocol.notes import long_duration
 from scenarios.workflow.protocol.worker import Worker
 from scenarios.workflow.queries.cluster import orchestrator_of, stopped_agent
@@ -41,41 +41,19 @@ def _lease_headline(sim: WorkflowRun, worker: int) -> Iterator[Headline]:
     yield Headline(status_texts(f"{sim.names[worker]} is silent", wait), "warn", OUTAGE_RANK)
 
 
-def is_cut_off_from_service(sim: WorkflowRun, worker: int) -> bool:
-    """Return whether `worker` cannot get an answer from the service, while its heartbeats renew its lease."""
-    is_calling = one_of(Worker, sim, worker).outcome is None
-    return is_calling and can_exchange(sim, worker, ORCHESTRATOR) and not can_exchange(sim, worker, SERVICE)
-
-
 def headlines(sim: WorkflowRun) -> Iterator[Headline]:
-    """Yield what keeps the executions from advancing, if anything does."""
+    """Yield what the executions wait for, unless that is an obstacle."""
     orchestrator = orchestrator_of(sim)
     running, queued = len(orchestrator.running), len(orchestrator.queue.tasks)
     text = orchestrator.definition.text
     if older := [execution.name for execution in orchestrator.running.values() if execution.definition.text != text]:
         yield Headline((f"Still on an earlier definition: {abbreviate_list(older)}",), "warn", OLDER_DEFINITION_RANK)
-    if not sim.lifecycle.is_alive(ORCHESTRATOR):
-        brief = "The orchestrator is down"
-        yield ObstacleHeadline(
-            (f"{brief}; a restart replays the history of {plural(running, 'execution')}", brief), "warn", OUTAGE_RANK
-        )
-    elif sim.lifecycle.is_frozen(ORCHESTRATOR):
-        brief = "The orchestrator is frozen"
-        yield ObstacleHeadline((f"{brief}; no execution advances", brief), "warn", OUTAGE_RANK)
-    elif stopped := stopped_label(sim, SERVICE):
-        brief = f"The service is {stopped.text}"
-        yield ObstacleHeadline((f"{brief}; workers repeat their calls", brief), "warn", OUTAGE_RANK)
-    elif isolation := describe_isolation(sim, ORCHESTRATOR, [worker.id for worker in sim.alive(Worker)], "worker"):
-        yield ObstacleHeadline((f"The orchestrator {isolation}",), "warn", OUTAGE_RANK)
-    elif callers := [sim.names[worker] for worker in orchestrator.leases if is_cut_off_from_service(sim, worker)]:
-        yield ObstacleHeadline((f"{abbreviate_list(callers)} cannot call the service",), "warn", OUTAGE_RANK)
-    elif silent := [worker for worker in orchestrator.leases if is_silent(sim, worker, ORCHESTRATOR)]:
+    if obstacle_of(sim):
+        return
+    if silent := [worker for worker in orchestrator.leases if is_silent(sim, worker, ORCHESTRATOR)]:
         yield from _lease_headline(sim, min(silent, key=lambda worker: orchestrator.leases[worker].heard_at))
     elif queued and not orchestrator.leases:
-        brief = f"{plural(queued, 'task')} queued"
-        dead = filter(orchestrator.is_declared_dead, [worker.id for worker in sim.alive(Worker)])
-        kind = Headline if any(can_exchange(sim, worker, ORCHESTRATOR) for worker in dead) else ObstacleHeadline
-        yield kind((f"{brief}; no available worker can run them", brief), "warn", OUTAGE_RANK)
+        yield Headline(describe_queue(sim), "warn", OUTAGE_RANK)
     elif running and not orchestrator.leases and not orchestrator.polls:
         execution = next(iter(orchestrator.running.values()))
         thread = next(reversed(execution.threads.values()))

@@ -12,7 +12,7 @@ from engine.runtime.stories.harm import has_obstacle, has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.common.last_sent import last_sent
 from scenarios.common.silence import describe_absence, is_silent
-from scenarios.workflow.commentary.headlines import is_cut_off_from_service
+from scenarios.workflow.commentary.obstacles import is_cut_off_from_service, obstacles
 from scenarios.workflow.protocol import notes
 from scenarios.workflow.protocol.asl.execution import Execution, TaskRequest
 from scenarios.workflow.protocol.messages import ORCHESTRATOR, Assign
@@ -172,4 +172,4 @@ class LostStep(Story):
         return StoryStop(f"{brief} {rule}", brief, tone="warn", is_ending=True)
 
 
-STORIES = Stories(responses=(LostStep,))
+STORIES = Stories(responses=(LostStep,), obstacles=obstacles)
