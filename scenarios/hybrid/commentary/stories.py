@@ -101,7 +101,6 @@ class Stall(FinalityStory):
             f"Mining needs no votes, so the chain grew from height {self.tip} to {tip}. "
             f"Finality stays at height {final}, which no node has reverted. {cost}",
             f"The chain grew to height {tip}; finality stays at {final}.",
-            names_harm=True,
         )
 
 
@@ -129,7 +128,6 @@ class Resumption(FinalityStory):
         return StoryStop(
             f"{fact} Finality is at height {self.final}, {lag} behind the tip.",
             f"{fact} Height {self.final} is final.",
-            names_harm=True,
         )
 
     @stage("Wait for the votes", "No checkpoint was justified")
@@ -145,7 +143,6 @@ class Resumption(FinalityStory):
             f"to link it to the very next checkpoint. Finality is still at {self.final}.",
             f"Checkpoint {height} is justified; only a link to the next one finalizes.",
             justified,
-            names_harm=True,
         )
 
     @stage("Wait for finality", "No checkpoint was finalized")

@@ -106,7 +106,6 @@ class Absence(Story):
         return StoryStop(
             fitting_text(f"{absence}. {need}{_explain(sim, self.skill)}", f"{absence}. {need}", brief),
             fitting_brief(brief, f"{absence}, and a task has no provider."),
-            names_harm=True,
         )
 
     @stage("Show what else fails", "No agent was running")
@@ -120,7 +119,6 @@ class Absence(Story):
         return StoryStop(
             fitting_text(f"{brief}{_explain(sim, self.chain)}", brief),
             fitting_brief(brief, "What depends on that task fails too."),
-            names_harm=True,
         )
 
     @stage("Wait for new statements", "The others did not share several new statements")
@@ -137,7 +135,6 @@ class Absence(Story):
                 f"The others keep the graph; {self.name} has missed {statements}.{harm}",
                 f"{self.name} has missed {statements}.{harm}",
             ),
-            names_harm=bool(harm),
         )
 
 

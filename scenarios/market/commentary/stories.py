@@ -82,11 +82,10 @@ class Halt(Story):
                 f"The market maker crashed with {orders} in its book. The book and the traders' accounts are in its "
                 "durable state, which survives a crash. Trading halts.",
                 f"maker crashed with {orders} in its durable book. Trading halts.",
-                names_harm=True,
             )
         harm = f"Trading halts, with {orders} in the book."
         brief = fitting_brief(f"{self.change.cause}, so no new order can trade.", harm)
-        return StoryStop(fitting_text(f"{self.change.cause}. {harm}", harm), brief, names_harm=True)
+        return StoryStop(fitting_text(f"{self.change.cause}. {harm}", harm), brief)
 
     @stage("Watch the outage", "The outage did not last")
     def halt(self, sim: MarketRun) -> StoryStop | None:
@@ -101,7 +100,7 @@ class Halt(Story):
             repair = "restarts" if sim.lifecycle.is_down(HOST) else "thaws"
             effect = f"its {plural(len(self.orders), 'stored order')} (*) cannot trade until it {repair}"
         rule = f"Only the market maker accepts and matches orders, and it has no backup, so {effect}."
-        return StoryStop(f"{brief} {rule}", brief, tone="warn", names_harm=True)
+        return StoryStop(f"{brief} {rule}", brief, tone="warn")
 
 
 class Resumption(Story):

@@ -81,7 +81,7 @@ class NoQuorum(Story):
         if not votes:
             self.omit("ballots")
         quorum = plural(self.quorum, "vote")
-        return StoryStop(f"{fact} a quorum of {quorum}, but {supply}.", f"{fact} {quorum}.", names_harm=True)
+        return StoryStop(f"{fact} a quorum of {quorum}, but {supply}.", f"{fact} {quorum}.")
 
     @stage("Wait for the ballots", "Not every running voter voted in poll {poll}")
     def ballots(self, sim: VotingRun) -> StoryStop | None:
@@ -95,7 +95,6 @@ class NoQuorum(Story):
             f"The others have all voted, and poll {self.poll} has {votes}. "
             "The chair cannot tell a missing voter from a slow one, so it waits until the deadline.",
             f"Poll {self.poll} has {votes}, so the chair waits.",
-            names_harm=True,
         )
 
     @stage("Wait for the deadline", "Poll {poll} did not lapse")
@@ -114,7 +113,6 @@ class NoQuorum(Story):
             f"No quorum after {waited}, so poll {self.poll} decides nothing.",
             self.first(notes.Lapsed, lambda note: note.data.poll == self.poll),
             "warn",
-            names_harm=True,
         )
 
     def _is_closed(self, sim: VotingRun) -> bool:

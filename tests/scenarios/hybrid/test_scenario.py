@@ -9,6 +9,8 @@ import pytest
 from app.entry.commandline.check.checks import CHECKS, Check
 from app.entry.commandline.check.subject import Subject
 from app.runs.live.tutorials.headless import play_headless
+from engine.declarations.obstacles import Reach
+from engine.declarations.stories import obstacle_of
 from engine.protocols.replicated import Request
 from engine.simulation import Simulation
 from engine.views.headline import headline
@@ -59,7 +61,7 @@ def test_the_last_checkpoint_is_justified_and_its_parent_is_finalized_once() -> 
 def test_finality_stalls_with_over_a_third_silent_and_then_recovers() -> None:
     assert not lasting_violations(played("at 0s byzantine v1,v2 silent", 100, validators=6))
     sim = played("at 0s byzantine v1,v2,v3 silent\nat 150s byzantine * honest", 120, validators=7)
-    assert headline(sim).texts[-1] == "Finality lags at height 0"
+    assert obstacle_of(sim).reach is Reach.ALL
     assert lasting_violations(sim) == {"finality-follows"}
     sim.run(until=220)
     assert not lasting_violations(sim)

@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.declarations.stories import obstacle_of
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from tests.app.runs.control_run.support import history_of
@@ -78,7 +79,7 @@ def test_the_details_explain_a_contradiction():
 
 def test_the_status_line_names_what_fails_with_an_agent():
     sim = run_graph("at 3s crash a3", dataset="workshop")
-    assert next(sim.scenario.headlines(sim)).texts[0] == "Failing without a3: bike, frame, tubes"
+    assert obstacle_of(sim).texts()[0] == "Failing without a3: bike, frame, tubes"
 
 
 @pytest.mark.parametrize("size", [(8, 1), (30, 3), (78, 12), (200, 50)])

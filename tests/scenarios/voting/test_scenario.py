@@ -215,7 +215,7 @@ def test_the_main_view_shows_the_state_of_the_poll_and_accounts_for_all_voters()
     sim = run_election("at 3.5s crash chair")
     assert "Poll 1: overdue" in rendered(sim, 120, 24)
     assert "tie" not in rendered(sim, 120, 24), "the only tie is in the first round of the run-off"
-    assert Framer(sim).headline().texts[-1] == "the chair is not running"
+    assert Framer(sim).headline().texts[-1] == "No chair"
     rigged = rendered(run_election("at 0s byzantine chair rigs"), 82, 18)
     assert "“A” declared" in rigged and "── D 11 ──" in rigged and "A 11 B 7" in rigged and "23 more" in rigged
     assert "32 of 41" in rendered(run_election(voters=40), 120, 24)

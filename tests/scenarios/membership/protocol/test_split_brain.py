@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.declarations.stories import obstacle_of
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.messages import Call, Instances, Lookup
 from scenarios.membership.screen import views
@@ -38,7 +39,7 @@ def test_both_sides_serve_by_default():
 @pytest.mark.parametrize("fault", ["crash", "leave"])
 def test_the_last_three_of_eight_members_refuse_lookups_and_requests(fault):
     sim = run_protected(f"at 1s {fault} m4,m5,m6,m7,m8")
-    assert next(views.headlines(sim)).texts[0] == "No majority: m1, m2, m3 stopped serving"
+    assert [sim.names[one] for one in obstacle_of(sim).agents] == ["m1", "m2", "m3"]
     assert not pending(sim)
     member, client = sim.agents[0], sim.ids["client-1"]
     assert receive(member, client, Lookup("web", 0)) == [Instances((), 0)]

@@ -10,6 +10,7 @@ import pytest
 from app.runs.live.pacing.driver import Driver
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Journey, Journeys, Matrix, Pool
+from engine.declarations.stories import obstacle_of
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from engine.views.headline import headline
@@ -300,9 +301,10 @@ def test_the_status_line_counts_the_retries() -> None:
     assert " · 1 retry, " in list(headlines(sim))[-1].texts[0]
 
 
-def test_the_bar_counts_no_duplicates_and_the_status_line_keeps_its_threshold() -> None:
+def test_the_bar_counts_no_duplicates_and_only_the_obstacle_reports_a_crashed_receiver() -> None:
     [sim] = recorded_demo("messaging", 1500, "at 3.65s crash a-01")
     sim.run(until=8.5)
     assert sim.metrics()["duplicates"] > 0
     assert sum(shares(journeys(sim)).values()) == sim.metrics()["sent"]
-    assert next(headlines(sim)).texts[-1] == "3 messages tried 3+ times"
+    assert "a-01" in obstacle_of(sim).texts()[0]
+    assert not [one for one in headlines(sim) if one.tone == "warn"]

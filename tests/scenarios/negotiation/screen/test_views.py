@@ -4,6 +4,7 @@ import networkx
 import pytest
 
 from engine.base.streams import Stream
+from engine.declarations.stories import obstacle_of
 from scenarios.negotiation.commentary.tutorials import BANKER_EXAMPLE, MAX_MIN_EXAMPLE
 from scenarios.negotiation.queries.wait_for import strong_components
 from tests.scenarios.negotiation.support import TABLE, run
@@ -36,7 +37,7 @@ def test_a_deadlock_is_a_highlighted_cycle_until_a_member_crashes():
         (2, 0, "fork-0", "deadlock"),
     ]
     assert [(row.holders[0].name, row.queue) for row in forks.rows] == [("p0", "p2"), ("p1", "p0"), ("p2", "p1")]
-    assert status_line(sim).startswith("deadlock: p0, p1, p2")
+    assert obstacle_of(sim).agents == (0, 1, 2)
     assert ("waits for fork-1, held by p1", "warn") in sim.scenario.detail(sim, "p0").lines
     sim.apply("crash p1")
     graph, forks = parts(sim)

@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.declarations.stories import obstacle_of
 from scenarios.streams.queries import cluster
 from tests.scenarios.streams.support import agent, lost_commands, notes, run, stored_commands
 from tests.support.invariants import violated
@@ -104,7 +105,7 @@ def test_a_new_leader_recognizes_a_retry():
 
 def test_a_clean_election_waits_for_the_last_in_sync_replica():
     sim = run(STALE_REPLICA, until=11.9, brokers=2, records=50)
-    assert "offline" in next(sim.scenario.headlines(sim)).texts[0]
+    assert "offline" in obstacle_of(sim).texts()[0]
     sim.finish()
     assert (stored_commands(sim), sim.metrics()["lost"]) == (list(range(50)), 0)
 
