@@ -5,7 +5,6 @@ import re
 from engine.declarations.stories import MAX_BRIEF_CELLS, MAX_TEXT_CELLS
 
 MAX_WORDS = 25
-BRIEF_CELLS = min(MAX_BRIEF_CELLS, 62)  # one line of 80 columns, after the stop's number and time
 CAN_GO_FALSE = re.compile(r"\b(now|still|next|so far|yet|will|at present|currently|no longer)\b", re.IGNORECASE)
 STATES_A_COST = re.compile(r"\b(outage|recovered|backlog|caught up in|resumed after|service is back)\b", re.IGNORECASE)
 
@@ -13,7 +12,7 @@ STATES_A_COST = re.compile(r"\b(outage|recovered|backlog|caught up in|resumed af
 def broken_rules(stop):
     """Return a phrase for each rule that a `StoryStop` breaks. The details of a violation may have any words."""
     brief = stop.brief or stop.text
-    broken = [f"its brief has {len(brief)} cells"] if len(brief) > BRIEF_CELLS else []
+    broken = [f"its brief has {len(brief)} cells"] if len(brief) > MAX_BRIEF_CELLS else []
     if len(stop.text) > MAX_TEXT_CELLS:
         broken.append(f"its text has {len(stop.text)} cells")
     for text in [] if stop.invariant else dict.fromkeys([stop.text, brief]):

@@ -62,9 +62,8 @@ def _obstacles_despite(sim: RaftRun, leader: Server) -> Iterator[Obstacle]:
 
 def _no_leader_texts(sim: RaftRun) -> tuple[str, ...]:
     if best := best_connected_loser(sim):
-        shortage, needed = describe_shortage(sim, best)
-        brief = "No leader can be elected"
-        return f"{brief}: {shortage}, and {needed}", f"{brief}: {shortage}", brief
+        brief, shortage = "No leader can be elected", _describe_shortage(sim, best)
+        return f"{brief}: {shortage}, and {describe_quorum(best)}", f"{brief}: {shortage}", brief
     brief = "No running leader" if cluster.current_leader(sim) else "No leader"
     with_term = f"{brief} · term {max([server.term for server in running_voters(sim)]):,}"
     advice = cluster.slow_network_advice(sim)
@@ -128,16 +127,20 @@ def describe_reach(sim: RaftRun, server: Server) -> str:
     return f"{count_reachable(sim, server):,} of {plural(len(server.members.voters), 'server')}"
 
 
-def describe_shortage(sim: RaftRun, best: Server) -> tuple[str, str]:
-    """Return a clause on the voters that `best` reaches, which are too few, and one on how many it needs."""
+def describe_quorum(server: Server) -> str:
+    """Return a clause on the voters that `server` needs, as in `a majority needs 3`."""
+    if server.members.old:
+        return f"joint consensus needs a {QUORUM} of both configurations"
+    return f"a {QUORUM} needs {server.members.quorum_size:,}"
+
+
+def _describe_shortage(sim: RaftRun, best: Server) -> str:
+    """Return a clause on the voters that `best` reaches, which are too few."""
     reach, voters = describe_reach(sim, best), len(running_voters(sim))
-    needed = f"a {QUORUM} needs {best.members.quorum_size:,}"
-    if best.members.old:
-        needed = f"joint consensus needs a {QUORUM} of both configurations"
     if not voters:
-        return "no server runs", needed
+        return "no server runs"
     if count_reachable(sim, best) == voters:
-        return f"only {reach} {'runs' if voters == 1 else 'run'}", needed
+        return f"only {reach} {'runs' if voters == 1 else 'run'}"
     if count_reachable(sim, best) == 1:
-        return "no two servers can exchange messages", needed
-    return f"at most {reach} can reach each other", needed
+        return "no two servers can exchange messages"
+    return f"at most {reach} can reach each other"

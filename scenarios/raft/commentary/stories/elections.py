@@ -4,54 +4,48 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.notes import Note
-from engine.declarations.stories import Effect, StoryStop, fitting_brief, fitting_text, stage
+from engine.declarations.stories import Effect, StoryStop, stage
 from engine.runtime.events import MESSAGE
-from engine.runtime.observers.work_trail import pause_start
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
-from scenarios.common.silence import absence_of, can_exchange
-from scenarios.raft.checks.invariants import measure_work
+from scenarios.common.silence import can_exchange
 from scenarios.raft.commentary.obstacles import describe_reach
 from scenarios.raft.commentary.stories.subject import (
-    DISRUPTION_RULE,
+    GUARANTEE,
+    STORED_BY_QUORUM,
     RaftStory,
-    awaits_acks,
-    count_copies,
-    describe_ack_limit,
-    describe_longest_wait,
-    describe_span,
-    describe_timeouts,
-    last_commit_time,
+    conclude,
+    conclude_with_harm,
     server_of,
 )
+from scenarios.raft.commentary.stories.timeouts import Silence, silence_of, tell_repetition, tell_timeout
 from scenarios.raft.protocol import notes
-from scenarios.raft.protocol.client import NOBODY, Answered, Client
+from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.messages import TimeoutNow
-from scenarios.raft.protocol.rules import LOG_AT_LEAST, QUORUM
+from scenarios.raft.protocol.rules import LOG_BEHIND, QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import leaders_by_term
-from scenarios.raft.queries.electorate import could_win, disruptors, is_election_due, running_voters
+from scenarios.raft.queries.electorate import could_win, disruptors, is_election_due, latest_winner, running_voters
 from scenarios.raft.queries.run import RaftRun
 
-STALE_REQUEST_TIMEOUTS = 3  # election timeouts for which a story waits for a client to reach the old leader
+STALE_REQUEST_TIMEOUTS = 2  # request timeouts for which a story waits for a client to reach the old leader
 
 
 class Election(RaftStory):
-    """A timer runs out, a majority votes, the new leader commits, and the clients find it."""
+    """A timer runs out, a majority votes, and the new leader commits."""
 
     cues: ClassVar[tuple[type[Note], ...]] = (notes.Stands,)
-    hears = (notes.Stands, notes.NewTerm, notes.StepsDown, notes.Elected, notes.Committed, Answered)
+    hears = (notes.Stands, notes.NewTerm, notes.StepsDown, notes.Elected, notes.Committed, notes.Received)
     usual_plan: ClassVar[tuple[str, ...]] = ("timeout", "vote", "commit", "outcome")
 
     def __init__(self, sim: RaftRun, leader: Server | None = None) -> None:
         super().__init__(sim)
         self.server = self.old = leader.id if leader else NOBODY
         self.disruptors = [server.id for server in disruptors(sim, leader)] if leader else []
-        self.paused_since = sim.now  # µs; the start of the outage, as the verdict counts it
+        self.candidate, self.silence = NOBODY, Silence.NO_LEADER  # the first server to time out, and why it did
         self.timers: dict[int, tuple[int, int]] = {}  # by server: the duration and the end of its election timeout
         self.term = 0  # of the latest stop
         self.first_commit: Noted[notes.Committed] | None = None  # by a leader that was elected since the start
@@ -74,15 +68,14 @@ class Election(RaftStory):
         if is_apart or not could_win(sim, candidate):
             return None
         story = cls(sim)
+        story.silence = silence_of(sim, candidate, leader)
         del story.timers[candidate.id]  # it has drawn its next timeout
         return story
 
     def follow(self, sim: RaftRun) -> None:
         terms = {elected.data.term for elected in self.notes(notes.Elected)}
         commits = [note for note in self.take_leader_commits(sim) if note.data.term in terms]
-        self.first_commit = commit = self.first_commit or next(iter(commits), None)
-        if commit is None or all(note.time < commit.time for note in self.notes(Answered)):
-            self.paused_since = pause_start(sim, measure_work(sim))
+        self.first_commit = self.first_commit or next(iter(commits), None)
 
     def _read_timers(self, sim: RaftRun) -> None:
         """Keep the timers, because a server draws a new timeout when it becomes a candidate."""
@@ -92,18 +85,11 @@ class Election(RaftStory):
 
     def open(self, sim: RaftRun) -> StoryStop:
         server = next(server for server in running_voters(sim) if could_win(sim, server))
-        cause, reach = self.change.cause, describe_reach(sim, server)
+        reach, votes = describe_reach(sim, server), plural(server.members.quorum_size, "vote")
+        brief = f"{reach} could vote, and a leader needs {votes}."
         if len(server.members.voters) == 1:
-            brief = f"{server.name} is the only voter, so it can elect itself."
-            return StoryStop(fitting_text(f"{cause}. {brief}", brief), brief)
-        outlook = (
-            f"No leader can commit, but {reach} can reach each other, and an election needs "
-            f"{server.members.quorum_size:,} votes."
-        )
-        return StoryStop(
-            fitting_text(f"{cause}. {outlook}", outlook),
-            fitting_brief(f"{cause}. {reach} can elect a leader.", f"{reach} can elect a leader."),
-        )
+            brief = f"{server.name} was the only voter, so it could elect itself."
+        return StoryStop(f"{self.change.cause if self.change.is_repair else 'No leader could commit'}. {brief}", brief)
 
     @stage("Wait for a timeout", "No server started an election")
     def timeout(self, sim: RaftRun) -> StoryStop | None:
@@ -113,91 +99,86 @@ class Election(RaftStory):
         if stands is None:
             self._read_timers(sim)
             return self.pass_on(sim) if self.notes(notes.Elected) else None
-        candidate, self.term = server_of(sim, stands.agent), stands.data.term
-        self.server = candidate.id
-        action = f"{'starts a pre-vote' if stands.data.tentative else 'asks for votes'} for term {self.term:,}"
-        if sim.trace.is_command(stands.index):
-            return StoryStop(f"{candidate.name} {action}.", note=stands)
-        duration, end = self.timers.get(candidate.id, (0, 0))
-        silence, after = "within its election timeout", ""
-        reason = "It cannot tell lost or late heartbeats from a crashed leader."
-        if duration and end <= sim.now:
-            silence, after = f"during its {format_span(duration)} timeout", f" after {format_span(duration)}"
-            reason = f"Each timeout is random ({describe_timeouts(candidate)}), so one server usually starts first."
-        elif candidate.ctx.drift > 0:
-            reason = "Its clock runs fast, which shortens that timeout."
-        event = f"{candidate.name} heard from no leader {silence}, so it {action}."
-        text = fitting_text(f"{event} {reason}", event)
-        return StoryStop(text, f"{candidate.name}'s timer ran out{after}, so it {action}.", stands)
+        self.server = self.candidate = stands.agent
+        self.term = stands.data.term
+        if self.silence is Silence.NO_LEADER:
+            is_blocked = self.old != NOBODY and not sim.network.is_open(self.old, stands.agent)
+            old = server_of(sim, self.old) if is_blocked else None
+            self.silence = silence_of(sim, server_of(sim, stands.agent), old)
+        duration, end = self.timers.get(stands.agent, (0, 0))
+        return tell_timeout(sim, stands, self.silence, duration if end <= sim.now else 0)
 
     @stage("Wait for the step-down", "No leader stepped down")
     def step_down(self, sim: RaftRun) -> StoryStop | None:
         step = self.first(notes.StepsDown)
         if step is None:
-            return self.pass_on(sim) if self.notes(notes.Elected) or self.has_waited_long(sim) else None
-        self.server, brief = step.agent, self.describe_step_down(sim, step)
-        rule = DISRUPTION_RULE if self.disruptors else "With CheckQuorum, a leader that cannot commit makes way."
-        return StoryStop(f"{brief} {rule}", brief, step)
+            return self.pass_on(sim) if self.notes(notes.Elected) or self.has_waited(sim) else None
+        self.server = step.agent
+        return self.tell_step_down(sim, step, "A higher term deposes even a healthy leader.")
 
     @stage("Wait for the vote", f"No candidate won a {QUORUM}")
     def vote(self, sim: RaftRun) -> StoryStop | None:
         elected = self.first(notes.Elected)
         if elected is None:
-            return self._give_up(sim, f"no candidate has got the votes of a {QUORUM} before its next timeout")
-        won, earlier = elected.data, self.term
-        rivalry = ""
-        if 0 < earlier < won.term and leaders_by_term(sim).get(earlier) == (NOBODY,):
-            terms = f"Term {earlier:,}" if earlier + 1 == won.term else f"Terms {earlier:,} to {won.term - 1:,}"
-            rivalry = f"{terms} had no winner. "
-        elif earlier and elected.agent != self.server and not self.disruptors:
-            rivalry = f"{sim.names[elected.agent]} became a candidate too. "
+            return self._give_up(sim, "No candidate had won", f"the votes of a {QUORUM}")
+        won, name = elected.data, sim.names[elected.agent]
+        votes, circumstance = f"{won.votes:,} of {plural(won.voters, 'vote')}", self._describe_rivals(sim, elected)
+        rule = "A server votes once per term" + ("" if circumstance else ", so a term has at most one leader")
         self.server, self.term = elected.agent, won.term
-        brief = f"{sim.names[elected.agent]} wins term {won.term:,} with {won.votes:,} of {plural(won.voters, 'vote')}"
-        rule = f"A server votes once per term, and only for a candidate whose log is {LOG_AT_LEAST} its own."
+        text = f"{name} won term {won.term:,} with {votes}{circumstance}. {rule}."
+        return StoryStop(text, f"{name} won term {won.term:,} with a {QUORUM}: {votes}.", elected)
+
+    def _describe_rivals(self, sim: RaftRun, elected: Noted[notes.Elected]) -> str:
+        """Return a clause on an old leader or an earlier candidate, which follows a comma, or an empty string."""
+        term, earlier = elected.data.term, self.term
         for old in running_voters(sim):
-            if old.raft_state == "leader" and old.term < won.term:
-                rule = f"{old.name} still leads the old term {old.term:,}, so two servers act as leaders."
-                rule += " No term has two, because a server votes once per term."
-        text = f"{brief}. {rule}"
-        return StoryStop(fitting_text(rivalry + text, text), f"{brief}, a {QUORUM}.", elected)
+            if old.raft_state == "leader" and old.term < term:
+                return f", while {old.name} led the old term {old.term:,}"
+        if 0 < earlier < term and leaders_by_term(sim).get(earlier) == (NOBODY,):
+            terms = f"term {earlier:,}" if earlier + 1 == term else f"terms {earlier:,} to {term - 1:,}"
+            return f", after no candidate had won {terms}"
+        is_overtaken = earlier and elected.agent != self.candidate
+        return f", although {sim.names[self.candidate]} had started first" if is_overtaken else ""
 
     @stage("Wait for a commit", "The new leader committed nothing")
     def commit(self, sim: RaftRun) -> StoryStop | None:
         commit = self.first_commit
         if commit is None:
-            return self._give_up(sim, f"no new leader has got the acks of a {QUORUM}")
-        leader, term, index = server_of(sim, commit.agent), commit.data.term, commit.data.last
-        who = leader.name if term == self.term else f"{leader.name}, which has since won term {term:,},"
-        self.server, self.leader, self.term = leader.id, leader.id, term
-        self.mark_entry(index, f"first commit of term {term:,}")
-        acks = f"{count_copies(sim, leader, index):,} of {plural(len(leader.members.voters), 'server')} acknowledged it"
-        text = f"{who} commits entry {index:,}: {acks}. That also commits all entries before it."
-        search = f"Clients find {leader.name} by retrying at random servers."
-        brief = f"{leader.name} commits entry {index:,}: {acks}."
-        return StoryStop(fitting_text(f"{text} {search}", text), brief, commit)
+            return self._give_up(sim, "No new leader had committed", f"the acks of a {QUORUM}")
+        name, index = sim.names[commit.agent], commit.data.last
+        event = f"{name} committed entry {index:,} of term {commit.data.term:,} once a {QUORUM} had stored it"
+        if commit.data.term != self.term:
+            event = f"{name}, the leader of the later term {commit.data.term:,}, committed entry {index:,}"
+        self.server, self.term = commit.agent, commit.data.term
+        self.mark_entry(index, f"first commit of term {self.term:,}")
+        return StoryStop(
+            f"{event}. Only an entry of the leader's own term commits those before it.",
+            f"{name} committed its own entry {index:,}, and with it all before.",
+            commit,
+        )
 
-    @stage("Wait for the clients", "The election did not end")
+    @stage("Check the outcome", "The election did not end")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
-        commit = self.first_commit
-        assert commit is not None
-        answers = self.answers_since(sim, commit.time)
-        if answers is None:
-            return None
-        reason = f"the {QUORUM} that votes overlaps every {QUORUM} that stored an entry"
-        if not answers:
-            delay = describe_span(commit.time - last_commit_time(sim, commit.index))
-            return self.conclude(sim, reason, f"Commits resumed after {delay}.")
-        outage = describe_span(answers[0].time - self.paused_since)
-        is_same = describe_span(max([answer.data.waited for answer in answers])) == outage
-        wait = "" if is_same else f", and {describe_longest_wait(sim, answers)}"
-        cost = f"The outage lasted {outage}{wait}."
-        return self.conclude(sim, reason, cost, f"Recovered after an outage of {outage}.")
+        assert self.first_commit is not None
+        leader = server_of(sim, self.first_commit.agent)
+        candidate = leader if self.candidate == NOBODY else server_of(sim, self.candidate)
+        return tell_repetition(sim, candidate, self.silence, leader) or conclude(
+            sim,
+            f"{STORED_BY_QUORUM}, and no server votes for a log {LOG_BEHIND} its own",
+            f"{GUARANTEE}: an outdated log cannot win.",
+        )
 
-    def _give_up(self, sim: RaftRun, reason: str) -> StoryStop | None:
-        """Return the conclusion if the elections keep failing."""
-        if not self.has_waited_long(sim):
+    def _give_up(self, sim: RaftRun, failure: str, replies: str) -> StoryStop | None:
+        """Return the conclusion if the elections keep failing for lack of these `replies`."""
+        if not self.has_waited(sim):
             return None
-        return self.conclude_outage(sim, f"Raft keeps trying, but {reason}", last_commit_time(sim, sim.events + 1))
+        rule = f"Elections repeat until {replies} arrive in time."
+        cause = f". {GUARANTEE}"
+        if cluster.slow_network_advice(sim):
+            cause = ", because round trips outlasted the timeouts"
+        elif self.silence is Silence.LOST or sim.network.default_link.loss:
+            cause = ", because too many messages were lost"
+        return conclude_with_harm(sim, f"{failure}{cause}. {rule}", rule)
 
 
 class LeaderStops(Election):
@@ -212,12 +193,12 @@ class LeaderStops(Election):
         return cls(sim, leader) if is_stopped else None
 
     def open(self, sim: RaftRun) -> StoryStop:
-        leader, absence = server_of(sim, self.server), absence_of(sim, self.server, self.server)
+        leader, lifecycle = server_of(sim, self.server), sim.lifecycle
+        verb = "left" if leader.id in lifecycle.left else "crashed" if lifecycle.is_down(leader.id) else "froze"
         return StoryStop(
-            f"{leader.name}, the leader of term {leader.term:,}, {absence}. Its heartbeats no longer reset the "
-            "followers' election timers, and nothing can be committed without a leader.",
-            f"The leader {leader.name} {absence}. No heartbeat resets the election timers.",
-            names_harm=True,
+            f"{leader.name}, the leader of term {leader.term:,}, {verb}. Its heartbeats stopped, and they are what "
+            "keeps the followers from starting an election.",
+            f"The leader {leader.name} {verb}, so its heartbeats stopped.",
         )
 
 
@@ -236,50 +217,32 @@ class LeaderCutOff(Election):
 
     def open(self, sim: RaftRun) -> StoryStop:
         leader = server_of(sim, self.old)
-        reach, needed = describe_reach(sim, leader), f"commit needs {leader.members.quorum_size:,}."
-        cause, reached = f"The leader {leader.name} is cut off", cluster.reached_members(sim, leader)
-        unreached = [server for server in running_voters(sim) if server.id not in reached]
-        if not unreached or any(sim.network.is_open(server.id, leader.id) for server in unreached):
-            cause += " in one direction"
-        elif not all(sim.network.blocks(leader.id, server.id) for server in unreached):
-            cause = f"The leader {leader.name} has lost its {QUORUM}"
-        elif len(reached) == len(cluster.reachable_members(sim, leader)):
-            return StoryStop(
-                f"{cause}: its side has {reach}, and a {needed} On the other side, no heartbeat resets the election "
-                "timers.",
-                f"The side of the leader {leader.name} has {reach}. A {needed}",
-            )
-        effect = f"Its heartbeats no longer reach {plural(len(unreached), 'follower')}."
-        if sim.params.check_quorum and leader.members.is_quorum(reached):
-            effect, self.plan = "Its heartbeats still arrive.", ["step_down", *Election.usual_plan]
+        if sim.params.check_quorum and leader.members.is_quorum(cluster.reached_members(sim, leader)):
+            self.plan = ["step_down", *Election.usual_plan]  # its heartbeats prevent a timeout until then
+        reach, needed = describe_reach(sim, leader), f"a commit needs {leader.members.quorum_size:,}"
         return StoryStop(
-            f"{cause}: it gets acks from {reach}, including itself, and a {needed} {effect}", f"{cause}. A {needed}"
+            f"The leader {leader.name} lost its {QUORUM}: it could get acks from {reach}, including itself, and "
+            f"{needed}.",
+            f"The leader {leader.name} kept {reach}, but {needed}.",
         )
 
     @stage("Look at the old leader", "The old leader did not respond")
     def old_leader(self, sim: RaftRun) -> StoryStop | None:
         old = server_of(sim, self.old)
-        if old.raft_state != "leader":
-            self.server = old.id
-            step = self.first(notes.StepsDown, lambda note: note.agent == old.id)
-            brief = self.describe_step_down(sim, step, is_past=True) if step else f"{old.name} no longer leads."
-            return StoryStop(f"The old leader {brief}", brief)
-        has_uncommitted = old.log.last > old.commit_index
+        if step := self.first(notes.StepsDown, lambda note: note.agent == old.id):
+            self.server, self.entry = old.id, 0
+            return self.tell_step_down(sim, step)
+        if stop := self.tell_stuck_entry(sim, old):
+            return stop
         has_clients = any(sim.network.is_open(client.id, old.id) for client in sim.alive(Client))
-        is_early = sim.now < self.start + STALE_REQUEST_TIMEOUTS * old.max_election_timeout
-        if not has_uncommitted and has_clients and is_early:
+        if has_clients and not self.has_waited(sim, STALE_REQUEST_TIMEOUTS):
             return None
-        if awaits_acks(sim, old) and sim.now < self.start + (STALE_REQUEST_TIMEOUTS + 1) * old.max_election_timeout:
-            return None
-        self.server = old.id
-        unaware = f"{old.name} still acts as the leader of term {old.term:,}, although term {self.term:,} has begun."
-        if not has_uncommitted:
-            brief = f"{old.name} still acts as a leader, but cannot commit without a {QUORUM}."
-            return StoryStop(f"{unaware} Without a {QUORUM}, it cannot commit.", brief)
-        index = old.commit_index + 1
-        self.mark_entry(index, f"{old.name} cannot commit it")
-        failure = f"cannot commit its entry {index:,}: {describe_ack_limit(sim, old, index)}."
-        return StoryStop(f"{unaware} It {failure}", f"{old.name} {failure}")
+        self.server, self.entry = old.id, 0
+        return StoryStop(
+            f"{old.name} acted as the leader of term {old.term:,}, because it had not heard of term {self.term:,}. "
+            f"A leader without a {QUORUM} commits nothing.",
+            f"{old.name} acted as a leader, because it had not heard of term {self.term:,}.",
+        )
 
 
 class Disruption(Election):
@@ -298,13 +261,15 @@ class Disruption(Election):
 
     def open(self, sim: RaftRun) -> StoryStop:
         self.server, leader = self.disruptors[0], server_of(sim, self.old)
-        brief = f"{sim.names[self.server]} cannot hear the leader {leader.name}, but can still reach other servers."
-        margin = f"{leader.name} still has {describe_reach(sim, leader)}"
-        return StoryStop(f"{brief} {margin}, but no heartbeat resets the timer of {sim.names[self.server]}.", brief)
+        event = f"{sim.names[self.server]} stopped hearing"
+        return StoryStop(
+            f"{event} the leader {leader.name}, so no heartbeat reset its election timer. Its own messages could reach "
+            "other servers.",
+            f"{event} {leader.name}, so no heartbeat reset its timer.",
+        )
 
 
 def _leader_to_replace(sim: RaftRun) -> Server | None:
     """Return the winner of the latest election, if it has not stepped down and the next election is due."""
-    term, winner = max([(term, one) for term, (one,) in leaders_by_term(sim).items() if one != NOBODY], default=(0, 0))
-    leader = server_of(sim, winner)
-    return leader if (leader.raft_state, leader.term) == ("leader", term) and is_election_due(sim) else None
+    leader = latest_winner(sim)
+    return leader if leader and leader.raft_state == "leader" and is_election_due(sim) else None
