@@ -9,6 +9,7 @@ from engine.base.commands import vocabulary as c
 from engine.base.commands.reference import BUILTIN
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline, NarrationLine
+from engine.base.viewdata.status_text import CommandHeadline
 from engine.declarations.theory import verb_of
 from engine.runtime.behaviours import describe_intent
 from engine.runtime.observers.active_faults import asks_for_fault, link_setting
@@ -47,14 +48,16 @@ def command_headline(sim: Simulation, speed: float, *, is_playing: bool = False)
         return None
     if not described:
         text = _echo(sim, given).text.removesuffix(".")
-        return Headline((text, f"Command “{given.command}”"), "accent", COMMANDED, index=given.index, time=given.time)
+        texts: tuple[str, ...] = text, f"Command “{given.command}”"
+        return CommandHeadline(texts, "accent", COMMANDED, index=given.index, time=given.time)
     note, line = described[0]
     if note.kind == "join":  # a warning about the newcomer says more than that it joined
         note, line = next((one for one in described if one[1].tone == "warn"), described[0])
     alike = [one for one in described if one[0].kind == note.kind]
     texts = _describe_all(sim, alike) if len(alike) > 1 else note_texts(sim, note, line)
     tone = "accent" if line.tone == "plain" else line.tone
-    return Headline(texts, tone, COMMANDED, index=given.index, time=None if _is_intent(sim, note) else given.time)
+    time = None if _is_intent(sim, note) else given.time
+    return CommandHeadline(texts, tone, COMMANDED, index=given.index, time=time, is_incomplete=bool(warnings))
 
 
 def _describe_all(sim: Simulation, described: list[tuple[Noted, NarrationLine]]) -> tuple[str, ...]:

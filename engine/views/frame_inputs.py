@@ -4,6 +4,10 @@ from __future__ import annotations
 
 from msgspec import Struct
 
+from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.story_lines import StoryHeadline
+from engine.views.verdict import VerdictHeadline
+
 
 class FrameInputs(Struct, frozen=True, kw_only=True):
     """Everything besides the run that decides what a frame shows. The defaults describe a paused run."""
@@ -22,6 +26,14 @@ class FrameInputs(Struct, frozen=True, kw_only=True):
     """
     is_playing: bool = False
     """Whether the run is playing, so that the next frame will show a later time."""
+    is_waiting_at_stop: bool = False
+    """Whether the playing run stands still for a stop of a story to be read."""
+    verdict: VerdictHeadline | None = None
+    """The verdict from the control run. Without one, the status line says only what this run shows."""
+    guide_stop: StoryHeadline | None = None
+    """The sentence about a suggested fault that has no story to tell its effect."""
+    screen_headline: Headline | None = None
+    """The screen's own sentence in place of the live state, such as the summary of a step."""
     speed: float = 0.0
     """The virtual seconds per real second at which the run plays; 0 for the scenario's default."""
     has_tutorial: bool = False

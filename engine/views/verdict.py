@@ -8,9 +8,11 @@ from typing import TYPE_CHECKING
 from engine.base.viewdata.panes import Headline
 from engine.declarations.obstacles import Reach
 from engine.declarations.stories import obstacle_of
+from engine.judge.harms import Measure, ReportedHarm
+from engine.runtime.liveness.stalls import stall_of
+from engine.views.headline import STALLED, describe_outage, end_reason, with_cause
 
 if TYPE_CHECKING:
-    from engine.judge.harms import ReportedHarm
     from engine.simulation import Simulation
 
 
@@ -48,6 +50,12 @@ class VerdictHeadline(Headline, frozen=True):
 def own_verdict_headline(sim: Simulation) -> VerdictHeadline | None:
     """Return the verdict of the judge without a control run, or None if this run alone shows no harm."""
     obstacle = obstacle_of(sim)
+    if stall := None if end_reason(sim) else stall_of(sim):
+        texts = with_cause(describe_outage(stall.work, stall.duration), obstacle.texts() if obstacle else ())
+        answer, harm = "heal" if sim.network.cuts else "", ReportedHarm(Measure.OUTAGE)
+        return VerdictHeadline(
+            texts, "bad", STALLED, answer, finding=Finding.STOPPED, harm=harm, has_obstacle=obstacle is not None
+        )
     if obstacle is None:
         return None
     finding = Finding.STOPPED if obstacle.reach is Reach.ALL else Finding.HINDERED

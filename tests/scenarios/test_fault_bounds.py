@@ -4,11 +4,11 @@ import pytest
 
 from engine.base.duration import NEVER, SECOND
 from engine.views.framing import Framer
-from engine.views.headline import headline
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from tests.support.app import open_live_screen, resize, screen_text, settle, within
 from tests.support.demos import demo, recorded_demo
+from tests.support.headlines import headline
 
 TWO_LIARS = "at 2s byzantine r0,r1 equivocator"
 

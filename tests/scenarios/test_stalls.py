@@ -7,11 +7,11 @@ import pytest
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.runtime.liveness.stalls import stall_of
-from engine.views.headline import headline
 from scenarios.launch import launch
 from scenarios.pbft.screen.views import main_view
 from scenarios.registry import find
 from tests.support.demos import recorded_demo
+from tests.support.headlines import headline
 from tests.support.scenarios import NAMES, SINGLE
 
 pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]

@@ -2,8 +2,10 @@
 
 from unittest.mock import Mock
 
+from msgspec.structs import replace
+
 from app.runs.control_run.controls import ControlRuns, has_control_runs
-from app.runs.control_run.lines import with_verdict
+from app.runs.control_run.lines import verdict_headline
 from app.runs.live.commands.command_trial import CommandTrial
 from app.runs.live.launch import launch_runs
 from app.runs.live.pacing.driver import Driver
@@ -70,13 +72,12 @@ class Demo:
             self.controls.work(1)
         return self.controls.snapshot(self.controls.compared[-1])
 
+    def status_text(self):
+        snapshot = self.snapshot()
+        return self.framer.status_text(replace(self.inputs, verdict=snapshot and verdict_headline(self.sim, snapshot)))
+
     def headline(self):
-        own, snapshot = self.framer.frame(("headline",), self.inputs).headline, self.snapshot()
-        return (
-            with_verdict(own, self.controls.sim, snapshot, None)
-            if self.controls and self.sim.fault_log.periods
-            else own
-        )
+        return self.status_text().bold
 
     def status(self):
         return self.headline().texts[0]

@@ -3,12 +3,12 @@
 from typing import NamedTuple
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import closing_lines, with_verdict
+from app.runs.control_run.lines import closing_lines, verdict_headline
 from app.runs.questions.reasons import questions_about
+from engine.base.viewdata.status_text import ViolationHeadline
 from engine.tools.explanation.violations.symptom import violated
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
-from engine.views.headline import BROKEN
 
 MAX_LINES = 6  # of Events, at one moment
 
@@ -32,21 +32,21 @@ class Moment:
         self.sim = sim = history.sim
         self.framer = Framer(sim)
         self.controls = controls = ControlRuns(history)
-        self.headline = self.framer.headline(FrameInputs(has_tutorial=True))  # which tells no story
-        self.lines = list(self.framer.event_lines())
+        self.lines, verdict = list(self.framer.event_lines()), None
         if sim.fault_log.periods:
             for _ in range(10):
                 if controls.catch_up(60):
                     break
-            self.headline = with_verdict(self.headline, controls.sim, controls.snapshot(controls.compared[-1]), None)
+            verdict = verdict_headline(sim, controls.snapshot(controls.compared[-1]))
             self.lines = sorted([*self.lines, *closing_lines(controls)], key=lambda line: line.time)
+        self.headline = self.framer.headline(FrameInputs(has_tutorial=True, verdict=verdict))  # which tells no story
         self.questions = questions_about(history, controls)
 
     def status(self):
         """Press `W`."""
         broken = self.sim.invariant_checker.broken
         names = [name for name in broken if broken[name].index == self.headline.index]
-        if self.headline.rank == BROKEN and names:
+        if isinstance(self.headline, ViolationHeadline) and names:
             return _asked(self.headline.texts[0], self.questions.about_violation(violated(self.sim, names[0])))
         return _asked(self.headline.texts[0], self.questions.about_status(self.headline))
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from time import process_time
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import with_verdict
+from app.runs.control_run.lines import verdict_headline
 from app.runs.live.launch import start_session
 from app.runs.live.session import Session
 from app.runs.questions.searches import search_for_harm, search_for_line
@@ -19,10 +19,11 @@ from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import NEVER
 from engine.declarations.work import work_of
 from engine.views.events import lines_of_event
-from engine.views.headline import BROKEN, STALLED, headline
+from engine.views.headline import BROKEN, STALLED
 from scenarios.launch import read_script
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
+from tests.support.headlines import headline
 
 FEATURED = ("gossip", "auction", "pow", "pbft", "scaling")
 INNOCENT = ("duplicate 10%", "reorder 5%", "brief partition", "idle attacker")
@@ -75,7 +76,7 @@ class Demo:
         controls = self.controls
         controls.catch_up(1)
         snapshot = controls.snapshot(controls.compared[-1])
-        return with_verdict(headline(self.sim, is_playing=True), controls.sim, snapshot, None), snapshot
+        return headline(self.sim, is_playing=True, verdict=verdict_headline(self.sim, snapshot)), snapshot
 
     def ask(self, score):
         """Add the answer of `W` to `score`, and return the status line. A violation has a dialog of its own."""

@@ -72,7 +72,7 @@ def _build_each_part(
         "main_view": lambda: framer.main_view(selected, inputs),
         "metrics": lambda: framer.metrics(inputs),
         "events": framer.event_lines,
-        "headline": lambda: framer.headline(inputs),
+        "headline": lambda: framer.status_text(inputs),
     }
     views: dict[str, Any] = {}
     errors: dict[str, BaseException] = {}

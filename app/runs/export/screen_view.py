@@ -10,7 +10,7 @@ from msgspec import Struct
 
 from app.base.storage.files import open_output
 from engine.base.errors import SwarmscopeError
-from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.status_text import StatusText
 from scenarios.inputs.text import MEGABYTE, FileType, read_text
 
 SCREEN_FILE = FileType("screen", 50 * MEGABYTE)
@@ -32,7 +32,7 @@ class MainViewPlace(Struct, frozen=True):
 class ScreenMoment(Struct, frozen=True):
     """The part of a screen that holds only at its current event."""
 
-    headline: Headline
+    status_text: StatusText
     has_rewound: bool
     main_views: tuple[MainViewPlace, ...]
     message_event: int

@@ -12,7 +12,6 @@ from app.ui.guides.walkthrough import Walkthrough
 from engine.base.tone import Tone
 from engine.base.viewdata.story_lines import StoryHeadline
 from engine.simulation import Simulation
-from engine.views.story_headline import TOLD
 from widgets.kit.glyphs import NO, YES
 
 DISPLAY_TIME_S = 5.0  # on the screen; the verdict follows
@@ -66,4 +65,4 @@ class StepNarrator:
 
 
 def _stop(label: str, tone: Tone, *texts: str) -> StoryHeadline:
-    return StoryHeadline(tuple([f"{label} {text}".lstrip() for text in texts]), tone, TOLD, label=label)
+    return StoryHeadline(tuple([f"{label} {text}".lstrip() for text in texts]), tone, label=label)

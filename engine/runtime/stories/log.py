@@ -128,6 +128,11 @@ class StoryLog:
         stage = self.next_stage
         return stage.offer.format_map(vars(self.latest)) if stage else ""
 
+    def time_of(self, told: ToldStop) -> int:
+        """Return the time (µs) to show for a stop: that of its note, unless it has waited for later events too."""
+        note = told.stop.note
+        return note.time if note and told.time - note.time <= self.interval else told.time
+
     def update(self) -> None:
         """Respond to the faults that have started or ended without a command, and test the next stage if it is due."""
         self.notice_faults()

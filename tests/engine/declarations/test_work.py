@@ -6,8 +6,8 @@ from engine.base.errors import ScenarioError
 from engine.declarations.work import work_of
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
-from engine.views.headline import headline
 from swarmscope import SECOND, Agent, Message, Role, Scenario, Work, counter, liveness
+from tests.support.headlines import headline
 
 
 class Ask(Message):

@@ -4,11 +4,11 @@ import random
 
 import pytest
 
-from engine.views.headline import headline
 from engine.views.splits import groups_split_by_crashes
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
+from tests.support.headlines import headline
 
 
 def play(scenario, topology, script, until):

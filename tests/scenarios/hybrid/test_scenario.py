@@ -13,7 +13,6 @@ from engine.declarations.obstacles import Reach
 from engine.declarations.stories import obstacle_of
 from engine.protocols.replicated import Request
 from engine.simulation import Simulation
-from engine.views.headline import headline
 from scenarios.hybrid import screen
 from scenarios.hybrid.commentary.tutorials import PARTITION
 from scenarios.hybrid.protocol.casper import Vote
@@ -24,6 +23,7 @@ from scenarios.launch import launch
 from scenarios.pbft.protocol.embedded import embedded_params
 from tests.scenarios.hybrid.planted import FollowsWork, HalfIsEnough, VotesAgain
 from tests.scenarios.hybrid.support import QUICK, played
+from tests.support.headlines import headline
 from tests.support.invariants import violated
 from widgets.main_view.layout import compose
 

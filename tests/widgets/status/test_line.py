@@ -46,5 +46,5 @@ LOSS = ActiveFault("loss", "≈ loss 25%", "loss", "≈ loss", "warn")
 )
 def test_a_stop_in_80_columns_is_whole_and_keeps_a_badge_for_each_fault(faults, length, badges):
     text = f"2/5 {'x' * length}"
-    [line] = compose_story(faults, StoryHeadline((text, "2/5 x"), label="2/5", is_numbered=True), [], 80, 1)
+    [line] = compose_story(faults, StoryHeadline((text, "2/5 x"), label="2/5", time=0), [], 80, 1)
     assert "".join(text for text, _ in line) == f"{badges} {text}"

@@ -57,7 +57,7 @@ def _describe_moment(screen: LiveScreen) -> ScreenMoment:
     viewports = [view.body.viewport for view in panes.main_views]
     pending = panes.messages.selected_pending
     return ScreenMoment(
-        headline=screen.renderer.headline,
+        status_text=screen.renderer.status_text,
         has_rewound=screen.driver.has_rewound and screen.tutorial is None,
         main_views=tuple([MainViewPlace(one.selected, one.back, one.top, one.zoom, one.unfolded) for one in viewports]),
         message_event=panes.messages.selected_event,
@@ -99,7 +99,7 @@ def apply_moment(screen: LiveScreen, moment: ScreenMoment) -> None:
     panes = screen.panes
     screen.driver.has_rewound = moment.has_rewound
     _time_next_input(screen.driver.history)
-    screen.playback.fixed_headline = moment.headline
+    screen.renderer.fixed_status_text = moment.status_text
     for pane, place in zip(panes.main_views, moment.main_views, strict=True):
         pane.select(place.selected)
         body = pane.body

@@ -5,12 +5,12 @@ from statistics import median
 import pytest
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import with_verdict
+from app.runs.control_run.lines import verdict_headline
 from app.runs.questions.searches import search_for_harm
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
-from engine.views.headline import headline
 from tests.support.guilty_faults import demo_with, finished_search, history_of, warnings_of
+from tests.support.headlines import headline
 from tests.support.suggested_faults import (
     FEATURED,
     INNOCENT,
@@ -31,7 +31,8 @@ def search_at(history, *, has_control=True):
         controls = ControlRuns(history)
         while not controls.catch_up(1):
             pass
-        line = with_verdict(line, controls.sim, controls.snapshot(controls.compared[-1]), None)
+        verdict = verdict_headline(history.sim, controls.snapshot(controls.compared[-1]))
+        line = headline(history.sim, is_playing=True, verdict=verdict)
     return line.texts[0], search_for_harm(history, line, controls)
 
 

@@ -1,15 +1,15 @@
 """Runs a script, and returns the verdicts on its faults."""
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import with_verdict
+from app.runs.control_run.lines import verdict_headline
 from app.runs.control_run.report import fault_costs
 from app.runs.control_run.sentences import summarize
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
-from engine.views.headline import headline
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
+from tests.support.headlines import headline
 from tests.support.scoreboard import summary_of
 
 
@@ -48,4 +48,4 @@ class Run:
     def line(self, seconds):
         """Return the status line of the playing run, as if it told no story and answered no command."""
         snapshot = self.snapshot(seconds)
-        return with_verdict(headline(self.sim, is_playing=True), self.sim, snapshot, None)
+        return headline(self.sim, is_playing=True, verdict=verdict_headline(self.sim, snapshot))

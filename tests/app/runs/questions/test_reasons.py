@@ -114,8 +114,7 @@ def scheduled(name, seed, script, until, **params):
         ),
     ],
 )
-def test_a_fault_is_not_the_only_cause_if_others_add_to_the_harm(name, seed, script, until, start, monkeypatch):
-    monkeypatch.setattr("engine.views.framing.with_story", lambda sim, headline: headline)  # ask about the verdict
+def test_a_fault_is_not_the_only_cause_if_others_add_to_the_harm(name, seed, script, until, start):
     moment, history = scheduled(name, seed, script, until)
     search = search_for_harm(history, moment.headline, moment.controls)
     list(search.steps())

@@ -3,9 +3,9 @@
 import pytest
 
 from engine.views.framing import Framer
-from engine.views.headline import headline
 from scenarios.launch import launch
 from swarmscope import Role
+from tests.support.headlines import headline
 from tests.support.slow_and_stuck import Copy, FlaggedCopy, LazyCopy, Mirror, Origin, Reconcile
 
 

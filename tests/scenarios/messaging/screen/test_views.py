@@ -13,7 +13,6 @@ from engine.base.viewdata.main_view import Journey, Journeys, Matrix, Pool
 from engine.declarations.stories import obstacle_of
 from engine.simulation import Simulation
 from engine.views.framing import Framer
-from engine.views.headline import headline
 from engine.views.messages.sequence import sequence
 from scenarios.launch import launch
 from scenarios.messaging.scenario import Messaging
@@ -21,6 +20,7 @@ from scenarios.messaging.screen.views import DELIVERED, DUPLICATE, SENDER, headl
 from tests.scenarios.messaging.support import play
 from tests.support.app import Clock
 from tests.support.demos import recorded_demo
+from tests.support.headlines import headline
 
 EXPERIMENTS = {spec.name: spec for spec in Messaging.experiments}
 TELL = "at 1s tell a-01 a-03 hello"

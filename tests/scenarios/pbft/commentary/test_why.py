@@ -8,13 +8,13 @@ from engine.base.duration import MILLISECOND, brief_duration, format_moment
 from engine.runtime.events import SENT
 from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.views.headline import headline
 from scenarios.pbft.checks.faults import MISBEHAVIOURS
 from scenarios.pbft.commentary.why import requests
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.queries import observed, waiting
 from tests.support.guilty_faults import history_of
+from tests.support.headlines import headline
 from tests.support.moments import After, commanded, moment_when, notes_of, run_until
 
 pytestmark = pytest.mark.integration

@@ -7,7 +7,6 @@ from collections import Counter
 import pytest
 
 from engine.runtime.events import SENT, TIME
-from engine.views.headline import headline
 from scenarios.launch import launch
 from scenarios.pbft.checks.faults import wrong_digest
 from scenarios.pbft.commentary.headlines import headlines
@@ -21,6 +20,7 @@ from tests.support.countdowns import (
     timers_in,
 )
 from tests.support.demos import demo
+from tests.support.headlines import headline
 from widgets.main_view.layout import compose
 
 NARROW, WIDE = MAIN_VIEW_SIZES.values()

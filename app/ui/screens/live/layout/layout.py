@@ -42,7 +42,6 @@ from widgets.kit.pane import Pane
 TAB_TITLES = ("Main", "Agents", "Messages", "Metrics", "Events")
 FIXED_ROWS = 3  # header, timeline and footer
 MIN_ROWS_FOR_TALL_STATUS_LINE = 32
-MIN_COLUMNS_FOR_STORY = 190  # at which a story's sentence fits in one row, beside a badge
 NOTICE_DURATION_S = 4.0
 MIN_COLUMNS_PER_SIDE = 90
 """Several main views are placed in a row if each gets this many columns. Otherwise they are stacked."""
@@ -140,7 +139,7 @@ class LayoutController:
     def _place_panes(self, size: Size) -> tuple[Size, Size]:
         """Place the panes on a screen of `size`. Return the size of their area, and that of the unzoomed main view."""
         terminal = size_class(*size, small=self._host.has_class("-narrow"))
-        is_tall = size.height >= MIN_ROWS_FOR_TALL_STATUS_LINE and size.width < MIN_COLUMNS_FOR_STORY
+        is_tall = size.height >= MIN_ROWS_FOR_TALL_STATUS_LINE
         status_rows = 2 if is_tall and self.tells_stories and self._host.tutorial is None else 1
         self._panes.status_line.styles.height = status_rows
         area = Size(size.width, size.height - FIXED_ROWS - status_rows)

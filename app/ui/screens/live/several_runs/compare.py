@@ -23,7 +23,7 @@ from app.ui.screens.live.several_runs.compare_controllers import (
 )
 from app.ui.screens.live.several_runs.multi_run import MultiRunScreen
 from engine.base.errors import CommandError
-from engine.views.headline import STALLED
+from engine.base.viewdata.status_text import DivergenceHeadline
 from widgets.kit.text import first_fitting
 from widgets.main_view.pane import MainViewBody
 from widgets.metrics.sparkline import RIVAL, SERIES
@@ -69,7 +69,7 @@ class CompareScreen(MultiRunScreen):
 
     def explain_status_line(self) -> None:
         """Explain a stall or an error. Otherwise the status line has the divergence, so give that in full."""
-        if self.renderer.headline.rank >= STALLED:
+        if not isinstance(self.renderer.headline, DivergenceHeadline):
             super().explain_status_line()
         else:
             self.inform("\n".join(self.branches.shared_prefix.describe(self.branches.labels)))

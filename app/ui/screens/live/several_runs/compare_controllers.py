@@ -20,9 +20,9 @@ from app.ui.screens.live.why.causes import CauseController
 from app.ui.screens.live.why.why import WhyScreen
 from engine.base.duration import brief_duration, format_duration
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.status_text import DivergenceHeadline
 from engine.runtime.trace.trace import TraceEvent
 from engine.views.causal_chains import causal_chain
-from engine.views.headline import STALLED
 from widgets.kit.text import format_count
 
 WIDE_METRICS_COLUMNS = 100  # terminal width from which Metrics takes room from its neighbours
@@ -65,23 +65,21 @@ class ComparePlaybackController(PlaybackController):
     def timeline_history(self) -> History:
         return self._run.history
 
-    def status_line(self, headline: Headline) -> Headline:
-        """Return the divergence point, at several lengths. A stall or an error in the run's `headline` comes first.
+    def headline(self) -> Headline:
+        """Return the divergence point, at several lengths.
 
         While the runs are equal, return the warning about the change, if there is one.
         """
         if self._branches.search_to_position(SLICE):
             self._driver.wake()  # `search_for_divergence` continues in the idle time
-        if headline.rank >= STALLED:
-            return headline
         shared, warnings = self._branches.shared_prefix, self._branches.warnings
         if shared.is_open and warnings:
-            return Headline(
+            return DivergenceHeadline(
                 (f"No divergence up to {brief_duration(shared.compared)} · {warnings[0]}", warnings[0]), "warn", rank=0
             )
         widths = range(self._host.app.size.width - 3, MIN_DIVERGENCE_CELLS, -4)
         texts = [self._branches.describe_divergence(width) for width in widths]
-        return Headline(tuple(dict.fromkeys(texts)) or ("",), "accent", rank=0)
+        return DivergenceHeadline(tuple(dict.fromkeys(texts)) or ("",), "accent", rank=0)
 
     def search_for_divergence(self, seconds: float) -> bool:
         """Search for about `seconds` up to the position of the runs. Return True if work remains."""
