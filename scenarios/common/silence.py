@@ -1,14 +1,16 @@
-"""Finds silent agents and counts down their heartbeat timeouts, for status lines that explain a wait."""
+"""Finds out which agents are silent or cut off from others, and counts down their heartbeat timeouts."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Hashable
+from collections.abc import Collection, Container, Hashable
 
 from engine.base.commands.values import MILLION
 from engine.base.plural import list_names
 from engine.base.viewdata.main_view import Countdown
 from engine.declarations.agent import Agent
+from engine.runtime.topology.connectivity import Reachability
 from engine.simulation import Simulation
+from engine.views.memoize import memoize
 from engine.views.parts.countdowns import timer_countdown
 
 
@@ -82,3 +84,35 @@ def describe_isolation(sim: Simulation, agent: int, peers: Collection[int], noun
     if all(is_silent(sim, peer, agent) for peer in running):
         return f"hears from no {noun}"
     return f"hears from no {noun} that it reaches"
+
+
+def is_separated(sim: Simulation, agent: int, other: int) -> bool:
+    """Return whether a partition blocks either direction between two agents."""
+    return bool(sim.network.cuts) and (sim.network.blocks(agent, other) or sim.network.blocks(other, agent))
+
+
+def hears_everyone(sim: Simulation, agent: int) -> bool:
+    """Return whether no partition blocks a message to `agent`."""
+    return not any(sim.network.blocks(other, agent) for other in sim.present())
+
+
+@memoize(lambda sim: (sim.restores, sim.fault_log.spans.changes, len(sim.agents), len(sim.lifecycle.left)))
+def _reachability(sim: Simulation) -> Reachability:
+    return sim.reachability()
+
+
+def outnumbered_agents(sim: Simulation) -> set[int]:
+    """Return the agents that a partition confines to a smaller group than another, although messages are relayed."""
+    groups = _reachability(sim).groups if sim.network.cuts else []
+    largest = max(map(len, groups), default=0)
+    return {agent for group in groups if len(group) < largest for agent in group}
+
+
+def unreached_agents(sim: Simulation, sources: Container[int]) -> set[int]:
+    """Return the agents that none of the `sources` can reach during a partition, not even through other agents."""
+    if not sim.network.cuts:
+        return set()
+    reach = _reachability(sim)
+    senders = [group[0] for group in reach.groups if any(agent in sources for agent in group)]
+    unreached = [group for group in reach.groups if not any(reach.reaches(sender, group[0]) for sender in senders)]
+    return {agent for group in unreached for agent in group} if senders else set()

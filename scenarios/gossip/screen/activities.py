@@ -11,7 +11,7 @@ from typing import NamedTuple, cast
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import FaultKind
-from scenarios.common.activities import outnumbered_agents, unreached_agents
+from scenarios.common.silence import outnumbered_agents, unreached_agents
 from scenarios.common.wordings import BEHIND, WAITING, Activity, cut_off, differs, ordinary, waits
 from scenarios.gossip.checks.faults import LIE_SEPARATOR
 from scenarios.gossip.protocol import precedence

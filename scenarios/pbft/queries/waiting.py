@@ -11,7 +11,7 @@ from engine.protocols.quorums import Votes
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import soonest, timer_countdown
 from scenarios.common.quorum_margin import quorum_margin
-from scenarios.common.silence import absence_of, can_exchange, may_have_closed_links
+from scenarios.common.silence import absence_of, can_exchange, is_separated, may_have_closed_links
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.log import Slot
 from scenarios.pbft.protocol.params import PbftParams
@@ -70,6 +70,13 @@ def working_replicas(sim: PbftRun) -> tuple[int, ...]:
 def has_quorum_without(sim: PbftRun, *modes: str) -> bool:
     """Return whether the `working_replicas` are a quorum without those in one of the Byzantine `modes`."""
     return sum([sim.agents[one].mode not in modes for one in working_replicas(sim)]) >= sim.params.quorum
+
+
+def is_cut_off(sim: PbftRun, agent: int) -> bool:
+    """Return whether a partition separates a replica from every quorum, or a client from the replies that it needs."""
+    needed = sim.params.quorums.reply if isinstance(sim.agents[agent], Client) else sim.params.quorum
+    replicas = range(sim.params.replicas)
+    return bool(sim.network.cuts) and sum([not is_separated(sim, agent, one) for one in replicas]) < needed
 
 
 def client_isolation(sim: PbftRun, client: int) -> str:

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import CUT_OFF
-from scenarios.common.activities import has_queued, has_repair_since, is_separated, isolated, unanswered, waits_for
-from scenarios.common.silence import is_silent
+from scenarios.common.activities import has_queued, has_repair_since, isolated, unanswered, waits_for
+from scenarios.common.silence import is_separated, is_silent
 from scenarios.common.wordings import BEHIND, Activity, cut_off, differs, ordinary, waits
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.replica import Replica
@@ -41,28 +41,17 @@ def _client(sim: PbftRun, client: Client, *, is_late: bool) -> Activity:
         activity = ordinary("sending", "sends requests")
     else:
         activity = ordinary("idle", "has no request to send")
-    return cut_off(activity) if _count_in_reach(sim, client.id) < sim.params.quorums.reply else activity
+    return cut_off(activity) if waiting.is_cut_off(sim, client.id) else activity
 
 
 def _has_requests(sim: PbftRun, client: Client) -> bool:
     return bool(client.pending or client.backlog or (client.will_generate_more and sim.params.rate))
 
 
-def _count_in_reach(sim: PbftRun, agent: int) -> int:
-    """Return the number of replicas that no partition separates from `agent`. A replica counts itself."""
-    replicas = range(sim.params.replicas)
-    return sum([not is_separated(sim, agent, other) for other in replicas]) if sim.network.cuts else len(replicas)
-
-
-def _is_cut_off(sim: PbftRun, replica: int) -> bool:
-    """Return whether a partition separates `replica` from every quorum."""
-    return bool(_count_in_reach(sim, replica) < sim.params.quorum)
-
-
 def _replica(sim: PbftRun, replica: Replica, furthest: Replica, late: list[Client]) -> Activity:
     if not replica.is_member:
         return ordinary("non-member", "is not in the group")
-    is_cut_off = _is_cut_off(sim, replica.id)
+    is_cut_off = waiting.is_cut_off(sim, replica.id)
     lag = _requests_behind(sim, replica, furthest)
     if replica.view < cluster.current_view(sim):
         activity = _in_old_view(replica, lag)
@@ -125,7 +114,8 @@ def _wait_in_view(sim: PbftRun, replica: Replica, late: list[Client]) -> Activit
     if replica.is_primary or not (is_silent(sim, primary, replica.id) or knows_late_request):
         return None
     name = sim.names[primary]
-    if is_separated(sim, replica.id, primary) and not (_is_cut_off(sim, primary) or _is_cut_off(sim, replica.id)):
+    are_in_quorums = not (waiting.is_cut_off(sim, primary) or waiting.is_cut_off(sim, replica.id))
+    if are_in_quorums and is_separated(sim, replica.id, primary):
         return differs(CUT_OFF, f"cut off from primary {name}", f"cut off from {name}")
     timer = waiting.view_change_timer(replica)
     return waits_for(name, timer.remaining if timer else 0, role="primary")

@@ -10,6 +10,7 @@ from engine.protocols.quorums import Votes, highest_reached_by_quorum
 from engine.runtime.liveness.stalls import stall_of
 from engine.views.parts.replicated import execution_at
 from engine.views.stopped import stopped_label
+from scenarios.common.silence import hears_everyone
 from scenarios.pbft.protocol.log import Slot
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, waiting
@@ -77,15 +78,9 @@ def _status(sim: PbftRun, replica: Replica, view: int) -> str:
     if replica.view_pending:
         votes = cluster.held_view_changes(replica, replica.view)
         return f"→ view {replica.view}, {votes} of {sim.params.quorums.view_change} votes"
-    if sim.network.cuts and _is_cut_off(sim, replica):
-        return "cut off"
+    if waiting.is_cut_off(sim, replica.id):
+        return "cannot send" if hears_everyone(sim, replica.id) else "cut off"
     return "" if replica.view == view else f"view {replica.view}"
-
-
-def _is_cut_off(sim: PbftRun, replica: Replica) -> bool:
-    """Return whether a partition keeps `replica` from receiving a quorum of votes."""
-    senders = [one for one in cluster.replicas(sim) if one is replica or not sim.network.blocks(one.id, replica.id)]
-    return len(senders) < sim.params.quorum
 
 
 def _tone(sim: PbftRun, replica: Replica) -> Tone:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Concern
-from scenarios.common.activities import outnumbered_agents, unreached_agents
+from scenarios.common.silence import outnumbered_agents, unreached_agents
 from scenarios.common.wordings import BEHIND, Activity, cut_off, differs, ordinary
 from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.protocol.miner import Miner

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import CUT_OFF
-from scenarios.common.activities import has_queued, has_repair_since, is_separated, isolated, unanswered, waits_for
-from scenarios.common.silence import is_silent
+from scenarios.common.activities import has_queued, has_repair_since, isolated, unanswered, waits_for
+from scenarios.common.silence import is_separated, is_silent
 from scenarios.common.wordings import BEHIND, Activity, cut_off, differs, ordinary, waits
 from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.rules import QUORUM

@@ -10,7 +10,7 @@ from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.panes import CUT_OFF
-from scenarios.common.activities import is_separated
+from scenarios.common.silence import is_separated
 from scenarios.common.wordings import Activity, cut_off, differs, ordinary, waits
 from scenarios.scaling.protocol.client import Client
 from scenarios.scaling.protocol.manager.agent import Manager
