@@ -1,4 +1,4 @@
-"""Status lines about missing leaders, failed awards and attacks."""
+"""Status lines about failed awards and attacks."""
 
 from __future__ import annotations
 
@@ -7,24 +7,20 @@ from functools import partial
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.agent import Agent
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.headline import ATTACK
-from engine.views.parts.countdowns import status_texts
-from scenarios.auction.commentary.why import attacks, leadership, status
-from scenarios.auction.protocol.leases import MAJORITY, VOTERS
+from scenarios.auction.commentary.why import attacks, status
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.queries import counters, waiting
 from scenarios.auction.queries.run import AuctionRun
 
-NO_LEADER_RANK = 50
 FAILED_AWARD_RANK = 45
 
 
 def headlines(sim: AuctionRun) -> Iterator[Headline]:
-    """Yield status lines for markets without a leader or contractors, for failed awards, and for attacks."""
+    """Yield status lines for failed awards and for attacks."""
     for explained in explained_headlines(sim):
         yield explained.headline
 
@@ -35,15 +31,7 @@ def explained_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
     remedy = "heal" if sim.network.cuts else ""
     for managers in waiting.managers_by_market(sim):
         leader = waiting.working_leader(sim, managers)
-        if leader is None:
-            can_elect = any(waiting.can_lead(sim, one) for one in managers)
-            kind = Headline if can_elect and not waiting.renewing_manager(sim, managers) else ObstacleHeadline
-            headline = kind(_no_leader_texts(sim, managers), "warn", NO_LEADER_RANK, remedy)
-            yield ExplainedHeadline(headline, partial(leadership.no_leader, managers=managers))
-        elif isolation := waiting.contractor_isolation(sim, leader):
-            headline = ObstacleHeadline((f"{leader.name} {isolation}",), "warn", NO_LEADER_RANK, remedy)
-            yield ExplainedHeadline(headline, partial(status.no_contractor, leader=leader))
-        else:
+        if leader and not waiting.contractor_isolation(sim, leader):
             yield from _failed_awards(sim, leader, remedy)
 
 
@@ -68,22 +56,6 @@ def attack_texts(sim: AuctionRun, agent: Agent) -> tuple[str, str] | None:
         bids = plural(count(counters.LATE_BIDS.name), "late bid")
         return f"The manager has rejected {bids} so far", f"{bids} rejected so far"
     return None
-
-
-def _no_leader_texts(sim: AuctionRun, managers: list[Manager]) -> tuple[str, ...]:
-    """Say why a market has no working leader, and when a standby tries to take over or why none can."""
-    holder = next((one for one in managers if one.is_leader and sim.lifecycle.is_alive(one.id)), None)
-    if holder is None:
-        brief = "No leading manager"
-    elif sim.lifecycle.is_frozen(holder.id):
-        brief = f"Leader {holder.name} is frozen"
-    else:
-        brief = f"Leader {holder.name} cannot renew its lease"
-    if not any(waiting.has_majority(sim, one) for one in managers):
-        return f"{brief}: no manager can get {MAJORITY} of the {VOTERS} votes", brief
-    if late := waiting.renewing_manager(sim, managers):
-        return f"{brief}: {late.name} got no ack in time to renew its lease", brief
-    return status_texts(brief, waiting.failover_wait(sim, managers))
 
 
 def _failed_awards(sim: AuctionRun, manager: Manager, remedy: str) -> Iterator[ExplainedHeadline]:

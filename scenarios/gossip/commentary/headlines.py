@@ -6,10 +6,8 @@ from collections import Counter
 from collections.abc import Iterator
 from functools import partial
 
-from engine.base.duration import brief_duration
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.runtime.behaviours import active_attackers
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.headline import ATTACK, NEWS, QUIET
@@ -20,10 +18,7 @@ from scenarios.gossip.queries import cluster, propagation
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked
 
-PARTITIONED_RANK = 45
-BLOCKED_RANK = PARTITIONED_RANK - 1
 WARNINGS_RANK = NEWS + 1
-HEALED_RANK = 25
 
 
 def headlines(sim: GossipRun) -> Iterator[Headline]:
@@ -34,24 +29,10 @@ def headlines(sim: GossipRun) -> Iterator[Headline]:
 def explained_headlines(sim: GossipRun) -> Iterator[ExplainedHeadline]:
     """Yield each headline with its reason."""
     if update := propagation.followed(sim):
-        describe = _partition_headlines if sim.network.cuts else _progress_headlines
-        for headline in describe(sim, update):
-            yield ExplainedHeadline(headline, partial(explain_spread, update=update))
+        yield from _progress_headlines(sim, update)
         yield from _silence_headlines(sim, update)
-    yield from _obstacles(sim)
     if sim.params.share_reputation:
         yield from _warning_headlines(sim)
-
-
-def _obstacles(sim: GossipRun) -> Iterator[ExplainedHeadline]:
-    """Yield an update that some running agents cannot get until a repair."""
-    if blocked := propagation.blocked_update(sim):
-        update, agents = blocked
-        lacking = sim.names[min(agents)] if len(agents) == 1 else plural(len(agents), "agent")
-        brief = f"{lacking} cannot get update {update.version.name}"
-        has_source = any(map(sim.lifecycle.is_up, update.receipts))
-        texts = (brief,) if has_source else (f"{brief}, because no running agent has it", brief)
-        yield ExplainedHeadline(ObstacleHeadline(texts, "warn", BLOCKED_RANK), partial(explain_spread, update=update))
 
 
 def _warning_headlines(sim: GossipRun) -> Iterator[ExplainedHeadline]:
@@ -76,40 +57,14 @@ def _silence_headlines(sim: GossipRun, update: Tracked) -> Iterator[ExplainedHea
         yield ExplainedHeadline(headline, partial(explain_silence, agent=silent[0].id, update=update))
 
 
-def _progress_headlines(sim: GossipRun, update: Tracked) -> Iterator[Headline]:
-    """Yield the update's progress and its latest receiver or, after a partition, the progress since the heal."""
-    informed = propagation.count_informed(sim)
-    total = cluster.live_count(sim)
+def _progress_headlines(sim: GossipRun, update: Tracked) -> Iterator[ExplainedHeadline]:
+    """Yield the update's progress and its latest receiver."""
+    informed, total = propagation.count_informed(sim), cluster.live_count(sim)
     if not 1 < informed < total:
         return
-    brief = f"{informed:,}/{total:,} informed"
-    progress = f"{informed:,}/{total:,} have {update.label}"
     last, receipt = next(reversed(update.receipts.items()))
-    time, sender = receipt.received_at, receipt.sender
-    healed = max([cut.end for cut in propagation.partitions_since_publication(sim)], default=time)
-    if healed < time:
-        since = sum([one.received_at > healed for one in update.receipts.values()])
-        detailed = f"✓ Healed: {progress}, {since:,} more in {brief_duration(time - healed)}"
-        yield Headline((detailed, f"✓ Healed: {brief}"), "good", HEALED_RANK)
-    elif healed > time:  # no agent has received the update since the heal
-        yield Headline((f"✓ Healed: {progress}", f"✓ Healed: {brief}"), "good", HEALED_RANK)
-    elif sender != NO_SENDER:
-        detailed = f"{progress}; latest receiver: {sim.names[last]}, from {sim.names[sender]}"
-        yield Headline((detailed, progress, brief), "dim", QUIET)
-
-
-def _partition_headlines(sim: GossipRun, update: Tracked) -> Iterator[Headline]:
-    """Yield how many agents on each side of a partition have the update."""
-    groups = sim.reachability().groups
-    if len(groups) < 2:
-        return
-    sides = [(sum([agent in update.receipts for agent in group]), len(group)) for group in groups]
-    informed, total = (sum(counts) for counts in zip(*sides, strict=True))
-    if informed == total:
-        return
-    brief = f"Partitioned: {informed:,}/{total:,} informed"
-    detailed = f"Partitioned: {informed:,}/{total:,} have {update.label}"
-    if len(sides) == 2:
-        first, second = [f"{count:,}/{size:,}" for count, size in sides]
-        detailed = f"Partitioned: {first} have {update.label} on one side, {second} on the other"
-    yield Headline((detailed, brief, "Partitioned"), "warn", PARTITIONED_RANK, "heal")
+    if receipt.sender != NO_SENDER:
+        progress = f"{informed:,}/{total:,} have {update.label}"
+        detailed = f"{progress}; latest receiver: {sim.names[last]}, from {sim.names[receipt.sender]}"
+        headline = Headline((detailed, progress, f"{informed:,}/{total:,} informed"), "dim", QUIET)
+        yield ExplainedHeadline(headline, partial(explain_spread, update=update))

@@ -39,6 +39,8 @@ def within_reach(
         return reached | running_ids(sim).intersection(set().union(*groups))
     receivers = _receivers(sim)
     for sender in senders:
+        if len(reached) == len(receivers):
+            break
         new = [agent for agent in receivers[sender] - reached if not (without and without(sender, agent))]
         reached.update(new)
         senders += helpers(sim, new)

@@ -35,6 +35,10 @@ class PbftMetrics(Scenario):
         counters.LATENCY.add(sim, seconds(noted.time - one_of(Client, sim, noted.agent).arrivals[0]))
         counters.ANSWER_RATE.tick(sim)
 
+    @hears(notes.AsksAll)
+    def count_resent_request(self, sim: PbftRun, noted: Noted[notes.AsksAll]) -> None:
+        counters.RESENT_REQUESTS.add(sim)
+
     @hears(notes.Multicast)
     def count_multicast(self, sim: PbftRun, noted: Noted[notes.Multicast]) -> None:
         if sent := counters.SENT.get(noted.data.what):
@@ -140,7 +144,9 @@ class PbftMetrics(Scenario):
         return cluster.current_view(sim)
 
     view_changes = counter(
-        notes.NewView, "new views that their primary has started", row=Row("view changes", place=2, summary_place=2)
+        counters.VIEW_CHANGES,
+        "new views that their primary has started",
+        row=Row("view changes", place=2, summary_place=2),
     )
 
     commit_latency_p50 = percentile(

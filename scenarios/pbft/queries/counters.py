@@ -10,6 +10,7 @@ from scenarios.pbft.protocol.messages import Commit, NewView, Prepare, PrePrepar
 ANSWERED = Count.of(notes.Answered)
 ANSWER_RATE = Rate("committed")
 LATENCY = SampleSet("latency")
+RESENT_REQUESTS = Count("resent requests")
 ORDERED = Count("ordered")
 WATERMARK_STALLS = Count("watermark stalls")
 LAST_STABLE = Gauge("stable")  # the latest checkpoint that is stable at any replica
@@ -23,6 +24,7 @@ REJECTED = Count("rejected")
 REJECTED_FROM = Count("rejected from")  # per agent that really sent the message
 
 # View changes
+VIEW_CHANGES = Count.of(notes.NewView)
 REPLICA_CRASHES = Count("replica crashes")
 LIVE_PRIMARIES_REPLACED = Count("live primaries replaced")
 VIEW_CHANGES_FOR = Count("view-changes for")  # per view

@@ -10,18 +10,17 @@ from operator import attrgetter
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.headline import ACTED, ATTACK
 from scenarios.pow.checks import faults
-from scenarios.pow.commentary.why.attacks import explain_attack, explain_eclipse
+from scenarios.pow.commentary.why.attacks import explain_attack
 from scenarios.pow.commentary.why.hash_power import explain_revenue
 from scenarios.pow.commentary.why.rules import explain_note
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import counters
-from scenarios.pow.queries.cluster import blocks_behind, canonical_chain, hash_power_shares, miner, running_miners
+from scenarios.pow.queries.cluster import canonical_chain, hash_power_shares, miner, running_miners
 from scenarios.pow.queries.run import PowRun
 
 RACE_RANK = 50  # above a fork, which is routine
@@ -31,17 +30,13 @@ COUNTED_BLOCKS = 100  # the most recent blocks in which a miner's share is count
 
 
 def attack_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
-    """Yield a headline for each eclipsed node and each attacker, and for a double spend that has just ended."""
+    """Yield a headline for each attacker, and for a double spend that has just ended."""
     if sim.lifecycle.misbehaved:
         yield from _double_spend_outcome(sim)
     yield from _hash_power_headline(sim)
     attackers = {agent.id for agent in active_attackers(sim)}
     for node in running_miners(sim):
-        if node.eclipsed_by:
-            behind = plural(blocks_behind(sim, node), "block")
-            eclipse = ObstacleHeadline((f"{node.name} is eclipsed, and {behind} behind the chain",), "warn", RACE_RANK)
-            yield ExplainedHeadline(eclipse, partial(explain_eclipse, node=node))
-        elif isinstance(node.strategy, faults.DoubleSpender):
+        if isinstance(node.strategy, faults.DoubleSpender):
             headline = Headline(_double_spend_texts(sim, node, node.strategy), "warn", RACE_RANK)
             yield ExplainedHeadline(headline, partial(explain_attack, node=node))
         elif node.id in attackers and (texts := _score_texts(sim, node)):

@@ -5,22 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import Headline
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from scenarios.pow.commentary.attack_headlines import attack_headlines
-from scenarios.pow.commentary.obstacles import obstacles
+from scenarios.pow.commentary.obstacles import describe_branches
 from scenarios.pow.commentary.why.branches import explain_fork
 from scenarios.pow.protocol.notes import Fork
-from scenarios.pow.queries.forks import competing_trees, fork_height_of
+from scenarios.pow.queries.forks import branch_lengths, competing_trees, fork_height_of
 from scenarios.pow.queries.run import PowRun
 
 FORK_RANK = 45
 
 
 def headlines(sim: PowRun) -> Iterator[Headline]:
-    """Yield the headlines of attacks, of a fork and of obstacles."""
+    """Yield the headlines of attacks and of a fork."""
     return (explained.headline for explained in explained_headlines(sim))
 
 
@@ -28,7 +27,6 @@ def explained_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
     """Yield each headline with its reason."""
     yield from attack_headlines(sim)
     yield from _fork_headlines(sim)
-    yield from obstacles(sim)
 
 
 def _fork_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
@@ -37,13 +35,9 @@ def _fork_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
     if len(trees) < 2:
         return
     fork_height = fork_height_of(trees)
-    heights = sorted([tree.tip.height for tree in trees], reverse=True)
-    first, second = [height - fork_height for height in heights[:2]]
-    full = f"Fork: one branch has {plural(first, 'block')}, the other {second:,}"
-    if len(trees) > 2:  # the two longest may share blocks
-        full = f"Fork: the longest branch has {plural(first, 'block')}"
+    full = f"Fork: {describe_branches(trees)}"
     answer = "heal" if sim.network.cuts else ""
-    is_routine = second == 1 and all(span.is_setup for span in sim.fault_log.spans.active())
+    is_routine = branch_lengths(trees)[1] == 1 and all(span.is_setup for span in sim.fault_log.spans.active())
     tone: Tone = "accent" if is_routine else "warn"  # as for the reorg that will end it
     headline = Headline((full, "Fork"), tone, FORK_RANK, answer, _event_of_fork(sim, fork_height + 1))
     yield ExplainedHeadline(headline, partial(explain_fork, trees=trees))

@@ -84,6 +84,12 @@ def fork_height_of(trees: list[BlockTree]) -> int:
     return height
 
 
+def branch_lengths(trees: list[BlockTree]) -> list[int]:
+    """Return the blocks of each active chain since the last common one, the longest first."""
+    fork_height = fork_height_of(trees)
+    return sorted([tree.tip.height - fork_height for tree in trees], reverse=True)
+
+
 def found_at(sim: PowRun, record: BlockRecord) -> int:
     """Return the time (µs) at which a block was mined. Its timestamp, which may be skewed, stands in for an old one."""
     finder = record.body.miner  # unverified: a block can name any miner

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from engine.base.commands.values import Constant, Uniform
 from engine.base.viewdata.main_view import Countdown
-from engine.runtime.topology.latency import FileLatency
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import timeout_countdown
 from engine.views.stopped import running
 from scenarios.common.activities import is_separated
+from scenarios.common.link_delay import typical_delay
 from scenarios.common.silence import can_exchange, may_have_closed_links
 from scenarios.raft.protocol import rules
 from scenarios.raft.protocol.client import NOBODY, Client
@@ -131,15 +130,3 @@ def slow_network_advice(sim: RaftRun) -> str:
     if members.is_quorum({candidate.id, *timely}) or not members.is_quorum({candidate.id, *round_trips}):
         return ""
     return timeout_advice(max(round_trips.values()))
-
-
-def typical_delay(sim: RaftRun, source: int, target: int) -> int:
-    """Return the median delay in µs from `source` to `target`."""
-    latency = sim.network.link_settings(source, target).latency
-    if isinstance(latency, FileLatency):
-        return sim.network.file_latency(latency, source, target)
-    if isinstance(latency, Constant):
-        return latency.delay
-    if isinstance(latency, Uniform):
-        return (latency.low + latency.high) // 2
-    return 0 if latency is None else latency.median

@@ -5,6 +5,7 @@ from __future__ import annotations
 from engine.base.duration import NEVER
 from engine.declarations.decorators import one_of
 from engine.views.memoize import memoize
+from scenarios.common.link_delay import typical_delay
 from scenarios.common.silence import may_have_closed_links
 from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.messages import RequestVote
@@ -16,7 +17,6 @@ from scenarios.raft.queries.cluster import (
     reached_members,
     servers,
     servers_ever,
-    typical_delay,
 )
 from scenarios.raft.queries.counters import leaders_by_term
 from scenarios.raft.queries.run import RaftRun

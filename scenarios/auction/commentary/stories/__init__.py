@@ -1,6 +1,7 @@
 """The responses of the Contract Net to faults and repairs. A sale and a trade have no leases on work, and so none."""
 
 from engine.declarations.stories import Effect, Stories
+from scenarios.auction.commentary.obstacles import PATTERNS, obstacles
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.cheat import Cheat
 from scenarios.auction.commentary.stories.contractors import ContractorReturn, HolderRestart, LostTask, MissingReply
@@ -17,5 +18,7 @@ STORIES = Stories(
     guarantee=sentences.ONE_HOLDER,
     role=sentences.role_of,
     response_time=lambda sim: RESPONSE_LEASES * sim.params.task_lease.first_length(),
+    obstacles=obstacles,
+    patterns=PATTERNS,
     reasons=REASONS,
 )

@@ -12,7 +12,7 @@ from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MessageOutcome
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
-from scenarios.auction.checks.invariants import EXPIRED_TASKS, LOST_LEASES, REFUSED_TASKS, SHILLED_MONEY
+from scenarios.auction.checks.invariants import EXPIRED_TASKS, REFUSED_TASKS, SHILLED_MONEY
 from scenarios.auction.commentary.why import agents, attacks, leadership, rounds, status, trading
 from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.contractor import Contractor
@@ -29,7 +29,6 @@ if TYPE_CHECKING:
     from engine.judge.harms import HarmPeriod
     from engine.runtime.observers.fault_spans import FaultSpan
     from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import Kinds
     from engine.tools.explanation.reasons.fates import Fates, MessageFate
     from engine.tools.explanation.reasons.hooks import Points
     from scenarios.auction.queries.run import AuctionEvidence
@@ -55,8 +54,6 @@ def harm(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     elif kind in FAILURE_NOTES and (ends := evidence.notes(FAILURE_NOTES[kind], period.start, period.end)):
         yield _ended_task(evidence, ends[-1], period)
         yield from _cheats(evidence, period)
-    elif kind == LOST_LEASES and (failures := _failed_awards(evidence, period, notes.LeaseLost)):
-        yield from failures
     elif evidence.sim.params.is_peer_trading:
         yield from _cheats(evidence, period)
         yield from () if period.is_over else trading.obstacles(evidence)
@@ -115,7 +112,7 @@ def _present_obstacles(evidence: AuctionEvidence) -> Points:
 
 def _past_obstacles(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield what has delayed tasks in `period`, the longest kinds of delay first."""
-    takeovers, failures = _takeovers(evidence, period), _failed_awards(evidence, period, rounds.FAILED_AWARDS)
+    takeovers, failures = _takeovers(evidence, period), _failed_awards(evidence, period)
     if not takeovers:
         yield from _lapsed_leadership(evidence, period)
     yield from sorted([*takeovers, *failures], key=attrgetter("serial"))
@@ -132,10 +129,10 @@ def _takeovers(evidence: AuctionEvidence, period: HarmPeriod) -> list[Noted[Any]
     return evidence.notes(notes.TookOver, period.start, period.end)[-1:]
 
 
-def _failed_awards(evidence: AuctionEvidence, period: HarmPeriod, kinds: Kinds) -> list[Noted[Any]]:
+def _failed_awards(evidence: AuctionEvidence, period: HarmPeriod) -> list[Noted[Any]]:
     """Return the latest failed awards of `period`, one for each combination of faults of their winners."""
     by_faults: dict[frozenset[FaultKind], Noted[Any]] = {}
-    for note in evidence.notes(kinds, period.start, period.end):
+    for note in evidence.notes(rounds.FAILED_AWARDS, period.start, period.end):
         spans = faults_of(evidence, rounds.failed_winner(note), period.start, *AGENT_FAULTS)
         faults = frozenset([span.kind for span in spans if span.start.time <= note.time])
         by_faults.pop(faults, None)

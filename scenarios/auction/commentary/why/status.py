@@ -32,6 +32,13 @@ def no_contractor(evidence: AuctionEvidence, leader: Manager) -> Points:
     yield calls if is_disturbed(calls) else evidence.fates(rounds.REPLIES, since=since, to=leader.id)
 
 
+def missing_replies(evidence: AuctionEvidence, leader: Manager, absent: list[int]) -> Points:
+    """Yield why each round of `leader` lasts until its deadline."""
+    fact = f"No reply of {evidence.names(absent)} can reach {leader.name} in that time."
+    yield by_rule(rounds.window_rule(leader.bidding.bid_window), fact)
+    yield by_rule("A manager calls on every contractor that has not left, because it cannot tell slow from crashed.")
+
+
 def failed_award(evidence: AuctionEvidence, leader: Manager, record: TaskRecord) -> Points:
     """Yield why the earlier award of `record` failed, and why the task has no new winner yet."""
     if failure := latest_note(evidence, rounds.FAILED_AWARDS, lambda one: one.data.task == record.task.id):

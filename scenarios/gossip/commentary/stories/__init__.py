@@ -1,6 +1,7 @@
 """Gossip's responses to faults and repairs. Each follows one update."""
 
 from engine.declarations.stories import Stories
+from scenarios.gossip.commentary.obstacles import obstacles
 from scenarios.gossip.commentary.stories.faults import Absence, Delay, Loss, Partition
 from scenarios.gossip.commentary.stories.lies import Invention, Lie, LieEnded
 from scenarios.gossip.commentary.stories.repairs import Heal, Repair, Restart
@@ -11,5 +12,6 @@ STORIES = Stories(
     responses=(Lie, Invention, Absence, Partition, Loss, Delay, LieEnded, Restart, Heal, Repair),
     rules=RULES,
     guarantee="No agent accepted a false update, or went back to an older version.",
+    obstacles=obstacles,
     reasons=REASONS,
 )

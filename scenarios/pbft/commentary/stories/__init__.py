@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.stories import Stories
+from scenarios.pbft.commentary.obstacles import PATTERNS, obstacles
 from scenarios.pbft.commentary.stories.absorbed import RULES, IdleAttack, response_time
 from scenarios.pbft.commentary.stories.group import GUARANTEE
 from scenarios.pbft.commentary.stories.lie import Lie
@@ -27,5 +28,7 @@ STORIES = Stories(
     guarantee=GUARANTEE,
     role=_role,
     response_time=response_time,
+    obstacles=obstacles,
+    patterns=PATTERNS,
     reasons=REASONS,
 )

@@ -6,7 +6,7 @@ from engine.base.duration import format_span
 from engine.declarations.stories import Effect, Rule, Story, StoryStop, fitting_brief
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.pbft.checks.faults import slow_delay
-from scenarios.pbft.commentary.headlines import describe_stranded
+from scenarios.pbft.commentary.obstacles import describe_stranded
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.why import attacks
 from scenarios.pbft.commentary.why.requests import DELAY_RULE

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from engine.base.duration import brief_duration
 from engine.declarations.agent import Agent
 from engine.runtime.events import SENT
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.quorum_reasons import own_notes
 from scenarios.pbft.commentary.why import attacks, delays, ordering, requests, view_changes
 from scenarios.pbft.protocol import notes
-from scenarios.pbft.protocol.client import Client
+from scenarios.pbft.protocol.client import Client, request_timeout
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, waiting
 
@@ -43,6 +44,23 @@ def view_change(evidence: PbftEvidence, view: int, changing: list[Replica]) -> P
     start = min([client.sent_at for client in waiting.late_clients(sim)], default=sim.now)
     yield from delays.waits_so_far(evidence, start) or view_changes.first_request(evidence, view)
     yield from view_changes.new_view_wait(evidence, view, next(one for one in changing if one.view == view))
+
+
+def no_primary(evidence: PbftEvidence) -> Points:
+    """Give the waits of the oldest late request, or else the rule by which a request will replace the primary."""
+    if late := waiting.late_clients(evidence.sim):
+        yield from late_request(evidence, late)
+    else:
+        yield by_rule("Only the primary orders requests.", "No request is late, so no backup has timed out.")
+        yield by_rule(attacks.replacement_rule(evidence))
+
+
+def detour(evidence: PbftEvidence) -> Points:
+    """Say how a request reaches a primary that cannot hear its client."""
+    timeout = brief_duration(request_timeout(evidence.sim.params))
+    yield by_rule(
+        f"A client sends a request to the primary, and to all replicas only after {timeout}. The backups forward it."
+    )
 
 
 def outvoted(evidence: PbftEvidence, replica: Replica) -> Points:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from engine.base.duration import SECOND
 from engine.declarations.stories import Stories
+from scenarios.pow.commentary.obstacles import PATTERNS, obstacles
 from scenarios.pow.commentary.stories.attacks import FutileAttack, SelfishMining
 from scenarios.pow.commentary.stories.double_spend import DoubleSpend
 from scenarios.pow.commentary.stories.hash_power import CatchUp, HashPower, LostHashPower
@@ -30,5 +31,7 @@ STORIES = Stories(
     rules=RULES,
     guarantee="Every honest miner's chain is valid.",
     response_time=lambda sim: round(RESPONSE_INTERVALS * sim.params.interval * SECOND),
+    obstacles=obstacles,
+    patterns=PATTERNS,
     reasons=REASONS,
 )

@@ -18,7 +18,7 @@ from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.relay import PastReorg
 from scenarios.pow.protocol.tree import BlockTree
 from scenarios.pow.queries.cluster import miner, running_miners
-from scenarios.pow.queries.forks import fork_height_of, found_at
+from scenarios.pow.queries.forks import competing_trees, fork_height_of, found_at
 
 if TYPE_CHECKING:
     from engine.tools.explanation.reasons.hooks import Points
@@ -49,6 +49,15 @@ def explain_fork(evidence: PowEvidence, trees: Sequence[BlockTree]) -> Points:
     else:
         yield describe_lag(rival, leader.tree, leader.tree.tip)
         yield from explain_lag(evidence, rival, leader.tree, leader.tree.tip)
+
+
+def explain_divergence(evidence: PowEvidence, nodes: Sequence[Miner]) -> Points:
+    """Yield why the `nodes` are on different tips: their branches compete, or some of them lag."""
+    if len(trees := competing_trees(evidence.sim)) > 1:
+        yield from explain_fork(evidence, trees)
+    else:
+        last = min(nodes, key=lambda node: node.tree.tip.height)
+        yield from explain_lag(evidence, last, trees[0], trees[0].tip)
 
 
 def describe_lag(node: Miner, tree: BlockTree, tip: BlockRecord) -> Statement:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from engine.declarations.stories import obstacle_of
 from scenarios.auction.commentary.headlines import headlines
 from swarmscope import simulate
 
@@ -11,13 +12,11 @@ from swarmscope import simulate
 @pytest.mark.parametrize(
     ("command", "start"),
     [
-        ("partition contractor | *", "m-1 can reach no contractor"),
-        ("freeze m-1", "Leader m-1 is frozen"),
         ("byzantine c-01 doubler", "The manager counts the bid that arrives first, and has ignored 1 duplicate bid"),
         ("byzantine c-01 late", "The manager has rejected 1 late bid so far"),
     ],
 )
-def test_a_fault_is_shown_with_its_effect(command: str, start: str) -> None:
+def test_an_attack_is_shown_with_its_effect(command: str, start: str) -> None:
     script = f"at 0s latency 20ms\nat 0s {command}"
     [line] = headlines(
         simulate("auction", {"contractors": 3, "tasks": 1, "gap": 0, "window": 0.3}, 1, 0.6, script=script)
@@ -40,11 +39,10 @@ def test_a_defaulter_has_no_status_line_before_its_award_fails() -> None:
 )
 def test_a_one_way_partition_is_shown_with_its_direction(script: str, text: str) -> None:
     lines = "\n".join([f"at 0s {command}" for command in script.split("; ")])
-    [line] = headlines(simulate("auction", {"contractors": 3}, 1, 0.6, script=lines))
-    assert line.texts == (text,)
+    assert obstacle_of(simulate("auction", {"contractors": 3}, 1, 0.6, script=lines)).texts() == (text,)
 
 
 def test_each_text_of_the_election_countdown_gives_its_condition() -> None:
-    [line] = headlines(simulate("auction", {}, 17403, 9, script="at 4s partition * > leader"))
-    countdowns = [text.partition(" · ")[2] for text in line.texts if " · " in text]
+    obstacle = obstacle_of(simulate("auction", {}, 17403, 9, script="at 4s partition * > leader"))
+    countdowns = [text.partition(" · ")[2] for text in obstacle.texts() if " · " in text]
     assert countdowns and all(text.startswith(("without a heartbeat,", "if no heartbeat,")) for text in countdowns)

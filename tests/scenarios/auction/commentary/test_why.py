@@ -6,9 +6,9 @@ from itertools import islice
 import pytest
 
 from engine.base.duration import brief_duration, format_moment
+from engine.declarations.stories import obstacle_of
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from scenarios.auction.commentary.headlines import explained_headlines
 from scenarios.auction.protocol import messages, notes
 from tests.scenarios.auction.small_market import has_no_leader
 from tests.support.guilty_faults import history_of
@@ -208,7 +208,7 @@ def test_an_outage_in_progress_starts_with_the_stops_that_make_up_most_of_it(oth
     script = "at 3s crash m-1", f"at 3.5s crash {other}", f"at 16s restart {other}"
     end = moment_at(After(notes.TookOver), *script).sim.seconds
     sim = moment_at(end - 0.2, *script).sim
-    [warning] = explained_headlines(sim)
+    warning = obstacle_of(sim)
     stops, election = [point.text for point in islice(warning.reason(RunEvidence(sim)), 2)]
     assert f"{other} was down from t=3.5s to t=16s" in stops and "m-1 has been down since t=3s" in stops
     assert election.startswith("A standby needs one more vote")

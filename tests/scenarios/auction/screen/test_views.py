@@ -9,6 +9,7 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Board, Lifelines
+from engine.declarations.stories import obstacle_of
 from engine.runtime.trace.value_text import ValueFormatter
 from engine.simulation import Simulation
 from engine.views.framing import Framer
@@ -253,8 +254,7 @@ def test_a_crashed_contractor_shows_no_tasks() -> None:
 @pytest.mark.integration
 def test_the_board_shows_all_open_tasks_without_a_leader() -> None:
     sim = play(7.9, "at 6s crash m-1", seed=7)
-    [headline] = sim.scenario.headlines(sim)
-    assert headline.texts[0].startswith("No leading manager · ")
+    assert obstacle_of(sim).texts()[0].startswith("No leading manager · ")
 
 
 def test_the_agents_pane_shows_the_leader() -> None:

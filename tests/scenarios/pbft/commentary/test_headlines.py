@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.declarations.stories import obstacle_of
 from scenarios.pbft.commentary.headlines import headlines
 from tests.support.demos import recorded_demo
 from tests.support.handlers import expire, started_run
@@ -12,8 +13,7 @@ def test_a_silent_next_primary_is_named() -> None:
     sim.apply("byzantine r1 silent")
     for backup in sim.agents[2:4]:
         expire(backup, "progress")
-    [headline] = headlines(sim)
-    assert headline.texts[0].startswith("Next primary r1 is silent")
+    assert obstacle_of(sim).texts()[0].startswith("Next primary r1 is silent")
 
 
 def test_a_client_with_one_of_two_replies_has_too_few() -> None:

@@ -6,10 +6,10 @@ from collections import Counter
 
 import pytest
 
+from engine.declarations.stories import obstacle_of
 from engine.runtime.events import SENT, TIME
 from scenarios.launch import launch
 from scenarios.pbft.checks.faults import wrong_digest
-from scenarios.pbft.commentary.headlines import headlines
 from scenarios.pbft.commentary.tutorials import EQUIVOCATION
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.screen import views
@@ -166,7 +166,7 @@ def test_the_drawn_grid_is_true_for_many_seeds(seed):
 
 
 def countdown_in_status_line(sim):
-    [timer] = timers_in([headline.texts[0] for headline in headlines(sim)])
+    [timer] = timers_in(obstacle_of(sim).texts()[:1])
     return timer
 
 

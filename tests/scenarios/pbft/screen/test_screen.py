@@ -6,7 +6,7 @@ import re
 
 import pytest
 
-from scenarios.pbft.commentary.headlines import headlines
+from engine.declarations.stories import obstacle_of
 from scenarios.pbft.screen import views
 from tests.support.app import open_live_screen, play_to, screen_text
 from tests.support.demos import demo, recorded_demo
@@ -46,7 +46,7 @@ def test_a_stopped_agent_neither_waits_nor_changes_the_view(command, word):
     grid = views.vote_matrix(sim)
     assert (grid.rows[1].note, grid.rows[1].timer) == (word, None)
     assert grid.banner.endswith(f"r1 is {word}")
-    assert f"r1 is {word}" in next(headlines(sim)).texts[0]
+    assert f"r1 is {word}" in obstacle_of(sim).texts()[0]
     assert {lane.note for lane in views.sequence_diagram(sim).lanes if lane.name in ("r1", "c-1")} == {word}
     assert not [row for row in views.latency_bars(sim).rows if row.grows and row.name.startswith("c-1")]
 

@@ -10,6 +10,7 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Chain, PhaseGrid, PhaseRow
+from engine.declarations.stories import obstacle_of
 from engine.runtime.events import MESSAGE
 from engine.runtime.trace.value_text import ValueFormatter
 from engine.simulation import Simulation
@@ -545,7 +546,7 @@ def test_only_the_view_changes_that_reach_the_new_primary_count(fault: str) -> N
         sim.step()
         held = cluster.held_view_changes(primary, 1)
         assert held < 3
-        texts = [one.texts[0] for one in sim.scenario.headlines(sim)]
+        texts = obstacle.texts() if (obstacle := obstacle_of(sim)) else ()
         assert all(f"{held} of 3 votes" in text for text in texts if text.startswith("View change to 1"))
         assert "of 3" not in pbft_views.vote_matrix(sim).banner  # each row has its own count
     assert sim.meters.value("view-changes for 1") >= 2
@@ -557,7 +558,7 @@ def test_a_view_change_to_a_crashed_primary_has_no_votes() -> None:
     while not (banner := pbft_views.vote_matrix(sim).banner):
         assert sim.step()
     assert banner == "view 0 → 1: its primary r1 is down"
-    assert next(sim.scenario.headlines(sim)).texts[0].startswith("View change to 1: the next primary r1 is down · ")
+    assert obstacle_of(sim).texts()[0].startswith("View change to 1: the next primary r1 is down · ")
 
 
 @pytest.mark.parametrize("word", ["waited", "wait", "waits"])

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from engine.base.duration import SECOND
+from engine.declarations.stories import obstacle_of
 from engine.simulation import Simulation
 from scenarios.pow.commentary.attack_headlines import OUTCOME_TIME_S, attack_headlines
 from tests.scenarios.pow.support import mine_blocks, quiet_run
@@ -18,7 +19,7 @@ def texts(sim: Simulation) -> list[str]:
 def test_an_eclipsed_node_is_reported_with_the_blocks_that_it_lacks() -> None:
     sim = quiet_run("eclipse miner-4 miner-3")
     mine_blocks(sim, 1, 2)
-    assert texts(sim) == ["miner-4 is eclipsed, and 2 blocks behind the chain"]
+    assert obstacle_of(sim).texts()[0] == "miner-4 gets no blocks, and is 2 blocks behind the chain"
 
 
 def test_a_double_spend_is_reported_from_its_first_block_until_the_merchant_ships() -> None:

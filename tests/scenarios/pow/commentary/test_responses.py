@@ -5,8 +5,10 @@ import re
 import pytest
 
 from engine.base.duration import SECOND
-from engine.runtime.stories.harm import has_stopped_work, worst_obstacle
+from engine.declarations.stories import obstacle_of
+from engine.runtime.stories.harm import has_stopped_work
 from engine.views.framing import Framer
+from engine.views.headline import candidate_headlines
 from scenarios.pow.protocol import notes
 from scenarios.pow.queries import cluster
 from scenarios.pow.screen.views import block_tree
@@ -192,14 +194,14 @@ def test_a_futile_attack_is_told_when_it_acts(mode, kind, status):
         ("freeze miner-1,miner-5", {"topology": "ring"}, "No block can cross between miners 2–4 and miners 6–8"),
         ("partition miner-1 > *", {"relay": "direct"}, "Blocks cross in only one direction"),
         ("skew miner-2 -100s", {}, "miner-2 ignores the new blocks"),
-        ("eclipse miner-4 miner-7", {}, "miner-4 is eclipsed"),
+        ("eclipse miner-4 miner-7", {}, "miner-4 gets no blocks"),
     ],
 )
 def test_no_stop_is_green_behind_an_obstacle(fault, params, obstacle):
     for sim, _ in stops(f"at 20s {fault}; at 21s duplicate 30%", 60, **params):
-        assert worst_obstacle(sim.scenario.headlines(sim)).texts[0].startswith(obstacle)
+        assert obstacle_of(sim).texts()[0].startswith(obstacle)
         assert Framer(sim).headline().tone != "good"
-    assert has_stopped_work(sim) and obstacle in Framer(sim).headline().texts[0]
+    assert has_stopped_work(sim) and any(obstacle in one.texts[0] for one in candidate_headlines(sim))
 
 
 @pytest.mark.slow

@@ -200,7 +200,7 @@ def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks(monkeypatc
     demo.give("eclipse miner-1 miner-2")
     demo.go_to(132)
     behind = max(agent.tree.tip.height for agent in demo.sim.agents) - demo.sim.agents[0].tree.tip.height
-    assert demo.status() == f"miner-1 is eclipsed, and {behind} blocks behind the chain"
+    assert demo.status() == f"miner-1 gets no blocks, and is {behind} blocks behind the chain"
     demo.give("release miner-1")
     demo.play(3.5)
     assert demo.status().startswith(f"Recovered after “eclipse”, with {behind} blocks missed")
