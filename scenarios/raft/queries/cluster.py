@@ -6,9 +6,8 @@ from engine.base.viewdata.main_view import Countdown
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import timeout_countdown
 from engine.views.stopped import running
-from scenarios.common.activities import is_separated
 from scenarios.common.link_delay import typical_delay
-from scenarios.common.silence import can_exchange, may_have_closed_links
+from scenarios.common.silence import can_exchange, is_separated, may_have_closed_links
 from scenarios.raft.protocol import rules
 from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.params import timeout_advice
