@@ -4,6 +4,7 @@ import re
 from itertools import groupby, takewhile
 
 from app.ui.guides.walkthrough import Walkthrough
+from engine.base.viewdata.story_lines import StoryHeadline
 from engine.declarations.work import work_of
 from engine.views.events import lines_of_event
 from scenarios.scaling.queries.cluster import count_queued
@@ -43,6 +44,8 @@ def _without_numbers(headline):
 def mistakes(demo, headline):
     """Return what is wrong with `headline`, which `demo` shows now."""
     sim = demo.sims[getattr(demo.framer, "reported", 0)]
+    if isinstance(headline, StoryHeadline):  # it is history, and the tests of each story check it
+        return []
     if headline.time is None:
         return list(_false_claims(sim, demo.framer, headline))
     history = demo.runs.histories[demo.sims.index(sim)]

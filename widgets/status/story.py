@@ -50,9 +50,9 @@ def compose_stop_row(stop: StoryHeadline, width: int, *, is_bold: bool) -> Line:
     return [*start, (clip_words(text, width - line_cells(start)), _bold_ink(stop) if is_bold else "plain")]
 
 
-def fitting_texts(stop: StoryHeadline, width: int) -> list[bool]:
-    """Return for each text of `stop` whether it fits in one row."""
-    return [GAP + cells(clean(text)) <= width for text in stop.texts]
+def fitting_forms(stop: StoryHeadline, width: int) -> list[bool]:
+    """Return for each form of the bold `stop`, the best first, whether it fits in one row."""
+    return [line_cells(start) + cells(text) <= width for start, text in _forms(stop, is_bold=True)]
 
 
 def _forms(stop: StoryHeadline, *, is_bold: bool) -> list[tuple[Line, str]]:

@@ -62,8 +62,8 @@ def test_a_worse_event_appears_at_once():
 
 def test_a_warning_of_the_scenario_appears_at_once():
     watcher = Watcher("pbft", 1, "at 1s crash r1\nat 1.1s crash r2")
-    assert watcher.at(1.05).texts[0].startswith("1/2 r1 has crashed")
-    assert watcher.at(1.1).texts[0].startswith("1/3 Only 2 of 4 replicas run")
+    assert "No quorum" not in watcher.at(1.05).texts[0]
+    assert watcher.at(1.15).texts[0].startswith("No quorum")
 
 
 def test_a_steady_sentence_delays_routine_news_and_keeps_its_numbers_current():

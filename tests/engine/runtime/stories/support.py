@@ -1,8 +1,9 @@
 """A client that sends a request each second, and repeats it after a timeout, with the stories of that protocol."""
 
 from engine.base.duration import SECOND
-from engine.base.viewdata.story_lines import ObstacleHeadline
+from engine.declarations.obstacles import Obstacle, Reach
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage
+from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
 from scenarios.common.silence import can_exchange
 from scenarios.launch import launch
@@ -80,6 +81,11 @@ def measure_work(sim):
     return Work("request", "answered", client.answers, int(client.attempts > 0))
 
 
+def obstacles(sim):
+    if not can_exchange(sim, CLIENT, SERVER):
+        yield Obstacle(Reach.ALL, lambda: ("The client cannot reach its server",))
+
+
 class Requests(Scenario):
     """Requests and answers."""
 
@@ -90,17 +96,12 @@ class Requests(Scenario):
         responses=(GivingUp, Retry),
         rules={Effect.DUPLICATES: lambda sim, change: StoryStop("The client counts one answer.")},
         role=lambda sim, agent: "server" if agent == SERVER else "",
+        obstacles=obstacles,
     )
 
     @liveness(work=measure_work)
     def answered(self, sim):
         return None
-
-    def headlines(self, sim):
-        if not can_exchange(sim, CLIENT, SERVER):
-            yield ObstacleHeadline(
-                ("the client cannot reach its server",), "warn", 50, agent=CLIENT, consequence="it gets no answer"
-            )
 
 
 def run(script, seconds):
@@ -111,8 +112,8 @@ def run(script, seconds):
 
 
 def told(sim):
-    return [f"{one.number}/{one.total} {one.stop.text}" for one in sim.fault_log.stories.stops]
+    return [f"{one.label} {one.stop.text}".lstrip() for one in sim.fault_log.stories.stops]
 
 
-def status(sim):
-    return Framer(sim).headline()
+def status(sim, **inputs):
+    return Framer(sim).status_text(FrameInputs(**inputs))

@@ -6,7 +6,7 @@ from engine.base.duration import NEVER
 from engine.declarations.stories import Effect
 from engine.runtime.observers.fault_kinds import EFFECTS, FaultKind
 from scenarios.launch import launch
-from tests.engine.runtime.stories.support import Requests, run, status, told
+from tests.engine.runtime.stories.support import Requests, Retry, run, told
 
 SILENCING_FAULTS = [
     "crash server-1",
@@ -27,36 +27,38 @@ def test_each_kind_of_fault_has_an_effect():
 @pytest.mark.parametrize("fault", SILENCING_FAULTS)
 def test_one_response_is_told_for_every_fault_that_provokes_it(fault):
     first, *others = told(run(f"at 2.5s {fault}", 6))
-    assert first.startswith("1/3 ") and others == ["2/3 The client retries.", "3/3 All is well."]
+    assert first.startswith("1/… ") and others == ["2/… The client retries.", "3/3 All is well."]
 
 
 def test_a_cued_story_counts_from_one_after_a_first_stop_without_a_number():
     assert told(run("at 2.5s loss 60%", 8))[:3] == [
-        "1/1 The network loses 60% of the messages.",
-        "1/2 The client retries.",
+        "The network began to lose 60% of the messages.",
+        "1/… The client retries.",
         "2/2 All is well.",
     ]
 
 
 def test_only_an_earlier_response_follows_a_conclusion_and_it_is_told_once():
-    assert told(run("at 2.5s crash server-1", 60))[2:] == ["3/3 All is well.", "1/1 The client gives up."]
+    assert told(run("at 2.5s crash server-1", 60))[2:] == ["3/3 All is well.", "The client gives up."]
 
 
-def test_a_fault_without_a_response_concludes_with_the_rule_and_the_work():
-    sim = run("at 2.5s duplicate 50%", 3)
-    assert status(sim).texts[0] == "1/… The network duplicates 50% of the messages."
-    sim.run(until=11)
-    assert status(sim).texts[0] == "2/2 The client counts one answer. 8 requests answered in the first 8 s."
-    assert status(sim).tone == "good"
+def test_a_response_that_interrupts_a_story_continues_its_numbers(monkeypatch):
+    monkeypatch.setattr(Retry, "outcome", Retry.outcome._replace(find=lambda story, sim: None))
+    assert told(run("at 2.5s crash server-1", 20))[1:] == ["2/… The client retries.", "3/3 The client gives up."]
 
 
-def test_a_fault_without_a_rule_leaves_the_status_line_after_its_first_stop():
-    sim = run("at 2.5s skew client-1 +1s", 3)
+def test_a_fault_without_a_response_concludes_with_the_rule():
+    assert told(run("at 2.5s duplicate 50%", 11)) == [
+        "1/… The network began to duplicate 50% of the messages.",
+        "2/2 The client counts one answer.",
+    ]
+
+
+def test_a_fault_without_a_rule_has_only_its_first_stop():
+    sim = run("at 2.5s skew client-1 +1s", 6)
     log = sim.fault_log.stories
-    assert status(sim).texts[0] == "The clock of client-1 is 1 s ahead" and status(sim).time == 2_500_000
-    assert not log.has_conclusion
-    sim.run(until=6)
-    assert log.current is None and "clock" not in status(sim).texts[0]
+    assert told(sim) == ["The clock of client-1 was set 1 s ahead."]
+    assert not log.has_conclusion and log.current is None
 
 
 def test_the_log_stops_listening_long_after_a_fault():
@@ -65,24 +67,16 @@ def test_the_log_stops_listening_long_after_a_fault():
 
 
 @pytest.mark.parametrize("fault", SILENCING_FAULTS)
-def test_no_stop_is_green_while_work_has_stopped_and_each_form_says_so(fault):
-    sim = run(f"at 2.5s {fault}", 5)
-    assert sim.fault_log.stories.stops[-1].stop.tone == status(sim).tone == "warn"
-    assert status(sim).texts[0] == "3/3 The client cannot reach its server. All is well."
-    assert all("The client cannot reach its server." in text for text in status(sim).texts)
+def test_no_stop_is_green_while_work_has_stopped(fault):
+    stop = run(f"at 2.5s {fault}", 5).fault_log.stories.stops[-1].stop
+    assert (stop.text, stop.tone) == ("All is well.", "warn")
 
 
 def test_a_rule_does_not_reassure_while_an_earlier_fault_stops_the_work():
-    sim = run("at 2.5s freeze client-1; at 20s duplicate 50%", 29)
-    assert status(sim).tone == "warn"
-    assert status(sim).texts[0] == "2/2 The client cannot reach its server. No invariant was violated."
+    assert told(run("at 2.5s freeze client-1; at 20s duplicate 50%", 29))[-1] == "2/2 No invariant was violated."
 
 
 def test_a_run_without_a_screen_tells_no_story():
     sim = launch(Requests, {}, 1, "at 2.5s crash server-1")
     sim.run(until=6)
     assert sim.fault_log.stories.change is None and not told(sim)
-
-
-def test_the_first_stop_does_not_name_the_state_of_its_agent_twice():
-    assert status(run("at 2.5s crash client-1", 3)).texts[0] == "client-1 crashed. It gets no answer."

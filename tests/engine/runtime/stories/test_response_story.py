@@ -33,7 +33,7 @@ def declare(monkeypatch, *responses):
 def test_each_fault_that_provokes_a_response_tells_it_and_its_repair_tells_the_next(fault, repair, seed):
     sim = commit_run(f"when participant logged 4 times {fault}; at 2s {repair}", 4, seed)
     stops = sim.fault_log.stories.stops
-    assert stops[-4].is_last and [(one.number, one.total) for one in stops[-3:]] == [(1, 0), (2, 3), (3, 3)]
+    assert stops[-4].is_last and [(one.number, one.total) for one in stops[-3:]] == [(1, 0), (2, 0), (3, 3)]
     blocked, settled = stops[-4].stop, stops[-1].stop
     assert blocked.text.startswith(f"{sim.names[blocked.note.agent]} is blocked on T1.") and blocked.tone == "warn"
     assert settled.text.startswith(f"T1 is {sim.agents[0].log[1]}, and no running database is in doubt about it.")
@@ -43,7 +43,7 @@ def test_each_fault_that_provokes_a_response_tells_it_and_its_repair_tells_the_n
 def test_a_run_that_bypasses_the_ending_reaches_a_later_stop_and_its_repair_continues_with_that_item():
     sim = commit_run("at 0.505s crash coordinator; at 2s restart *", 4, refusals=0.3)
     assert told(sim)[2].startswith("3/3 T3 is aborted, and no running database is in doubt about it.")
-    assert told(sim)[4].startswith("2/3 coordinator logs T3 as aborted.") and len(told(sim)) == 6
+    assert told(sim)[4].startswith("2/… coordinator logs T3 as aborted.") and len(told(sim)) == 6
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_a_repair_tells_its_response_after_a_story_that_has_ended_well(monkeypat
 @pytest.mark.parametrize("time", [1.06, 1.2])
 def test_a_missing_vote_is_one_story(fault, time):
     stops = commit_run(f"at {time}s {fault}", 3).fault_log.stories.stops
-    assert [(one.number, one.total) for one in stops] == [(1, 0), (2, 3), (3, 3)] and "lacks a" in stops[1].stop.text
+    assert [(one.number, one.total) for one in stops] == [(1, 0), (2, 0), (3, 3)] and "lacks a" in stops[1].stop.text
 
 
 def test_a_sentence_has_the_value_that_a_switch_has_set():
@@ -84,16 +84,14 @@ def test_a_story_is_the_same_after_a_checkpoint():
     assert told(sim) == told(whole)
 
 
-def test_a_fault_without_a_response_concludes_with_the_guarantee_and_the_cost(monkeypatch):
+def test_a_fault_without_a_response_concludes_with_the_guarantee(monkeypatch):
     declare(monkeypatch, Response(StopAt(Retries, "It retries.")))
-    assert told(run("at 0.5s crash server-4", 10))[-1] == (
-        "2/2 No answer was wrong. 8 requests answered in the first 8 s."
-    )
+    assert told(run("at 0.5s crash server-4", 10))[-1] == "2/2 No answer was wrong."
 
 
 def test_two_stops_at_one_class_take_two_notes(monkeypatch):
     declare(monkeypatch, Response(StopAt(Retries, "{who} retries after {took}."), StopAt(Retries, "And after {took}.")))
-    assert told(run("at 0.5s crash server-1", 5))[1:] == ["2/3 client-1 retries after 1.5 s.", "3/3 And after 2.5 s."]
+    assert told(run("at 0.5s crash server-1", 5))[1:] == ["2/… client-1 retries after 1.5 s.", "3/3 And after 2.5 s."]
 
 
 def test_a_stop_that_never_comes_gives_way_to_the_guarantee(monkeypatch):
@@ -101,7 +99,6 @@ def test_a_stop_that_never_comes_gives_way_to_the_guarantee(monkeypatch):
     declare(monkeypatch, Response(StopAt(Retries, "It retries."), never))
     last = run("at 0.5s crash server-1", 70).fault_log.stories.stops[-1]
     assert (last.stop.text, last.is_last, last.time // SECOND) == ("No answer was wrong.", True, 62)
-    assert last.stop.brief == "Work has stopped. No answer was wrong."
 
 
 def test_an_opening_begins_the_response_at_each_change_that_gets_a_sentence_and_at_no_other(monkeypatch):
@@ -110,17 +107,17 @@ def test_an_opening_begins_the_response_at_each_change_that_gets_a_sentence_and_
 
     declare(monkeypatch, Response(StopAt(Retries, "It retries after {took}."), opening=opening))
     assert told(run("at 0.5s crash server-1", 5)) == [
-        "1/2 server-1 crashed. The client is not told.",
+        "1/… server-1 crashed. The client is not told.",
         "2/2 It retries after 1.5 s.",
     ]
-    assert told(run("at 0.5s loss 99%", 5)) == ["1/1 The network loses 99% of the messages."]
+    assert told(run("at 0.5s loss 99%", 5)) == ["The network began to lose 99% of the messages."]
 
 
 def test_an_authors_text_stays_text(monkeypatch):
     text = "[bold]{{why}}[/] `x`\n  waits. More."
     declare(monkeypatch, Response(StopAt(Retries, text), StopAt(GivesUp, "It gives up.", "Wait for {it}")))
     sim = run("at 0.5s crash server-1", 2.5)
-    assert status(sim).texts[0].startswith("2/3 [bold]{why}[/] `x` waits. More.")
+    assert status(sim).stop.texts[0].startswith("2/… [bold]{why}[/] `x` waits. More.")
     assert sim.fault_log.stories.stops[-1].stop.brief == "[bold]{why}[/] `x` waits."
     assert sim.fault_log.stories.offer == "Wait for {it}"
 
@@ -157,12 +154,10 @@ def test_a_wrong_declaration_says_what_to_write(declaration, message):
         declaration()
 
 
-@pytest.mark.parametrize(
-    ("length", "numbers"), [(2, [(1, 0), (2, 3), (3, 4), (4, 4)]), (5, [(1, 0), (2, 3), (3, 3), (1, 5), (2, 5)])]
-)
-def test_a_response_that_interrupts_another_continues_its_numbers_or_waits(monkeypatch, length, numbers):
+@pytest.mark.parametrize(("length", "labels"), [(2, ["1/…", "2/…", "3/…", "4/4"]), (5, ["1/…", "2/…", "3/3", "", ""])])
+def test_a_response_that_interrupts_another_continues_its_numbers_or_waits(monkeypatch, length, labels):
     late = StopAt(Retries, "It retries late.", only_if=lambda sim, noted: noted.time > 8 * SECOND)
     urgent = Response(StopAt(GivesUp, "It gives up."), *[StopAt(Retries, "It goes on.")] * (length - 1))
     declare(monkeypatch, urgent, Response(StopAt(Retries, "It retries."), late))
     stops = run("at 0.5s crash server-1", 12).fault_log.stories.stops
-    assert [(one.number, one.total) for one in stops][:5] == numbers
+    assert [one.label for one in stops][:5] == labels
