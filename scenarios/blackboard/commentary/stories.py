@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
@@ -21,6 +20,7 @@ from scenarios.blackboard.protocol.sudoku.grid import Grid, grid_of
 from scenarios.blackboard.queries.cluster import board_of
 from scenarios.blackboard.queries.run import BlackboardRun
 from scenarios.common.silence import can_exchange
+from scenarios.common.stops import fitting_stop
 
 MIN_CONSEQUENCES = 5  # of the guess for which `N` waits
 
@@ -70,7 +70,6 @@ class WrongEntry(Story):
         self.source, self.name = source, sim.names[source]
         self.entry: Entry | None = None
         self.dependents: tuple[int, ...] = ()
-        self.posted_at = self.lifetime = 0
 
     @classmethod
     def at_change(cls, sim: BlackboardRun, change: FaultOrRepair) -> Story | None:
@@ -90,10 +89,10 @@ class WrongEntry(Story):
         return cls(sim, cue.data.author) if is_checked and sim.agents[cue.data.author].mode == Wrong().name else None
 
     def open(self, sim: BlackboardRun) -> StoryStop:
-        return StoryStop(
-            f"{self.name} now changes the digit of each guess. The board does not check an entry, but records the "
-            "earlier entries that it rests on.",
-            f"{self.name} now falsifies its guesses; the board checks none.",
+        return fitting_stop(
+            f"{self.name} began to falsify its guesses. The board does not check an entry, but records the earlier "
+            "entries that it rests on.",
+            f"{self.name} began to falsify guesses; the board checks none.",
         )
 
     def follow(self, sim: BlackboardRun) -> None:
@@ -108,14 +107,15 @@ class WrongEntry(Story):
         for noted in postings:
             entry = entries.get(noted.data.entry)
             if entry and entry.author == self.source and _is_refutable(entry, entries):
-                self.entry, self.posted_at = entry, noted.time
+                self.entry = entry
                 posted = f"{self.name} posted the wrong {entry.kind} {entry.text}"
-                return StoryStop(
+                return fitting_stop(
                     f"{posted} as entry {entry.number}. The other sources trust the board, so they deduce further "
                     "digits from it.",
-                    f"{posted}; others trust it.",
-                    noted,
-                    "warn",
+                    f"{posted}; others trust the board.",
+                    f"{posted}, unchecked.",
+                    note=noted,
+                    tone="warn",
                 )
         return None
 
@@ -131,10 +131,9 @@ class WrongEntry(Story):
             return None
         built = f"{plural(len(self.dependents), 'entry')} built on {text}" if self.dependents else text
         culprit = "latest guess" if self.entry.kind == "guess" else "first unproven digit"
-        return StoryStop(
-            f"With {built}, the entries marked ! {conflict}. The checker will blame the {culprit} that they rest on.",
-            f"Contradiction (!), with {built}.",
-            tone="warn",
+        fact = f"With {built}, some entries (!) came to {conflict}."
+        return fitting_stop(
+            f"{fact} The checker blames their {culprit}.", fact, f"A contradiction (!) arose from {built}.", tone="warn"
         )
 
     @stage("Wait for the retraction", "The wrong entry was not retracted")
@@ -145,17 +144,17 @@ class WrongEntry(Story):
             return None
         changes = [one for one in board.topic.records if isinstance(one, Change) and self.entry in one.retracted]
         if not changes:
-            return StoryStop(f"The problem was closed with {text} still on the board.", tone="warn", is_ending=True)
+            return StoryStop(f"The problem was closed with {text} on the board.", tone="warn", is_ending=True)
         root, by = changes[0].retracted[0], sim.names[changes[0].author]
         retracted = {entry.number: entry for entry in changes[0].retracted}
         self.dependents = tuple(with_dependents(retracted, self.entry.number))[1:]
-        self.lifetime, self.heard = sim.now + 1 - self.posted_at, {}
+        self.heard = {}
         rule = "The board removes every entry that rests on a retracted one, directly or not."
-        cascade = f" and {plural(len(self.dependents), 'dependent entry')}" if self.dependents else ""
+        cascade = f" and {plural(len(self.dependents), 'entry')} built on it" if self.dependents else ""
         brief = f"{by} retracted {text}{cascade}."
         if root != self.entry:
             brief = f"{by} retracted {root.text}, and with it the wrong {text}."
-        return StoryStop(f"{brief} {rule}", brief)
+        return fitting_stop(f"{brief} {rule}", brief)
 
     @stage("Wait for the next entry", "No source posted another entry")
     def verdict(self, sim: BlackboardRun) -> StoryStop | None:
@@ -163,12 +162,10 @@ class WrongEntry(Story):
         posted: Noted[Any] | None = self.first(notes.Posted) or self.first(notes.Guessed)
         if posted is None:
             return None
-        lost = plural(len(self.dependents), "entry") if self.dependents else "no entry"
-        cost = f"In {format_span(self.lifetime)} on the board, it wasted {lost}."
-        return violation_stop(sim, cost) or StoryStop(
-            f"Work continues with the new entry {posted.data.text}. No entry rests on the wrong "
-            f"{self.entry.text} any more. {cost}",
-            f"Nothing rests on {self.entry.text} any more; it wasted {lost}.",
+        return violation_stop(sim) or fitting_stop(
+            f"A source posted the new entry {posted.data.text}. Nothing rested on the wrong {self.entry.text} any "
+            "more, because the board records each entry's support.",
+            f"Nothing rested on {self.entry.text}: the board tracks each support.",
             tone="good",
         )
 

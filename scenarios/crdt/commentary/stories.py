@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
+from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
 from scenarios.common.silence import side_of
+from scenarios.common.stops import fitting_stop
 from scenarios.crdt.protocol.clocks import Clock
 from scenarios.crdt.protocol.replica import Replica
 from scenarios.crdt.queries.cluster import replica_of, replicas_of
@@ -29,11 +29,11 @@ class Divergence(Story):
 
     def __init__(self, sim: CrdtRun, side: set[int], earlier: Divergence | None) -> None:
         super().__init__(sim)
-        self.side, self.is_continued = side, earlier is not None
+        self.side = side
         self.clock: Clock = earlier.clock if earlier else history_of(sim).clock.copy()
         self.pair: tuple[Update, Update] | None = None
         """The add and the concurrent remove."""
-        self.element, self.conflict_time = "", 0
+        self.element = ""
 
     @classmethod
     def at_change(cls, sim: CrdtRun, change: FaultOrRepair) -> Story | None:
@@ -46,13 +46,11 @@ class Divergence(Story):
         return CONFLICT_TIMEOUT_FACTOR * super().stage_timeout(sim)
 
     def open(self, sim: CrdtRun) -> StoryStop:
-        cause = f"{self.change.cause}{', and the replicas are still split' if self.is_continued else ''}"
-        rule = (
-            "A replica applies each update at once and tells the others later, so both sides can still change the set."
-        )
-        return StoryStop(
-            fitting_text(f"{cause}. {rule}", f"{cause}."),
-            fitting_brief(f"{cause}, but both sides still accept updates.", self.change.brief),
+        cause = self.change.cause
+        return fitting_stop(
+            f"{cause}. A replica applies each update at once and tells the others later, so both sides accept updates.",
+            f"{cause}, but both sides accept updates.",
+            "Both sides of a split accept updates, without waiting.",
         )
 
     @stage("Wait for a conflict", "The two sides made no opposite updates")
@@ -67,11 +65,11 @@ class Divergence(Story):
                 continue
             if has_element(sim, add.origin, add) and not has_element(sim, remove.origin, remove):
                 self.pair, self.element = (add, remove), abbreviate(element, MAX_ELEMENT_LENGTH)
-                self.conflict_time = sim.now + 1
                 fact = f"{sim.names[add.origin]} added {self.element} and {sim.names[remove.origin]} removed it"
-                return StoryStop(
-                    f"{fact}. Neither has seen the other's update, so their sets have diverged.",
-                    f"{fact}: the sets diverge.",
+                return fitting_stop(
+                    f"{fact}. Neither had seen the other's update, so their sets diverged.",
+                    f"{fact}, unaware of each other.",
+                    f"{fact}: the sets diverged.",
                 )
         return None
 
@@ -83,10 +81,6 @@ class Merging(Story):
         super().__init__(sim)
         self.pair, self.element = (add, remove), divergence.element
         self.adder, self.remover = sim.names[add.origin], sim.names[remove.origin]
-        self.conflict_time = divergence.conflict_time
-        self.accepted = sum(history_of(sim).clock.values()) - sum(divergence.clock.values())
-        self.merge_time = 0
-        """When every replica first had both updates (µs), or 0."""
 
     @classmethod
     def at_change(cls, sim: CrdtRun, change: FaultOrRepair) -> Story | None:
@@ -96,15 +90,13 @@ class Merging(Story):
             return cls(sim, previous, *previous.pair) if is_running else None
         return None
 
-    def follow(self, sim: CrdtRun) -> None:
-        if not self.merge_time and len(self._holders(sim)) == len(running(sim, Replica)):
-            self.merge_time = sim.now + 1
-
     def open(self, sim: CrdtRun) -> StoryStop:
-        return StoryStop(
-            f"{self.change.cause}. Each replica will merge {self.adder}'s add and {self.remover}'s remove of "
-            f"{self.element} by the same rule, without a vote or a leader.",
-            f"Reconnected. Each replica will merge both updates of {self.element}.",
+        rule = f"merges {self.adder}'s add and {self.remover}'s remove of {self.element} by the same rule"
+        return fitting_stop(
+            f"{self.change.cause}. Each replica {rule}, without a vote or a leader.",
+            f"{self.change.cause}. Each replica {rule}.",
+            f"{self.change.cause}. All replicas merge by the same rule.",
+            "The sides reconnected. All replicas merge by the same rule.",
         )
 
     @stage("Wait for the merge", "No replica received both updates of {element}")
@@ -112,27 +104,30 @@ class Merging(Story):
         if not (holders := self._holders(sim)):
             return None
         name = sim.names[holders[0]]
-        rule = f"{name} has both updates. A remove cancels only the adds that it has seen, so {self.adder}'s add wins"
         if not has_element(sim, holders[0], self.pair[0]):
-            brief = f"The add won, but a later remove of {self.element} had seen it."
-            return StoryStop(f"{rule}. A later remove had seen that add, so {self.element} is gone.", brief)
-        return StoryStop(
-            f"{rule}, whichever came first, and {self.element} is in the set.",
-            f"{name} has {self.element}: the add wins, as the remove had not seen it.",
+            return fitting_stop(
+                f"{name} merged both updates. {self.adder}'s add won, but a later remove had seen that add, so {name} "
+                f"dropped {self.element}.",
+                f"The add won, but a later remove of {self.element} had seen it.",
+            )
+        return fitting_stop(
+            f"{name} merged both updates and kept {self.element}. A remove cancels only the adds that it has seen, so "
+            f"{self.adder}'s add won, whichever came first.",
+            f"{name} kept {self.element}, as the remove had not seen the add.",
         )
 
     @stage("Wait for convergence", "New updates kept the replicas apart")
     def convergence(self, sim: CrdtRun) -> StoryStop | None:
         first, *others = running(sim, Replica)
-        if not self.merge_time or any(other.clock != first.clock for other in others):
+        count = 1 + len(others)
+        if len(self._holders(sim)) < count or any(other.clock != first.clock for other in others):
             return None
-        delay, count = format_span(self.merge_time - self.conflict_time), 1 + len(others)
-        cost = f"They accepted {self.accepted:,} updates while split, and took {delay} to agree on {self.element}."
         state = "running " if count < len(replicas_of(sim)) else ""
-        fact = f"All {count} {state}replicas have the same updates, and so the same set"
-        return violation_stop(sim, cost) or StoryStop(
-            fitting_text(f"{fact}, {first.value}. {cost}", f"{fact}. {cost}"),
-            f"All {count} sets are equal; resolving {self.element} took {delay}.",
+        fact = f"All {count} {state}replicas had the same updates, and so the same set"
+        return violation_stop(sim) or fitting_stop(
+            f"{fact}, {first.value}.",
+            f"{fact}.",
+            f"All {count} sets were equal, as they had the same updates.",
             tone="good",
         )
 

@@ -11,17 +11,16 @@ from engine.declarations.stories import (
     Stories,
     Story,
     StoryStop,
-    fitting_brief,
-    fitting_text,
     stage,
     violation_stop,
 )
 from engine.runtime.stories.change import FaultOrRepair
+from scenarios.common.stops import fitting_stop
 from scenarios.generals.protocol.general import COMMANDER, DEFAULT_ORDER, General
 from scenarios.generals.protocol.messages import Order
 from scenarios.generals.protocol.notes import Verdict
 from scenarios.generals.queries import counters
-from scenarios.generals.queries.campaigns import is_order_missing, messages_sent, participating_generals
+from scenarios.generals.queries.campaigns import is_order_missing, participating_generals
 from scenarios.generals.queries.run import GeneralsRun
 
 MIN_TESTS_PER_ROUND = 4  # with shorter rounds, the next order could replace the one that the story follows
@@ -46,7 +45,6 @@ class Majority(Story):
         super().__init__(sim)
         self.order = counters.CAMPAIGNS.value(sim) + (not is_order_due(sim))
         self.ordered_at = 0
-        self.messages = 0
 
     @classmethod
     def at_change(cls, sim: GeneralsRun, change: FaultOrRepair) -> Story | None:
@@ -60,31 +58,29 @@ class Majority(Story):
     def follow(self, sim: GeneralsRun) -> None:
         if counters.CAMPAIGNS.value(sim) == self.order:
             self.ordered_at = participating_generals(sim)[COMMANDER].campaign.start_time
-            self.messages = messages_sent(sim)
 
     def open(self, sim: GeneralsRun) -> StoryStop:
-        count, m = sim.params.generals, sim.params.m
+        count, m, cause = sim.params.generals, sim.params.m, self.change.cause
         if self.change.is_repair:
             self.omit("orders", "relays")
-            return StoryStop(f"{self.change.cause}. Order {self.order} is next.", self.change.brief)
+            return fitting_stop(f"{cause} before order {self.order}.", self.change.brief)
         if self.change.effect is Effect.DELAY:
-            rule = f"A round lasts {format_span(sim.params.round_length)}, and a message that misses it is ignored."
-            return StoryStop(f"{self.change.cause}. {rule}", self.change.brief)
-        bound = f"{count:,} generals tolerate {plural(m, 'traitor')}, because {count:,} > 3 × {m:,}."
+            rule = f"A message that misses its round of {format_span(sim.params.round_length)} is ignored."
+            return fitting_stop(f"{cause}. {rule}", rule)
+        bound = f"{count:,} generals tolerate {plural(m, 'traitor')}, as {count:,} > 3 × {m:,}."
         traitors = {one.name: one.mode for one in participating_generals(sim) if one.mode != "honest"}
-        if traitors != {"g0": "split"} or self.change.effect is not Effect.LIES:
-            named = f"{list_names(list(traitors))} {'is a traitor' if len(traitors) == 1 else 'are traitors'}."
-            rule = "" if self.change.effect is Effect.LIES else " A general whose messages are missing counts as one."
-            text = f"{self.change.cause}. {bound}{rule}"
-            return StoryStop(fitting_text(f"{text} {named}" if traitors else text, text, bound), self.change.brief)
+        if self.change.effect is not Effect.LIES:
+            rule = "A general whose messages are missing counts as a traitor."
+            return fitting_stop(f"{cause}. {rule} {bound}", f"{cause}. {rule}", rule)
+        if traitors != {"g0": "split"}:
+            named = f"{list_names(list(traitors))} {'was the only traitor' if len(traitors) == 1 else 'were traitors'}."
+            return fitting_stop(f"{cause}. {named} {bound}", f"{cause}. {bound}", bound)
         former = [sim.names[one] for one in sorted(sim.lifecycle.misbehaved) if one != COMMANDER]
-        plan = (
-            f"{list_names(former) + ' became loyal. ' if former else ''}The only traitor is the commander g0, "
-            f"whose order {self.order} will be attack for some and retreat for others."
-        )
-        return StoryStop(
-            fitting_text(f"{plan} {bound}", plan),
-            f"Only g0 is a traitor now. {count:,} generals tolerate {m:,}: {count:,} > 3 × {m:,}.",
+        fact = f"{list_names(former) + ' became loyal, and the' if former else 'The'} commander g0 became"
+        return fitting_stop(
+            f"{fact} the only traitor, before order {self.order}. {bound}",
+            f"g0 became the only traitor. {count:,} generals tolerate {m:,}: {count:,} > 3 × {m:,}.",
+            bound,
         )
 
     @stage("Wait for the orders", "Order {order} did not reach every lieutenant")
@@ -96,13 +92,13 @@ class Majority(Story):
             f"{list_names(names)} to {order}" for names, order in ((attack, "attack"), (retreat, "retreat")) if names
         ]
         fact = f"g0 told {', and '.join(told)}." if told else "no lieutenant heard from g0."
-        rule = "No lieutenant can trust g0, so each relays what it heard."
         if nothing:
-            rule = f"{list_names(nothing)} got no order in time, which counts as {DEFAULT_ORDER}."
-        return StoryStop(
-            f"In order {self.order}, {fact} {rule}",
-            fitting_brief(rule if nothing else fact, f"{len(attack):,} got attack, and {len(retreat):,} got retreat."),
-        )
+            rule = f"got no order in time, which counts as {DEFAULT_ORDER}."
+            brief = f"{list_names(nothing)} {rule}"
+            return fitting_stop(f"In order {self.order}, {fact} {brief}", brief, f"{len(nothing):,} {rule}")
+        counts = f"{len(attack):,} got attack and {len(retreat):,} got retreat"
+        rule = "No lieutenant can trust g0, so each relays what it heard."
+        return fitting_stop(f"{fact} {rule}", f"{counts}. {rule}", f"{counts}, so each relays its order.")
 
     @stage("Wait for the relays", "The relays of order {order} did not all arrive")
     def relays(self, sim: GeneralsRun) -> StoryStop | None:
@@ -115,14 +111,14 @@ class Majority(Story):
         counts = {(one.count("attack"), one.count("retreat")): name for name, one in reversed(votes.items())}
         (attack, retreat), name = counts.popitem()
         is_common = not counts and len(votes) == sim.params.generals - 1
-        fact = "Each now has the same votes" if is_common else f"{name} now has these votes"
-        rule = f"A tie counts as {DEFAULT_ORDER}." if attack == retreat else "Each will follow the majority."
+        who = "each" if is_common else name
+        rule = f"A tie counts as {DEFAULT_ORDER}." if attack == retreat else "The majority decides."
         if _is_missing_votes(sim):
-            rule = f"A missing vote counts as {DEFAULT_ORDER}."
-        return StoryStop(
-            "The lieutenants have relayed what they heard to each other. "
-            f"{fact}: {attack:,} for attack and {retreat:,} for retreat. {rule}",
-            f"After the relays, {'each' if is_common else name} counts {attack:,} attack and {retreat:,} retreat.",
+            rule = f"A missing vote means {DEFAULT_ORDER}."
+        return fitting_stop(
+            f"The lieutenants relayed what they heard, and {who} counted {attack:,} for attack and {retreat:,} for "
+            f"retreat. {rule}",
+            f"Votes: {attack:,} attack, {retreat:,} retreat. {rule}",
         )
 
     @stage("Wait for the decision", "The lieutenants did not decide on order {order}")
@@ -130,23 +126,26 @@ class Majority(Story):
         verdict = self.first(Verdict, lambda note: note.time > self.ordered_at)
         if verdict is None:
             return None
-        count, messages = sim.params.generals - 1, plural(self.messages, "message")
-        cost = f"Order {self.order} took {messages}, instead of {count:,} without relays."
+        count = sim.params.generals - 1
         orders = [one.campaign.decision for one in participating_generals(sim, "loyal") if one.id != COMMANDER]
         if verdict.data.is_good and len(orders) == count and all(orders) and not is_order_missing(sim):
-            reason = "as g0 ordered" if sim.agents[COMMANDER].mode == "honest" else "whatever g0 told them"
-            text = f"All {count:,} loyal lieutenants {orders[0]}, {reason}: they agree. {cost}"
-            brief = f"All {count:,} loyal lieutenants agree to {orders[0]}, after {messages}."
-            return violation_stop(sim, cost) or StoryStop(text, brief, verdict, "good")
+            source = "as g0 ordered" if sim.agents[COMMANDER].mode == "honest" else "whatever g0 told them"
+            fact = f"All {count:,} loyal lieutenants chose to {orders[0]}"
+            text = f"{fact}, {source}, because each followed the majority of the relayed orders."
+            return violation_stop(sim) or fitting_stop(text, f"{fact}, by majority.", note=verdict, tone="good")
         faulty = sim.params.generals - len(participating_generals(sim, "loyal"))
         is_guaranteed = faulty <= sim.params.m and not is_order_missing(sim)
-        fact = "The lieutenants agree" if verdict.data.is_good else f"Order {self.order} failed"
-        text = f"{fact}: {verdict.data.outcome}."
-        rule = (
-            cost if verdict.data.is_good else f"The majority outvotes at most {plural(sim.params.m, 'faulty general')}."
-        )
         tone = "warn" if verdict.data.is_good and not is_guaranteed else verdict.data.get_tone()
-        return StoryStop(fitting_text(f"{text} {rule}", text), fitting_brief(text, f"{fact}."), verdict, tone)
+        if verdict.data.is_good:
+            fact = f"The lieutenants agreed on order {self.order}, by majority"
+            return fitting_stop(f"{fact}: {verdict.data.outcome}.", f"{fact}.", note=verdict, tone=tone)
+        fact, limit = f"Order {self.order} failed", f"at most {plural(sim.params.m, 'faulty general')}"
+        return fitting_stop(
+            f"{fact}: {verdict.data.outcome}. The majority outvotes {limit}.",
+            f"{fact}: a majority outvotes {limit}.",
+            note=verdict,
+            tone=tone,
+        )
 
     def _have_received(self, sim: GeneralsRun, count: int, last_round: int) -> bool:
         """Return whether every lieutenant has `count` messages about the order, or has passed `last_round`."""

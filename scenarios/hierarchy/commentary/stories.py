@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
 from engine.base.plural import list_names, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, stage, violation_stop
+from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from engine.views.stopped import running
-from scenarios.common.silence import can_exchange, describe_absence
+from scenarios.common.silence import can_exchange
+from scenarios.common.stops import fitting_stop
 from scenarios.hierarchy.commentary.obstacles import obstacles
 from scenarios.hierarchy.protocol import notes
 from scenarios.hierarchy.protocol.jobs import Job
@@ -52,7 +52,7 @@ class LeadReplaced(Story):
 
     def __init__(self, sim: HierarchyRun, lead: Lead, team: list[Member], job: Job) -> None:
         super().__init__(sim)
-        self.lead_id, self.lead, self.job, self.job_size = lead.id, lead.name, job.number, len(job.tasks)
+        self.lead_id, self.lead, self.job = lead.id, lead.name, job.number
         self.successor, *self.siblings = [member.id for member in team]
         self.tasks = frozenset([task for member in (lead, *team) for task in member.tasks if task in job.tasks])
         self.finishers = {  # the worker that finished each of the tasks first
@@ -63,7 +63,6 @@ class LeadReplaced(Story):
             if task.id in self.tasks and task.status == "done" and task.assignee == worker.id
         }
         self.repeated: set[str] = set()
-        self.outage = 0  # from the fault until the team had an acting lead; 0 if the story began only then
 
     @classmethod
     def at_change(cls, sim: HierarchyRun, change: FaultOrRepair) -> Story | None:
@@ -95,12 +94,13 @@ class LeadReplaced(Story):
 
     def open(self, sim: HierarchyRun) -> StoryStop:
         done = f"{len(self.finishers):,} of {len(self.tasks):,} tasks"
-        fault = describe_absence(sim, [self.lead_id], self.successor)
-        team = f"{fault}. Its team has" if sim.lifecycle.is_alive(self.lead_id) else f"{fault} when its team had"
-        return StoryStop(
-            f"{team} finished {done} of job {self.job:,}. The members keep their tasks and results and continue, but "
-            "their reports get no answer.",
-            fitting_brief(f"{fault}. Its team keeps working: {done} done.", f"{fault}. Its team keeps working."),
+        cause = self.change.cause
+        return fitting_stop(
+            f"{cause} when the team of {self.lead} had finished {done}. Members keep their tasks and results, "
+            "and work on.",
+            f"{cause}. Members keep their tasks and results, so the team worked on.",
+            f"{cause}, but each member keeps its own tasks.",
+            f"The team lost {self.lead}, but each member keeps its tasks.",
         )
 
     @stage("Wait for the timeout", "The team did not give up on {lead}")
@@ -109,11 +109,11 @@ class LeadReplaced(Story):
         if change is None:
             return None
         name, missed = sim.names[self.successor], f"{self.lead} missed {sim.params.max_missed:,} heartbeats"
-        return StoryStop(
-            f"{missed}, so {name} moves up and reports to {sim.names[change.data.lead]}. The team needs no election: "
-            "its oldest member, which has the lowest number, is always next in line.",
-            f"{missed}, so {name}, the oldest, moves up.",
-            change,
+        return fitting_stop(
+            f"{missed}, so {name} moved up and reported to {sim.names[change.data.lead]}. A team needs no election: "
+            "its oldest member, with the lowest number, takes over.",
+            f"{missed}, so {name}, the oldest, moved up.",
+            note=change,
         )
 
     @stage("Wait for the new lead", "No member replaced {lead}")
@@ -122,41 +122,42 @@ class LeadReplaced(Story):
         took_over = self.first(notes.TookOver, lambda note: note.agent == self.successor)
         if took_over is None or not successor.team.keys() >= set(self.siblings):
             return None
-        self.outage = took_over.time - self.start
         results = f"{len(self.tasks & successor.values.keys()):,} of {len(self.tasks):,} results"
-        return StoryStop(
-            f"{successor.name} now leads the team in place of {self.lead}. Each report lists a member's tasks and "
-            f"results, so {successor.name} has {results}.",
-            f"{successor.name} replaces {self.lead}, and gets {results} from reports.",
-            took_over,
+        return fitting_stop(
+            f"{successor.name} replaced {self.lead} as the team's lead. Each report lists a member's tasks and "
+            f"results, so {successor.name} got {results}.",
+            f"{successor.name} replaced {self.lead}, and got {results} from reports.",
+            note=took_over,
         )
 
     @stage("Wait for the new lead", "No member replaced {lead}")
     def late_takeover(self, sim: HierarchyRun) -> StoryStop:
         name, followers = sim.names[self.successor], list_names([sim.names[one] for one in self.siblings])
-        return StoryStop(
-            f"{name} got no heartbeats from its lead, so it moved up, and leads {followers} in place of {self.lead}. "
-            "There is no election: members follow the oldest one that answers.",
-            f"{name} got no heartbeats, and replaces {self.lead}.",
-            self.first(notes.TookOver, lambda note: note.agent == self.successor),
+        fact = f"{name} got no heartbeats, so it"
+        return fitting_stop(
+            f"{fact} took over {followers} from {self.lead}. Members follow the oldest one that answers, "
+            "without an election.",
+            f"{fact} replaced {self.lead}.",
+            note=self.first(notes.TookOver, lambda note: note.agent == self.successor),
         )
 
     @stage("Wait for the job's end", "Job {job} did not finish")
     def job_done(self, sim: HierarchyRun) -> StoryStop | None:
         done = self.first(notes.JobDone, lambda note: note.data.job == self.job)
         if done is None:
-            return StoryStop(f"Job {self.job:,} is not done.", is_ending=True) if has_obstacle(sim) else None
-        took = f"took {format_span(done.data.duration)}"
-        scope, cost = "Since the takeover in the team", f"The job {took}."
-        if self.outage:
-            scope, cost = "In the team", f"The team had no lead for {format_span(self.outage)}, and the job {took}."
-        repeats = f"{plural(len(self.repeated), 'finished task') if self.repeated else 'no finished task'} ran again"
-        outcome = f"Job {self.job:,} is correct; {repeats}."
-        return violation_stop(sim, cost) or StoryStop(
-            f"Job {self.job:,} is done, and its result is correct. {scope} of {self.lead}, {repeats}. {cost}",
-            fitting_brief(f"{outcome} It {took}.", outcome),
-            done,
-            "warn" if self.repeated else "good",
+            text = f"Job {self.job:,} stopped, because only the root can complete it."
+            return StoryStop(text, is_ending=True) if has_obstacle(sim) else None
+        if self.repeated:
+            repeats, reason = plural(len(self.repeated), "finished task"), "results were missing"
+            brief = f"Job {self.job:,} was correct: a repeated task counts once."
+        else:
+            repeats, reason = "no finished task", "the members kept their results"
+            brief = f"Job {self.job:,} was correct, as {reason}."
+        return violation_stop(sim) or fitting_stop(
+            f"Job {self.job:,} ended with the correct result. In the team, {repeats} ran again, because {reason}.",
+            brief,
+            note=done,
+            tone="warn" if self.repeated else "good",
         )
 
 

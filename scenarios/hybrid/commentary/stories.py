@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-from engine.base.duration import SECOND, format_span
-from engine.base.plural import list_names, plural
+from engine.base.duration import SECOND
+from engine.base.plural import list_names
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
     Effect,
     Stories,
     Story,
     StoryStop,
-    fitting_brief,
-    fitting_text,
     stage,
     violation_stop,
 )
 from engine.runtime.stories.change import FaultOrRepair
 from engine.simulation import Simulation
+from scenarios.common.stops import fitting_stop
 from scenarios.hybrid.commentary.obstacles import count_voters, most_voters, obstacles
 from scenarios.hybrid.protocol import notes
 from scenarios.hybrid.protocol.casper import is_supermajority
@@ -48,9 +47,9 @@ class FinalityStory(Story):
 class Stall(FinalityStory):
     """Too few validators vote, so the chain grows beyond its last finalized block."""
 
-    def __init__(self, sim: Simulation, since: int) -> None:
+    def __init__(self, sim: Simulation) -> None:
         super().__init__(sim)
-        self.since, self.validators = since, len(sim.params.stakes)
+        self.validators = len(sim.params.stakes)
         self.epoch = 1 + max([one_of(GadgetNode, sim, agent).last_voted_epoch for agent in sim.params.stakes])
         """The first epoch in which no validator has voted."""
         self.tip = canonical_node(sim).tree.tip.height
@@ -59,18 +58,18 @@ class Stall(FinalityStory):
     def at_change(cls, sim: Simulation, change: FaultOrRepair) -> Story | None:
         if is_supermajority(most_voters(sim), len(sim.params.stakes)) or not _is_mining(sim):
             return None
-        return cls(sim, change.previous.since if isinstance(change.previous, cls) else sim.now)
+        return cls(sim)
 
     def open(self, sim: Simulation) -> StoryStop:
         final, count = canonical_node(sim).final.height, most_voters(sim)
         silent = [sim.names[one] for one in sim.params.stakes if sim.agents[one].mode == "silent"]
         voters, rule = f"{count:,} of {self.validators:,} validators", "finality needs two thirds of the stake"
+        brief = f"Only {voters} could vote; finality needs 2/3."
         if count + len(silent) == self.validators and self.change.effect is Effect.LIES:
-            text = f"The chain is final up to height {final}. With {list_names(silent)} silent, only {voters} vote"
-            return StoryStop(f"{text}, but {rule}.", f"Height {final} is final. Now only {voters} vote.")
-        fact = f"A block gets votes from at most {voters}"
-        text = fitting_text(f"{self.change.cause}. {fact}, but {rule}.", f"{fact}, but {rule}.")
-        return StoryStop(text, fitting_brief(f"{self.change.cause}. {fact}.", f"{fact}."))
+            fact = f"{list_names(silent)} went silent when height {final} was final. Only {voters} could vote"
+        else:
+            fact = f"{self.change.cause}. At most {voters} could vote on a block"
+        return fitting_stop(f"{fact}, but {rule}.", f"Only {voters} could vote, but {rule}.", brief)
 
     @stage("Wait for a checkpoint", "The validators voted on no further checkpoint")
     def vote(self, sim: Simulation) -> StoryStop | None:
@@ -82,11 +81,11 @@ class Stall(FinalityStory):
             if is_complete and not is_supermajority(count, self.validators):
                 self.epoch = epoch
                 height, share = epoch * sim.params.checkpoint_every, f"{count:,} of {self.validators:,} votes"
-                return StoryStop(
+                return fitting_stop(
                     f"The checkpoint at height {height} failed: it got {share}, and needs two thirds to be "
-                    "“justified”, the step before final. "
-                    f"Validators vote on one every {plural(sim.params.checkpoint_every, 'block')}.",
+                    "“justified”, the step before final.",
                     f"Checkpoint {height} got {share}, under two thirds, and failed.",
+                    f"Checkpoint {height} got under two thirds of the votes.",
                 )
         return None
 
@@ -96,11 +95,10 @@ class Stall(FinalityStory):
         if node.epoch_of(node.tree.tip) < self.epoch + STALLED_EPOCHS:
             return None
         tip, final = node.tree.tip.height, node.final.height
-        cost = f"The {plural(tip - final, 'block')} above it are not final."
-        return violation_stop(sim, cost) or StoryStop(
-            f"Mining needs no votes, so the chain grew from height {self.tip} to {tip}. "
-            f"Finality stays at height {final}, which no node has reverted. {cost}",
-            f"The chain grew to height {tip}; finality stays at {final}.",
+        return violation_stop(sim) or fitting_stop(
+            f"Mining needs no votes, so the chain grew from height {self.tip} to {tip}. Finality stayed at height "
+            f"{final}, which no node reverted.",
+            f"Mining needs no votes: the tip reached {tip}, finality {final}.",
         )
 
 
@@ -109,25 +107,23 @@ class Resumption(FinalityStory):
 
     hears = (notes.Justified, notes.Finalised)
 
-    def __init__(self, sim: Simulation, stall: Stall) -> None:
+    def __init__(self, sim: Simulation) -> None:
         super().__init__(sim)
-        self.stalled_since = stall.since
         self.final = max([node.final.height for node in nodes(sim)])
 
     @classmethod
     def at_change(cls, sim: Simulation, change: FaultOrRepair) -> Story | None:
         previous = change.previous if _is_mining(sim) else None
         if isinstance(previous, Stall):
-            return cls(sim, previous)
+            return cls(sim)
         return previous if isinstance(previous, cls) and not previous.is_over else None
 
     def open(self, sim: Simulation) -> StoryStop:
-        lag = plural(canonical_node(sim).tree.tip.height - self.final, "block")
         count, total = most_voters(sim), len(sim.params.stakes)
-        fact = f"{'All' if count == total else f'{count:,} of'} {total:,} validators can vote again."
-        return StoryStop(
-            f"{fact} Finality is at height {self.final}, {lag} behind the tip.",
-            f"{fact} Height {self.final} is final.",
+        fact = f"{'All' if count == total else f'{count:,} of'} {total:,} validators could vote again"
+        return fitting_stop(
+            f"{fact}, with height {self.final} final. Two thirds of the stake are enough to finalize.",
+            f"{fact}; two thirds suffice.",
         )
 
     @stage("Wait for the votes", "No checkpoint was justified")
@@ -138,11 +134,12 @@ class Resumption(FinalityStory):
         if justified is None or canonical_node(sim).justified.height < justified.data.height:
             return None
         height = justified.data.height
-        return StoryStop(
-            f"Two thirds voted for checkpoint {height}, so it is justified. It becomes final when they vote again, "
-            f"to link it to the very next checkpoint. Finality is still at {self.final}.",
-            f"Checkpoint {height} is justified; only a link to the next one finalizes.",
-            justified,
+        return fitting_stop(
+            f"Two thirds voted for checkpoint {height}, so it became justified. A checkpoint is final only when two "
+            "thirds also link it to its direct child.",
+            f"Two thirds justified checkpoint {height}; finality takes two links.",
+            f"Two thirds voted, so checkpoint {height} became justified.",
+            note=justified,
         )
 
     @stage("Wait for finality", "No checkpoint was finalized")
@@ -150,14 +147,12 @@ class Resumption(FinalityStory):
         finalized, final = self.first(notes.Finalised), canonical_node(sim).final.height
         if finalized is None or final <= self.final:
             return None
-        stalled = format_span(finalized.time - self.stalled_since)
-        cost = f"Finality resumed {stalled} after the fault."
-        return violation_stop(sim, cost) or StoryStop(
-            f"Two thirds linked checkpoint {final} to the next one, so finality moves from height "
-            f"{self.final} to {final}. No final block was reverted. {cost}",
-            f"Final up to {final} after {stalled}; no final block was reverted.",
-            finalized,
-            "good",
+        return violation_stop(sim) or fitting_stop(
+            f"Two thirds linked checkpoint {final} to its direct child, so finality moved from height {self.final} to "
+            f"{final}. No final block was reverted.",
+            f"Two thirds linked checkpoint {final} to its child, finalizing it.",
+            note=finalized,
+            tone="good",
         )
 
 

@@ -9,12 +9,14 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
 from engine.declarations.decorators import one_of
+from engine.declarations.obstacles import Pattern
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
-from scenarios.common.silence import can_exchange, describe_absence
+from scenarios.common.silence import can_exchange
+from scenarios.common.stops import fitting_stop
 from scenarios.interop.commentary.obstacles import obstacles
 from scenarios.interop.protocol import notes
 from scenarios.interop.protocol.messages.envelopes import request_id, subject_of
@@ -25,7 +27,6 @@ from scenarios.interop.queries import counters
 from scenarios.interop.queries.run import InteropRun
 
 MIN_LOSS, MAX_LOSS = 0.05, 0.75  # between these, a result is soon lost, and a retry soon gets its own
-MIN_RETRIES = 3  # before a call is chosen, so that the loss has a cost that Metrics can show
 
 
 class LostResult(Story):
@@ -35,8 +36,9 @@ class LostResult(Story):
 
     def __init__(self, sim: InteropRun, loss: float = 0) -> None:
         super().__init__(sim)
-        self.loss, self.earlier_retries = loss, counters.RETRIES.value(sim)
-        self.agent = self.server = self.order = self.step = self.attempts = self.lost_at = self.answered_at = 0
+        self.loss = loss
+        self.agent = self.server = self.order = self.step = self.attempts = self.lost_at = 0
+        self.is_answered = False
         self.task_id = self.name = self.tool = self.call = ""
 
     @classmethod
@@ -77,10 +79,10 @@ class LostResult(Story):
 
     def open(self, sim: InteropRun) -> StoryStop:
         loss = format_percent(self.loss)
-        return StoryStop(
-            f"The links from the tool server now lose {loss} of its results. An agent retries a call that gets no "
-            "result, but a tool has side effects and must not run twice.",
-            f"{loss} of tool results are now lost, so agents must retry.",
+        return fitting_stop(
+            f"The links began to lose {loss} of tool results. An agent retries a call without a result, but a tool "
+            "must not run twice.",
+            f"Links began to lose {loss} of results, so agents must retry.",
         )
 
     def follow(self, sim: InteropRun) -> None:
@@ -90,13 +92,10 @@ class LostResult(Story):
         if task and len(task.outputs) < self.step:
             self.attempts = task.attempts
         else:
-            self.answered_at = self.answered_at or sim.now + 1
+            self.is_answered = True
 
     @stage("Wait for a lost result", "No tool result was lost")
     def lost_result(self, sim: InteropRun) -> StoryStop | None:
-        is_early = not sim.params.tasks and sim.now - self.start < self.stage_timeout(sim) // 2
-        if is_early and counters.RETRIES.value(sim) - self.earlier_retries < MIN_RETRIES:
-            return None
         since = max(self.start, sim.now - 2 * sim.fault_log.stories.interval)
         for _, event in sim.trace.ring.newest():
             if event[TIME] < since:
@@ -107,9 +106,9 @@ class LostResult(Story):
                     if task.attempts == 1 and event[MESSAGE].id == request_id(f"{task.id}.{step}", 1):
                         self.choose_call(sim, event, task.id, step, task.order.number, TOOLS[task.order.skill])
                         self.lost_at = event[TIME]
-                        return StoryStop(
-                            f"tools ran {self.tool} for {self.call}, and stored the result under the call's id, its "
-                            f"idempotency key. The reply was lost, so {self.name} cannot tell if it ran.",
+                        return fitting_stop(
+                            f"tools ran {self.tool} for {self.call}, and stored the result under the call's "
+                            "idempotency key. The reply was lost.",
                             f"tools ran {self.call}, but its result was lost.",
                             tone="warn",
                         )
@@ -122,9 +121,9 @@ class LostResult(Story):
         wait = f"within its timeout of {format_span(round(sim.params.timeout * SECOND))}"
         if self.change.has_restarted(sim, self.agent):
             wait = "after its restart"
-        return StoryStop(
+        return fitting_stop(
             f"{self.name} had no result {wait}, so it sent {self.call} again, with the same idempotency key.",
-            f"{self.name} retried {self.call} with the same key.",
+            f"No result came, so {self.name} retried with the same key.",
         )
 
     @stage("Wait for the tool server", "tools did not recognize the retry of {call}")
@@ -132,30 +131,29 @@ class LostResult(Story):
         noted = self.first(notes.CallDeduplicated, lambda one: one.data.order == self.order and one.time > self.lost_at)
         if noted is None:
             return None
-        return StoryStop(
-            f"tools found the key of {self.call} among its stored results. It sent that result again, and did not "
-            f"run {self.tool} a second time.",
-            f"tools knew the key, and resent the result of order {self.order:,}.",
-            noted,
+        return fitting_stop(
+            f"tools found the key of {self.call} among its stored results, so it resent that result without running "
+            f"{self.tool} again.",
+            f"tools knew the key, so it resent the result of order {self.order:,}.",
+            note=noted,
         )
 
     @stage("Wait for the result", "{name} got no result for {call}")
     def result(self, sim: InteropRun) -> StoryStop | None:
-        if not self.answered_at and can_exchange(sim, self.agent, self.server):
+        if not self.is_answered and can_exchange(sim, self.agent, self.server):
             return None
-        if not self.answered_at:
-            text = f"{describe_absence(sim, [self.server], self.agent)}, so {self.call} has no result."
-            return StoryStop(f"{text} {self.tool} has run once, and no retry runs it again.", text, tone="warn")
-        attempts, cost, late = plural(self.attempts, "attempt"), "", ""
-        if self.lost_at:
-            delay = format_span(self.answered_at - self.lost_at)
-            cost, late = f" The loss delayed it by {delay}.", f", {delay} late"
-        return violation_stop(sim, cost) or StoryStop(
-            f"{self.name} has the result of {self.call}. It took {attempts}, but {self.tool} ran once, because all "
-            f"had the same key.{cost}",
-            f"Order {self.order:,}, call {self.step}: {attempts}, 1 execution{late}.",
+        if not self.is_answered:
+            fact = f"No result could reach {self.name}"
+            text = f"{fact} for {self.call}. {self.tool} ran once, and no retry runs it again."
+            return fitting_stop(text, f"{fact}, but no retry reruns the tool.", tone="warn")
+        attempts = plural(self.attempts, "attempt")
+        return violation_stop(sim) or fitting_stop(
+            f"{self.name} got the result of {self.call} after {attempts}. {self.tool} ran once, "
+            "because all had the same key.",
+            f"{attempts} had the same key, so the tool ran once.",
             tone="good",
         )
 
 
-STORIES = Stories(responses=(LostResult,), obstacles=obstacles)
+RETRIES = Pattern("Tool calls keep timing out", "retry", counters.RETRIES.value)
+STORIES = Stories(responses=(LostResult,), obstacles=obstacles, patterns=(RETRIES,))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Collection
 
-from engine.base.duration import SECOND, format_span
+from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
@@ -13,13 +13,12 @@ from engine.declarations.stories import (
     Stories,
     Story,
     StoryStop,
-    fitting_brief,
-    fitting_text,
     stage,
     violation_stop,
 )
 from engine.runtime.stories.change import FaultOrRepair
-from scenarios.common.silence import describe_absence, side_of
+from scenarios.common.silence import side_of
+from scenarios.common.stops import fitting_stop
 from scenarios.knowledge.commentary.obstacles import obstacles
 from scenarios.knowledge.protocol.facts import CAN, DEPENDS_ON, NEEDS, Fact, fact_text
 from scenarios.knowledge.protocol.peer import Peer
@@ -65,11 +64,11 @@ def _lost_task(sim: KnowledgeRun, name: str) -> tuple[str, Fact | None]:
 
 
 def _explain(sim: KnowledgeRun, fact: Fact | None) -> str:
-    """Return a space and a sentence on the premises of an inferred `fact`, other than those about its relation."""
+    """Return the premises of an inferred `fact` in quotes, other than those about its relation."""
     if fact is None or not (proof := groups(sim)[0].peer.graph.proofs.get(fact)):
         return ""
     path = [f"“{fact_text(premise)}”" for premise in proof.premises if premise[0] != fact[1]]
-    return f" The graph infers “{fact_text(fact)}” from {' and '.join(path)}."
+    return " and ".join(path)
 
 
 class Absence(Story):
@@ -97,44 +96,39 @@ class Absence(Story):
         return max(stories, key=lambda story: bool(story.task), default=None)
 
     def open(self, sim: KnowledgeRun) -> StoryStop:
-        absence = describe_absence(sim, [self.agent], min(self.others))
+        cause = self.change.cause
         if self.skill is None:
-            rule = f"Each agent has its own copy of the graph, so none waits for {self.name}."
-            return StoryStop(f"{self.change.cause}. {rule}", self.change.brief)
-        need = f"The task {self.task} needs “{self.skill[2]}”, and no other agent has that skill."
-        brief = f"{absence}. Only it can {self.skill[2]}, so {self.task} has no provider."
-        return StoryStop(
-            fitting_text(f"{absence}. {need}{_explain(sim, self.skill)}", f"{absence}. {need}", brief),
-            fitting_brief(brief, f"{absence}, and a task has no provider."),
+            rule = "Each agent has its own copy of the graph, so none waits"
+            return fitting_stop(f"{cause}. {rule} for {self.name}.", f"{rule}.")
+        fact = f"only {self.name} could {self.skill[2]}"
+        loss = f"{cause}. The task {self.task} lost its provider, because {fact}"
+        return fitting_stop(
+            f"{loss}, by {premises}." if (premises := _explain(sim, self.skill)) else f"{loss}.",
+            f"{loss}.",
+            f"{cause}. Only it could {self.skill[2]}, so {self.task} lost its provider.",
+            f"{self.task} lost its provider, as {fact}.",
         )
 
     @stage("Show what else fails", "No agent was running")
     def dependents(self, sim: KnowledgeRun) -> StoryStop:
         failing = impact(groups(sim)[0].peer.graph, [self.name])
         if self.task not in failing:
-            return StoryStop("The graph has found another provider.", is_ending=True)
+            return StoryStop("The graph found another provider.", is_ending=True)
         others = abbreviate_list([name for name in failing if name != self.task]) or "nothing else"
-        brief = f"What depends on {self.task} fails too: {others}."
+        brief = f"What depended on {self.task} failed too: {others}."
         self.chain = next((fact for name in failing if _explain(sim, fact := (name, DEPENDS_ON, self.task))), None)
-        return StoryStop(
-            fitting_text(f"{brief}{_explain(sim, self.chain)}", brief),
-            fitting_brief(brief, "What depends on that task fails too."),
-        )
+        proof = f" The graph inferred “{fact_text(self.chain)}” from {_explain(sim, self.chain)}." if self.chain else ""
+        return fitting_stop(brief + proof, brief, "What depended on that task failed too.")
 
     @stage("Wait for new statements", "The others did not share several new statements")
     def missed_statements(self, sim: KnowledgeRun) -> StoryStop | None:
         if not _agree(sim, self.others) or (missed := _count_missed(sim, self.agent, self.others)) < MISSED_STATEMENTS:
             return None
-        statements, graph = plural(missed, "new statement"), one_of(Peer, sim, min(self.others)).graph
-        kept = f", including “{fact_text(self.skill)}”" if self.skill and self.skill in graph.proofs else ""
-        harm = f" The task {self.task} still fails." if self.task and not matches(sim).get(self.task) else ""
-        return StoryStop(
-            f"Each running agent has its own copy of the graph{kept}, and gossip continues. "
-            f"{self.name} has missed {statements}.{harm}",
-            fitting_brief(
-                f"The others keep the graph; {self.name} has missed {statements}.{harm}",
-                f"{self.name} has missed {statements}.{harm}",
-            ),
+        fact = f"{self.name} had missed {plural(missed, 'new statement')}"
+        return fitting_stop(
+            f"{fact}. The others gossiped on without it, because each agent has its own copy of the graph.",
+            f"{fact}, as the others gossiped on.",
+            f"{fact}.",
         )
 
 
@@ -145,7 +139,6 @@ class Recovery(Story):
         super().__init__(sim)
         self.agent, self.name = agent, sim.names[agent]
         self.task, self.skill = (absence.task, absence.skill) if absence else ("", None)
-        self.outage = sim.now - absence.start if absence else 0
 
     @classmethod
     def at_change(cls, sim: KnowledgeRun, change: FaultOrRepair) -> Story | None:
@@ -159,28 +152,22 @@ class Recovery(Story):
     def open(self, sim: KnowledgeRun) -> StoryStop:
         if not self.change.has_restarted(sim, self.agent):
             rule = f"In each gossip round, {self.name} compares versions with a neighbour, and each gets what it lacks."
-            return StoryStop(f"{self.change.cause}. {rule}", self.change.brief)
+            return fitting_stop(f"{self.change.cause}. {rule}", f"Each gossip round sends {self.name} what it lacks.")
         proofs = one_of(Peer, sim, self.agent).graph.proofs
         inferred = plural(sum([proof is not None for proof in proofs.values()]), "fact")
-        brief = f"{self.name} restarted, and inferred {inferred} again"
-        is_provider = self.name in matches(sim).get(self.task, ())
-        return StoryStop(
-            f"{brief} from the statements on its disk." + (f" It provides {self.task} again." if is_provider else ""),
-            fitting_brief(f"{brief}; {self.task} has a provider." if is_provider else f"{brief}.", f"{brief}."),
-        )
+        fact = f"{self.name} restarted, and inferred {inferred} again"
+        provision = f" That gave {self.task} its provider back." if self.name in matches(sim).get(self.task, ()) else ""
+        return fitting_stop(f"{fact} from the statements on its disk.{provision}", f"{fact} from its disk.")
 
     @stage("Wait for the gossip", "The agents did not have the same statements")
     def agreement(self, sim: KnowledgeRun) -> StoryStop | None:
         if not _agree(sim, running := _running(sim)):
             return None
         facts = plural(len(one_of(Peer, sim, self.agent).graph.proofs), "fact")
-        delay, outage = format_span(sim.now + 1 - self.start), format_span(self.outage)
-        brief = f"{self.task} was without {self.name} for {outage}" if self.task else f"gossip took {delay}"
-        cost = f"The task {brief}." if self.task else f"Gossip took {delay}."
         agents = f"{len(running):,} {'running ' if len(running) < len(sim.present()) else ''}agents"
-        return violation_stop(sim, cost) or StoryStop(
-            f"{self.name} is up to date: all {agents} have the same statements, and so the same {facts}. {cost}",
-            fitting_brief(f"All {len(running):,} graphs agree; {brief}.", f"All {len(running):,} graphs agree."),
+        return violation_stop(sim) or fitting_stop(
+            f"Gossip brought {self.name} up to date: all {agents} had the same statements, and so the same {facts}.",
+            f"All {len(running):,} graphs agreed, as they had the same statements.",
             tone="good",
         )
 

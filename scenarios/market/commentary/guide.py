@@ -6,7 +6,7 @@ from engine.base.viewdata.chart_guides import LINE_CHART, SEQUENCE_DIAGRAM
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
 from scenarios.common.agent_names import names_of
-from scenarios.market.commentary.stories import Halt, has_busy_book
+from scenarios.market.commentary.stories import Halt, has_busy_book, has_missed_trades
 from scenarios.market.queries.run import MarketRun
 
 LEAD_IN_TIMEOUT_S = 600
@@ -24,11 +24,12 @@ def faults_to_try(sim: MarketRun) -> Iterator[FaultToTry]:
         stops="placed",
         story=Halt,
         lead_in=LeadIn(has_busy_book, LEAD_IN_TIMEOUT_S, "a busy order book") if sim.scenario.is_endless else None,
-        then=FaultToTry(
+        then=StoryStep(
             title="Restart the maker",
             command="restart maker",
             effect="The book and the accounts are intact, and trading resumes.",
             causes="traded",
+            lead_in=LeadIn(has_missed_trades, LEAD_IN_TIMEOUT_S, "a visible halt in trading"),
         ),
     )
     if len(buyers) > 2 and len(sellers) > 2 and not sim.params.values and sim.params.strategy != "unconstrained":

@@ -5,28 +5,26 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from engine.base.duration import format_span
-from engine.base.plural import list_names, plural
+from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
     Effect,
     Stories,
     Story,
     StoryStop,
-    fitting_brief,
-    fitting_text,
     stage,
     violation_stop,
 )
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
-from scenarios.common.silence import describe_absence, side_of
+from scenarios.common.silence import side_of
+from scenarios.common.stops import fitting_stop
 from scenarios.membership.checks.faults import OVERLOADED
 from scenarios.membership.commentary.obstacles import obstacles
 from scenarios.membership.protocol import notes
 from scenarios.membership.protocol.member import Member
 from scenarios.membership.protocol.peer import suspicion_timeout
 from scenarios.membership.protocol.swim import SwimMember
-from scenarios.membership.queries import counters
 from scenarios.membership.queries.cluster import ALIVE, DEAD, SUSPECT, census, census_without_frozen, opinion
 from scenarios.membership.queries.run import MembershipRun
 
@@ -69,13 +67,6 @@ def running_suspects(sim: MembershipRun) -> list[str]:
     return [sim.names[member] for member in sorted(suspects) if sim.lifecycle.is_up(member)]
 
 
-def _describe_suspects(sim: MembershipRun) -> str:
-    """Return a sentence about the `running_suspects` after a space, or an empty string if there are none."""
-    suspects = running_suspects(sim)
-    verb = "is" if len(suspects) == 1 else "are"
-    return f" {list_names(suspects)} {verb} up, but under suspicion after missed acks." if suspects else ""
-
-
 class Detection(Story):
     """Follows a member from the first unanswered ping until its `judges` have it as dead, or it refutes them."""
 
@@ -86,7 +77,6 @@ class Detection(Story):
         super().__init__(sim)
         self.member, self.name, self.judges = member, sim.names[member], judges
         self.timeout = suspicion_timeout(sim.params, one_of(Member, sim, member).view.size)
-        self.mistakes = counters.FALSE_POSITIVES.value(sim)
 
     @classmethod
     def at_change(cls, sim: MembershipRun, change: FaultOrRepair) -> Story | None:
@@ -122,30 +112,18 @@ class Detection(Story):
         for heard in self.heard.values():
             heard[:] = [note for note in heard if note.data.member == self.member]
 
-    def restate(self, sim: MembershipRun) -> StoryStop | None:
-        """Add the false deaths since the start to the latest stop, which would otherwise hide them."""
-        mistakes = counters.FALSE_POSITIVES.value(sim) - self.mistakes
-        if not mistakes:
-            return None
-        harm = f"Meanwhile: {plural(mistakes, 'false death')}."
-        stop = sim.fault_log.stories.stops[-1].stop
-        return stop._replace(
-            text=fitting_text(f"{stop.text} {harm}", f"{stop.brief} {harm}"),
-            brief=harm,
-            tone="bad" if stop.tone == "bad" else "warn",
-        )
-
     def open(self, sim: MembershipRun) -> StoryStop:
-        is_trusted = SUSPECT not in _opinions(sim, self.member, _running(sim))
-        absence, who = describe_absence(sim, [self.member], self.judges[0]), "it"
-        if sim.lifecycle.is_up(self.member):
-            absence, who = self.change.cause, self.name
-        belief = f"every view still says that {who} is alive" if is_trusted else f"{who} is only a suspect so far"
-        if not is_trusted:
+        if SUSPECT in _opinions(sim, self.member, _running(sim)):
             self.omit("probe", "suspicion")
-        fact = f"{absence}, but {belief}."
-        rule = f"Each member pings one other member every {format_span(sim.params.period_us)}."
-        return StoryStop(fitting_text(f"{fact} {rule}", fact), fitting_brief(fact, self.change.brief))
+            fact = f"{self.name} was only a suspect, because a death needs a timeout."
+            return fitting_stop(f"{self.change.cause}. {fact}", fact)
+        fact = f"{self.change.cause}, but every view had {self.name} as alive"
+        return fitting_stop(
+            f"{fact}. A member learns of a failure only by pinging one other every "
+            f"{format_span(sim.params.period_us)}.",
+            f"{self.change.cause}, unnoticed: only a failed ping reveals that.",
+            f"Every view had {self.name} as alive, as no ping had failed.",
+        )
 
     @stage("Wait for a probe", "No member probed {name}")
     def probe(self, sim: MembershipRun) -> StoryStop | None:
@@ -155,10 +133,10 @@ class Detection(Story):
         if prober is None or prober.probe is None:
             return None
         helpers = plural(prober.probe.helpers, "other member")
-        return StoryStop(
-            f"{prober.name} pinged {self.name} and got no ack. The network may have lost a message, "
-            f"so {prober.name} asks {helpers} to ping {self.name} too.",
-            f"{prober.name} got no ack from {self.name}, and asks {helpers} to ping it.",
+        return fitting_stop(
+            f"{prober.name} pinged {self.name} and got no ack. The network can lose a message, "
+            f"so {prober.name} asked {helpers} to ping {self.name} too.",
+            f"{prober.name} got no ack from {self.name}, so it asked {prober.probe.helpers:,} more to ping it.",
         )
 
     @stage("Wait for the suspicion", "No member suspected {name}")
@@ -166,36 +144,38 @@ class Detection(Story):
         if (note := self.first(notes.Suspected)) is None:
             return None
         accuser, timeout = sim.names[note.agent], format_span(self.timeout)
-        return StoryStop(
-            f"{accuser} got no ack from {self.name} in time, so it suspects {self.name} and gossips that. "
-            f"A suspect may only be slow, so {self.name} gets {timeout} to refute it.",
-            f"No ack: {accuser} suspects {self.name}, which gets {timeout} to refute it.",
-            note,
+        return fitting_stop(
+            f"{accuser} got no ack from {self.name} in time, so it suspected {self.name}. A suspect may only be slow, "
+            f"so it gets {timeout} to refute that.",
+            f"No ack came, so {accuser} suspected {self.name}, giving it {timeout} to refute.",
+            f"{accuser} got no ack, so it suspected {self.name}.",
+            note=note,
         )
 
     @stage("Wait for the timeout", "{name} was not dead in every view")
     def removal(self, sim: MembershipRun) -> StoryStop | None:
         death, suspicion = self.first(notes.DeclaredDead), self.first(notes.Suspected)
-        delay, is_running = format_span(sim.now + 1 - self.start), sim.lifecycle.is_up(self.member)
         is_cleared = suspicion and _opinions(sim, self.member, [suspicion.agent])[0] < SUSPECT
         if suspicion and is_cleared and suspicion.agent not in _unreached(sim, self.member):
-            fact = f"{self.name} refuted {'its death' if death else 'the suspicion'} after {delay}"
-            text = f"{fact}: it raised its incarnation, a version number that overrides the accusation."
-            return StoryStop(text, f"{fact}.", tone="warn" if death else "plain")
+            fact = f"{self.name} refuted {'its death' if death else 'the suspicion'} by raising its incarnation"
+            text = f"{fact}, a version number that overrides the accusation."
+            return fitting_stop(text, f"{fact}.", tone="warn" if death else "plain")
         if death is None or set(_opinions(sim, self.member, self.judges)) != {DEAD}:
             return None
         timeout, count = format_span(self.timeout), len(self.judges)
-        if is_running:
-            fact = f"{self.name} is running, but dead in {count:,} of {len(_running(sim)):,} views"
-            rule = f"No refutation arrived within {timeout}"
-            return StoryStop(f"{rule}. {fact}: SWIM cannot tell silence from a crash.", f"{fact}.", tone="warn")
-        fault = "the crash" if sim.lifecycle.is_down(self.member) else f"{self.name} stopped"
+        if sim.lifecycle.is_up(self.member):
+            fact = f"{self.name} was running, but dead in {count:,} of {len(_running(sim)):,} views"
+            return fitting_stop(
+                f"No refutation arrived within {timeout}. {fact}: SWIM cannot tell silence from a crash.",
+                f"No refutation arrived, so the running {self.name} was declared dead.",
+                tone="warn",
+            )
         views = f"all {count:,} views" if count > 1 else "the only view"
-        rule = f"{sim.names[death.agent]} heard no refutation in {timeout}, declared {self.name} dead and gossiped that"
-        text = f"{rule}. {f'{views.capitalize()} agree,' if count > 1 else 'That was'} {delay} after {fault}."
-        return violation_stop(sim, f"The detection took {delay}.") or StoryStop(
-            fitting_text(text + _describe_suspects(sim), text),
-            f"No refutation: {self.name} is dead in {views} after {delay}.",
+        return violation_stop(sim) or fitting_stop(
+            f"{sim.names[death.agent]} heard no refutation in {timeout}, declared {self.name} dead and gossiped that, "
+            f"until {views} had {self.name} as dead.",
+            f"No refutation came in {timeout}, so {self.name} was dead in {views}.",
+            f"No refutation came, so {self.name} was declared dead.",
             tone="good",
         )
 
@@ -217,12 +197,13 @@ class Rejoin(Story):
 
     def open(self, sim: MembershipRun) -> StoryStop:
         number = one_of(Member, sim, self.member).incarnation
-        rule = "An incarnation is a version number, and a higher one overrides the record of its death."
         if not self.change.has_restarted(sim, self.member):
-            fact = f"{self.name} will refute its death when it hears of it."
-            return StoryStop(f"{self.change.cause}. {fact} {rule}", fitting_brief(f"{self.change.cause}. {fact}", fact))
-        return StoryStop(
-            f"{self.name} restarted, and announces incarnation {number}. {rule}",
+            fact = "A member refutes its death when it hears of it"
+            text = f"{self.change.cause}. {fact}, with a higher incarnation, which is a version number."
+            return fitting_stop(text, f"{self.change.cause}. {fact}.", f"{fact}.")
+        return fitting_stop(
+            f"{self.name} restarted, and announced incarnation {number}. An incarnation is a version number, and a "
+            "higher one overrides the record of its death.",
             f"{self.name} restarted; its incarnation {number} overrides its death.",
         )
 
@@ -230,11 +211,12 @@ class Rejoin(Story):
     def revival(self, sim: MembershipRun) -> StoryStop | None:
         if max(_opinions(sim, self.member, _running(sim)), default=DEAD) >= SUSPECT:
             return None
-        fact = f"{self.name} is alive in all {len(_running(sim)):,} views"
-        delay = format_span(sim.now + 1 - self.start)
-        cost = f"Gossip took {delay} to spread its new incarnation."
-        return violation_stop(sim, cost) or StoryStop(
-            f"{fact}. {cost}{_describe_suspects(sim)}", f"{fact}, {delay} after its return.", tone="good"
+        fact = f"{self.name} was alive in all {len(_running(sim)):,} views"
+        return violation_stop(sim) or fitting_stop(
+            f"{fact}, because gossip had spread its new incarnation.",
+            f"Gossip spread the incarnation: {fact}.",
+            f"{fact}.",
+            tone="good",
         )
 
 

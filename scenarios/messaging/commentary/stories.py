@@ -6,14 +6,17 @@ from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
+from engine.declarations.obstacles import Pattern
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.events import KIND, SENT, SOURCE, Kind
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
+from scenarios.common.stops import fitting_stop
 from scenarios.messaging.commentary.obstacles import obstacles
 from scenarios.messaging.protocol import notes
 from scenarios.messaging.protocol.params import MessagingParams
+from scenarios.messaging.queries import counters
 from scenarios.messaging.queries.outstanding import describe_forgotten
 from scenarios.messaging.queries.run import MessagingRun
 from scenarios.messaging.queries.traffic import Hop, Traffic, notes_since
@@ -75,19 +78,16 @@ class LostAck(Story):
 
     def open(self, sim: MessagingRun) -> StoryStop:
         loss, usual = format_percent(self.loss), f", instead of {format_percent(sim.params.loss)}"
-        return StoryStop(
-            f"The links now lose {loss} of all messages and acks{usual if sim.params.loss else ''}. With at-least-once "
-            f"delivery, a sender retries until it gets an ack, up to {plural(sim.params.retries, 'time')}.",
-            f"Links lose {loss}; a sender retries until it gets an ack.",
+        return fitting_stop(
+            f"The links began to lose {loss} of messages and acks{usual if sim.params.loss else ''}. A sender retries "
+            f"until it gets an ack, at most {plural(sim.params.retries, 'time')}.",
+            f"Links began to lose {loss}; a sender retries without an ack.",
         )
-
-    def _count(self, sim: MessagingRun, kind: str) -> int:
-        return len(list(notes_since(sim, self.change.time, kind)))
 
     def _is_early(self, sim: MessagingRun) -> bool:
         """Return whether the usual loss could explain the duplicates so far, and more may come soon."""
         may_wait = sim.params.loss and sim.params.rate and sim.now - self.start < self.stage_timeout(sim) // 4
-        return bool(may_wait) and self._count(sim, "duplicate") < MIN_DUPLICATES
+        return bool(may_wait) and len(list(notes_since(sim, self.change.time, "duplicate"))) < MIN_DUPLICATES
 
     @stage("Wait for a lost ack", "No first retry got through after a lost ack")
     def lost_ack(self, sim: MessagingRun) -> StoryStop | None:
@@ -104,9 +104,9 @@ class LostAck(Story):
             if is_new and transmissions[0][1][SENT] == traffic.messages[hop].born >= self.start:
                 self._choose_hop(sim, hop)
                 timeout = format_span(round(sim.params.timeout * SECOND))
-                return StoryStop(
-                    f"{self.receiver} processed the message {self.label}, but its ack was lost. {self.sender} cannot "
-                    f"tell a lost ack from a lost message, so it retried after its timeout of {timeout}.",
+                return fitting_stop(
+                    f"{self.receiver} processed {self.label}, but its ack was lost. That looks like a lost message, so "
+                    f"{self.sender} retried after its timeout of {timeout}.",
                     f"The ack of {self.label} was lost, so {self.sender} retried after {timeout}.",
                     tone="warn",
                 )
@@ -122,39 +122,32 @@ class LostAck(Story):
         noted = next((one for one in self.take(notes.Duplicate) if one.data.id == self.hop[2]), None)
         if noted is None:
             return None
-        return StoryStop(
+        return fitting_stop(
             f"The retry of {self.label} arrived, and {self.receiver} processed the message a second time. "
             "At-least-once delivery does not discard duplicates.",
-            f"The retry arrived: {self.receiver} processed {self.label} a second time.",
-            noted,
-            "warn",
+            f"{self.receiver} processed {self.label} twice, as it discards no retry.",
+            note=noted,
+            tone="warn",
         )
 
     @stage("Wait for the duplicate", "No retry of {label} arrived")
     def repetition(self, sim: MessagingRun) -> StoryStop:
-        return StoryStop(
+        return fitting_stop(
             f"{self.sender} had no ack for {self.label} in time, so it retried, and {self.receiver} processed the "
             "message again. At-least-once delivery does not discard duplicates.",
-            f"No ack came in time, so {self.receiver} processed a retry of {self.label} too.",
-            self.first(notes.Duplicate, lambda one: self.hop and one.data.id == self.hop[2]),
-            "warn",
+            f"No ack came in time, so {self.receiver} processed {self.label} twice.",
+            note=self.first(notes.Duplicate, lambda one: self.hop and one.data.id == self.hop[2]),
+            tone="warn",
         )
 
-    @stage("Count the duplicates", "The duplicates were not counted")
-    def verdict(self, sim: MessagingRun) -> StoryStop | None:
-        if forgotten := describe_forgotten(sim):
-            return StoryStop(f"{forgotten}.", "A message was lost, or is overdue.", tone="bad")
-        if self._is_early(sim):
-            return None
-        delivered, retries, duplicates = (self._count(sim, kind) for kind in ("delivered", "retried", "duplicate"))
-        cost = (
-            f"Since the {'repair' if self.change.is_repair else 'fault'}: {delivered:,} delivered, "
-            f"{plural(retries, 'retry')} and {plural(duplicates, 'duplicate')}."
-            + (f" Normal message loss is {100 * sim.params.loss:g}%." if sim.params.loss else "")
-        )
-        return violation_stop(sim, cost) or StoryStop(
-            f"No message is silently lost: its sender retries or reports failure. {cost}",
-            f"No silent loss: {delivered:,} delivered, {plural(duplicates, 'duplicate')}.",
+    @stage("Check the guarantee", "The guarantee was not checked")
+    def verdict(self, sim: MessagingRun) -> StoryStop:
+        if describe_forgotten(sim):
+            return StoryStop("A message was lost without a report, or was overdue.", tone="bad")
+        return violation_stop(sim) or fitting_stop(
+            "No message was silently lost, because its sender retries or reports failure. In return, each lost or late "
+            "ack can cause a duplicate.",
+            "No silent loss: a sender retries, or reports failure.",
             tone="good",
         )
 
@@ -162,4 +155,5 @@ class LostAck(Story):
         return super().stage_timeout(sim) + int(sim.params.retry_period_us)
 
 
-STORIES = Stories(responses=(LostAck,), obstacles=obstacles)
+RETRIES = Pattern("Senders keep missing acks", "retry", counters.RETRIES.value)
+STORIES = Stories(responses=(LostAck,), obstacles=obstacles, patterns=(RETRIES,))

@@ -5,10 +5,11 @@ from __future__ import annotations
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
+from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
-from scenarios.common.silence import can_exchange, describe_absence, is_silent
+from scenarios.common.silence import can_exchange, is_silent
+from scenarios.common.stops import fitting_stop
 from scenarios.negotiation.commentary.obstacles import obstacles
 from scenarios.negotiation.protocol import notes
 from scenarios.negotiation.protocol.amounts import format_amounts
@@ -52,7 +53,6 @@ class ExpiringLease(Story):
         self.holder, self.holder_name, self.is_cued = holder, sim.names[holder], waiter is None
         self.owner, self.resource = owner.id, abbreviate(owner.name, MAX_NAME_LENGTH)
         self.lease, self.capacity = owner.table.leases.length, owner.capacity
-        self.delay = 0  # for which the resource was stuck
         self.granted_at = 0
         if waiter is None:
             self.omit("silence")
@@ -93,15 +93,12 @@ class ExpiringLease(Story):
             self.heard[kind] = [note for note in heard if note.agent == self.waiter]
 
     def open(self, sim: NegotiationRun) -> StoryStop:
-        verb, effect = "holds", "and no release can arrive"
-        if not sim.lifecycle.is_alive(self.holder):
-            verb, effect = "held", "and will send no release"
-        absence = describe_absence(sim, [self.holder], self.owner)
-        fault = f"{absence} while it {verb} {format_amounts(self.capacity)}"
-        return StoryStop(
-            f"{fault}, the whole capacity, {effect}. {self.waiter_name} is first in the queue, and "
-            f"needs {self.resource} for {self.job}.",
-            fitting_brief(f"{fault}. {self.waiter_name} waits for {self.resource}.", f"{fault}."),
+        cause, holder = self.change.cause, "it" if self.change.has_subject(self.holder) else self.holder_name
+        fault = f"{cause} while {holder} held {format_amounts(self.capacity)}"
+        return fitting_stop(
+            f"{fault}, the whole capacity. No release could arrive, so {self.waiter_name} had to wait with {self.job}.",
+            f"{fault}, so {self.waiter_name} had to wait.",
+            f"{self.holder_name} could not release {self.resource}, so {self.waiter_name} had to wait.",
         )
 
     @stage("Wait for half of the lease", "The lease of {holder_name} was not half over")
@@ -111,10 +108,10 @@ class ExpiringLease(Story):
         if lease is not None and 2 * (lease.expires - owner.ctx.steady) > self.lease:
             return None
         length = format_span(self.lease)
-        return self._withdrawal(sim) or StoryStop(
-            f"A lease reserves {self.resource} for {length} at a time, and no renewal from {self.holder_name} arrives. "
-            f"The owner cannot tell a crashed holder from a slow one, so {self.waiter_name} waits for the lease's end.",
-            f"{self.holder_name} no longer renews its {length} lease. {self.waiter_name} waits for the lease to end.",
+        return self._withdrawal(sim) or fitting_stop(
+            f"{self.holder_name} did not renew its {length} lease on {self.resource}. The owner cannot tell a crashed "
+            f"holder from a slow one, so {self.waiter_name} kept waiting.",
+            f"{self.holder_name} might only be slow, so its {length} lease had to run out.",
         )
 
     @stage("Wait for the expiry", "{waiter_name} did not get {resource}")
@@ -125,13 +122,12 @@ class ExpiringLease(Story):
         acquired = self.first(notes.Acquired)
         if expired is None or acquired is None or acquired.time < expired.time:
             return None if self.is_cued else self._withdrawal(sim)
-        self.delay = self.lease if self.is_cued else acquired.time - self.start
         self.granted_at, amounts = acquired.time, format_amounts(acquired.data.amounts)
-        return StoryStop(
+        return fitting_stop(
             f"The lease of {self.holder_name} expired {format_span(self.lease)} after its last renewal. The owner took "
-            f"{self.resource} back, and {self.waiter_name} has acquired {amounts} for {self.job}.",
-            f"The lease of {self.holder_name} expired, so {self.waiter_name} gets {self.resource}.",
-            expired,
+            f"{self.resource} back, and {self.waiter_name} acquired {amounts} for {self.job}.",
+            f"The lease of {self.holder_name} expired, so {self.waiter_name} got {self.resource}.",
+            note=expired,
         )
 
     @stage("Wait for the job's end", "{waiter_name} did not finish {job}")
@@ -140,17 +136,14 @@ class ExpiringLease(Story):
         owners = {owner.id for owner in sim.alive(FirstComeOwner) if self.waiter in owner.table.sessions}
         if finished is None or not owners <= waiter.holdings.keys():  # The bars change when the releases arrive.
             return None if finished else self._setback(sim)
-        done, delay = f"{self.waiter_name} finished {self.job}", format_span(self.delay)
-        cost = f"After the {self.change.noun}, {self.waiter_name} waited {delay} for {self.resource}."
-        if self.is_cued:
-            cost = f"The lease kept {self.resource} for {self.holder_name} during {delay} of silence."
-        without = "" if self.is_cued else f" without {self.holder_name}"
-        guarantee = "No resource was ever used beyond its capacity."
-        return violation_stop(sim, cost) or StoryStop(
-            fitting_text(f"{done}{without}. {guarantee} {cost}", f"{done}. {guarantee} {cost}"),
-            fitting_brief(f"{done}; {self.resource} was stuck {delay}, never over-allocated.", f"{done}."),
-            finished,
-            "good",
+        done = f"{self.waiter_name} finished {self.job}"
+        return violation_stop(sim) or fitting_stop(
+            f"{done}. No resource was used beyond its capacity, because an owner grants it again only after a release "
+            "or an expiry.",
+            f"{done}; leases prevented any over-allocation.",
+            "Leases kept each resource within its capacity.",
+            note=finished,
+            tone="good",
         )
 
     def stage_timeout(self, sim: NegotiationRun) -> int:
@@ -160,12 +153,11 @@ class ExpiringLease(Story):
         """Return the last stop if the job has lost a lease, or is in a deadlock that will last."""
         lost = self.first(notes.LeaseLost, lambda note: note.agent == self.waiter and note.time > self.granted_at)
         if lost:
-            brief = f"{self.waiter_name} has no valid lease from {sim.names[lost.data.owner]}"
-            return StoryStop(
-                f"{brief}, so it releases everything and will retry {self.job}.", f"{brief}.", lost, "warn"
-            )
+            fact = f"{self.waiter_name} had no valid lease from {sim.names[lost.data.owner]}, so it"
+            text = f"{fact} released everything, in order to retry {self.job}."
+            return fitting_stop(text, f"{fact} gave up.", note=lost, tone="warn")
         is_stuck = sim.params.policy != "detect" and any(self.waiter in knot for knot in current_deadlocks(sim))
-        return StoryStop(f"{self.waiter_name} cannot finish {self.job}.") if is_stuck else None
+        return StoryStop(f"A deadlock kept {self.waiter_name} from finishing {self.job}.") if is_stuck else None
 
     def _withdrawal(self, sim: NegotiationRun) -> StoryStop | None:
         """Return the last stop if the waiter has given up its request without getting the resource."""

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
@@ -10,8 +9,6 @@ from engine.declarations.stories import (
     Stories,
     Story,
     StoryStop,
-    fitting_brief,
-    fitting_text,
     stage,
     violation_stop,
 )
@@ -19,6 +16,7 @@ from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import is_silent
+from scenarios.common.stops import fitting_stop
 from scenarios.paxos.commentary.obstacles import obstacles, reaches_quorum
 from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.acceptor import Acceptor
@@ -82,16 +80,17 @@ class MissedChoice(ProposerStory):
         return None
 
     def open(self, sim: PaxosRun) -> StoryStop:
-        cause, brief = self.change.cause, self.change.brief
+        cause, rule = self.change.cause, "Any proposer can start a ballot"
         if not (self.own and _is_slot_empty(sim, self.slot)):
-            return StoryStop(
-                f"{cause}. Any proposer can start a ballot, so the others continue without {self.name}.", brief
-            )
+            brief = f"{rule}, so none waits for {self.name}."
+            return fitting_stop(f"{cause}. {brief}", brief)
         who = "it" if self.change.has_subject(self.proposer) else self.name
         wish = f"{cause} before {who} could propose its value “{self.own}” for slot {self.slot}."
-        return StoryStop(
-            fitting_text(f"{wish} The slot is still open to other proposers.", wish, brief),
-            fitting_brief(f"{cause}; {who} wanted slot {self.slot} for “{self.own}”.", brief),
+        return fitting_stop(
+            f"{wish} That left the slot open to other proposers.",
+            wish,
+            f"{cause} before proposing, which left slot {self.slot} open.",
+            f"{self.name} could not propose, which left slot {self.slot} open.",
         )
 
     @stage("Wait for the choice", "No value was chosen in slot {slot}")
@@ -100,13 +99,13 @@ class MissedChoice(ProposerStory):
         self.chosen = _chosen_in(sim, self.slot)
         if not self.chosen or _is_vote_in_flight(sim, self.slot):
             return None
-        unaware = f"{self.name} does not know."
-        return StoryStop(
-            f"A quorum (at least {sim.params.phase2_quorum:,} of {plural(sim.params.acceptors, 'acceptor')}) accepted "
-            f"“{self.chosen}”, so it is chosen in slot {self.slot}. "
-            f"{self.name} has not heard their votes, and does not know.",
-            fitting_brief(f"“{self.chosen}” is chosen in slot {self.slot}; {unaware}", f"A value is chosen; {unaware}"),
-            self.first(notes.Decided, lambda note: note.data.slot == self.slot),
+        quorum = f"{sim.params.phase2_quorum:,} of {plural(sim.params.acceptors, 'acceptor')}"
+        return fitting_stop(
+            f"At least {quorum} accepted “{self.chosen}”, so it was chosen in slot {self.slot}. {self.name} did not "
+            "hear their votes.",
+            f"A quorum chose “{self.chosen}” in slot {self.slot}, without {self.name}.",
+            f"A quorum chose a value in slot {self.slot}, without {self.name}.",
+            note=self.first(notes.Decided, lambda note: note.data.slot == self.slot),
         )
 
 
@@ -150,36 +149,31 @@ class Adoption(ProposerStory):
     def open(self, sim: PaxosRun) -> StoryStop:
         cause = self.change.cause
         lead = f"{cause}, and" if self.change.has_subject(self.proposer) else f"{cause}, and {self.name}"
+        brief = f"{self.name} came back, unaware that slot {self.slot} had a value."
         if "retry" not in self.plan:
-            fact = f"{lead} does not know that “{self.chosen}” is chosen in slot {self.slot}."
-            return StoryStop(fitting_text(fact, self.change.brief), fitting_brief(fact, self.change.brief))
-        wish = f"{lead} still wants slot {self.slot}"
-        return StoryStop(
-            fitting_text(
-                f"{wish} for “{self.own}”, although “{self.chosen}” is chosen there. "
-                f"It first needs promises from {plural(sim.params.phase1_quorum, 'acceptor')}.",
-                f"{wish} for its own value.",
-            ),
-            fitting_brief(f"{wish} for “{self.own}”.", f"{wish}.", self.change.brief),
-        )
+            return fitting_stop(f"{lead} did not know that “{self.chosen}” was chosen in slot {self.slot}.", brief)
+        wish = f"{lead} wanted slot {self.slot} for “{self.own}”, unaware of “{self.chosen}”."
+        rule = f"A proposer first needs promises from {plural(sim.params.phase1_quorum, 'acceptor')}."
+        return fitting_stop(f"{wish} {rule}", wish, brief)
 
     @stage("Wait for the promises", "{name} got no quorum of promises for slot {slot}")
     def adoption(self, sim: PaxosRun) -> StoryStop | None:
         proposed = self.first(notes.Proposes, self._is_new_proposal)
         if proposed is None:
-            text = f"{self.name} caught up on slot {self.slot} before a new ballot could propose a value."
-            brief = f"{self.name} caught up on slot {self.slot} without a new proposal."
-            return StoryStop(text, brief, is_ending=True) if self._has_learned(sim) else None
+            text = f"{self.name} learned the value of slot {self.slot} before a new ballot could propose one."
+            brief = f"{self.name} learned slot {self.slot} without a new proposal."
+            return fitting_stop(text, brief, is_ending=True) if self._has_learned(sim) else None
         if proposed.data.value != self.chosen:
             text = f"The promises missed the chosen value of slot {self.slot}."
             return StoryStop(text, note=proposed, tone="bad", is_ending=True)
         self.round = proposed.data.ballot
-        rule = f"so {self.name} must propose it"
-        return StoryStop(
-            f"The promises for the higher ballot {self.round}:{self.name} report that “{self.chosen}” was accepted "
-            f"in slot {self.slot}, {rule}{' instead of its own value' if 'retry' in self.plan else ''}.",
-            fitting_brief(f"Promises report “{self.chosen}”, {rule}.", f"Promises report a value, {rule}."),
-            proposed,
+        rule = f"so {self.name} had to propose it"
+        return fitting_stop(
+            f"The promises for ballot {self.round}:{self.name} reported “{self.chosen}” as accepted in slot "
+            f"{self.slot}, {rule}{' instead of its own value' if 'retry' in self.plan else ''}.",
+            f"Promises reported “{self.chosen}”, {rule}.",
+            f"Promises reported a value, {rule}.",
+            note=proposed,
         )
 
     @stage("Wait for the outcome", "{name} did not learn the value of slot {slot}")
@@ -187,12 +181,11 @@ class Adoption(ProposerStory):
         learned = self.first(notes.Learnt, lambda note: (note.agent, note.data.slot) == (self.proposer, self.slot))
         if learned is None:
             return None
-        delay, held = format_span(learned.time - self.start), f"Slot {self.slot} still has one value"
-        later = ", and its own value needs a later slot" if "retry" in self.plan else ""
-        cost = f"{self.name} took {delay} to learn that{later}."
-        return violation_stop(sim, cost) or StoryStop(
-            fitting_text(f"{held}, “{self.chosen}”, so agreement holds. {cost}", f"{held}. {cost}"),
-            fitting_brief(f"{held}; {self.name} learned it in {delay}.", f"{held}."),
+        held = f"Slot {self.slot} kept one value"
+        return violation_stop(sim) or fitting_stop(
+            f"{held}, “{self.chosen}”. Agreement held, because any two quorums share an acceptor, "
+            "which reports its vote.",
+            f"{held}, because any two quorums overlap.",
             tone="good",
         )
 
@@ -200,12 +193,11 @@ class Adoption(ProposerStory):
     def retry(self, sim: PaxosRun) -> StoryStop | None:
         if (learned := self.first(notes.Learnt, lambda note: note.data.value == self.own)) is None:
             return None
-        self.own_slot, delay = learned.data.slot, format_span(learned.time - self.start)
-        fact = f"“{self.own}” is chosen in slot {self.own_slot}"
-        return violation_stop(sim) or StoryStop(
-            f"{self.name} tried again, and {fact}. In all, {self.name} needed {delay} to get it chosen. "
-            "The fault delayed its value, but did not lose it.",
-            fitting_brief(f"{fact}, after {delay}.", f"The value of {self.name} is chosen."),
+        self.own_slot = learned.data.slot
+        return violation_stop(sim) or fitting_stop(
+            f"“{self.own}” was chosen in slot {self.own_slot}. The fault did not lose it, because {self.name} retries "
+            "its own value in a later slot.",
+            f"{self.name} retried, so its value was chosen in slot {self.own_slot}.",
             tone="good",
         )
 

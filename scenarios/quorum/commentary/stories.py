@@ -2,23 +2,20 @@
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (
     Effect,
     Stories,
     Story,
     StoryStop,
-    fitting_brief,
-    fitting_text,
     stage,
     violation_stop,
 )
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
+from scenarios.common.stops import fitting_stop
 from scenarios.quorum.commentary.obstacles import obstacles
 from scenarios.quorum.protocol import notes
 from scenarios.quorum.protocol.client import Client
@@ -28,7 +25,6 @@ from scenarios.quorum.protocol.versions import Versions, format_versions, is_sta
 from scenarios.quorum.queries.cluster import current_ring, fewest_replicas, known_keys, latest_versions, node_of
 from scenarios.quorum.queries.run import QuorumRun
 
-MIN_SPAN = 10_000  # µs; a shorter time would read as 0 s
 MAX_TERM_LENGTH = 14  # of a key or a value in a sentence
 
 
@@ -100,7 +96,6 @@ class StaleReplica(Story):
     def __init__(self, sim: QuorumRun, node: int, key: str = "") -> None:
         super().__init__(sim)
         self.node, self.name = node, sim.names[node]
-        self.missed_time = self.repair_time = 0  # µs; 0 if the story has not seen it
         self._hold(sim, key)
         self.old = _describe(self.held) if key else ""
 
@@ -121,10 +116,10 @@ class StaleReplica(Story):
                 story.plan = ["write"]
                 return story if fewest_replicas(sim) >= max(sim.params.r, sim.params.w) else None
             if not cut and any(change.reconnects(node, client) for client in clients):
-                missed = {previous.key: previous.missed_time} if previous and previous.node == node else {}
+                missed = [previous.key] if previous and previous.node == node else []
                 if key := next((key for key in (*missed, *known_keys(sim)) if _is_stale(sim, node, key)), ""):
                     story = cls(sim, node, key)
-                    story.plan, story.missed_time = ["repair", "guarantee"], missed.get(key, 0)
+                    story.plan = ["repair", "guarantee"]
                     return story
         return None
 
@@ -149,19 +144,21 @@ class StaleReplica(Story):
         n, r, w, cause = sim.params.n, sim.params.r, sim.params.w, self.change.cause
         replicas = f"{'' if fewest_replicas(sim) == n - 1 else 'at least '}{fewest_replicas(sim)} of {n} replicas"
         whose = "its keys" if self.change.has_subject(self.node) else f"the keys of {self.name}"
-        return StoryStop(
-            f"{cause}. Each of {whose} still has {replicas}, which is enough: a read needs {r}, and a write {w}.",
-            fitting_brief(f"{cause}; {whose} still have {replicas}.", self.change.brief),
+        fact = f"Each of {whose} kept {replicas}, which is enough: a read needs {r}, and a write {w}."
+        return fitting_stop(
+            f"{cause}. {fact}",
+            f"{cause}; {whose} kept {replicas}, a quorum.",
+            f"Each key kept {replicas}, a quorum.",
         )
 
     def _describe_return(self, sim: QuorumRun) -> StoryStop:
         calls = [(client.name, client.operation.call) for client in sim.alive(Client) if client.operation]
         reader = next((name for name, call in calls if (call.name, call.key) == ("get", self.key)), "")
-        verb = "restarted" if self.change.has_restarted(sim, self.node) else "is back"
+        verb = "restarted" if self.change.has_restarted(sim, self.node) else "came back"
         fact = f"{self.name} {verb} with a stale {self.label}"
-        new = _describe(latest_versions(sim, self.key))
-        text = f"{fact}: it has {self.old}, and the latest version is {new}."
-        return StoryStop(f"{text} {reader} is reading {self.label} right now." if reader else text, f"{fact}.")
+        text = f"{fact}: it had {self.old}, and the latest version was {_describe(latest_versions(sim, self.key))}."
+        brief = f"{fact}, as it missed a write."
+        return fitting_stop(f"{text} {reader} was reading {self.label}." if reader else text, text, brief)
 
     @stage("Wait for a write", "No put missed {name}")
     def write(self, sim: QuorumRun) -> StoryStop | None:
@@ -169,19 +166,15 @@ class StaleReplica(Story):
             is_reached = sim.lifecycle.is_up(self.node) and sim.network.is_open(note.agent, self.node)
             if _has_missed(sim, self.node, note) and (note.index == self.start_event or not is_reached):
                 self._hold(sim, note.data.key)
-                self.missed_time = sim.now + 1
                 put = f"{sim.names[note.agent]} put {self.label} = {_describe((note.data.version,))}"
-                missed = "has yet to handle it" if sim.lifecycle.is_frozen(self.node) else "missed it"
-                old = f"{_describe(self.held)}, which is older" if self.held else "nothing"
-                text = (
-                    f"{put}, which succeeded with {sim.params.w} of {sim.params.n} replicas. "
-                    f"{self.name} {missed}, and still has {old}."
-                )
-                named = f"{text} Each client has a letter, and numbers its own values."
-                return StoryStop(
-                    fitting_text(named, text) if str(note.data.value)[1:].isdigit() else text,
-                    f"{put} without {self.name}, which is now stale.",
-                    note,
+                missed = "did not handle it" if sim.lifecycle.is_frozen(self.node) else "missed it"
+                old = f"the older {_describe(self.held)}" if self.held else "nothing"
+                quorum = f"{sim.params.w} of {sim.params.n} replicas"
+                return fitting_stop(
+                    f"{put}, which succeeded with {quorum}. {self.name} {missed}, and kept {old}.",
+                    f"{put} without {self.name}, as {quorum} suffice.",
+                    f"A put succeeded without {self.name}, as {quorum} suffice.",
+                    note=note,
                 )
         return None
 
@@ -191,9 +184,8 @@ class StaleReplica(Story):
             return None
         repaired = self.first(notes.Repaired, lambda note: note.agent == self.node)
         if repaired is None or self._has_write_before(sim, repaired.index):
-            self.repair_time = sim.now + 1
             return StoryStop(f"A write updated {self.label} on {self.name} before any read repair.")
-        self.repair_time, event = repaired.time, sim.trace.ring.at(repaired.index)
+        event = sim.trace.ring.at(repaired.index)
         if repaired.data.source != "read repair" or event is None:
             return StoryStop(f"{self.name} got a newer {self.label} by {repaired.data.source}.", note=repaired)
         get = one_of(Client, sim, event[SOURCE]).operation if sim.lifecycle.is_up(event[SOURCE]) else None
@@ -201,26 +193,20 @@ class StaleReplica(Story):
             return None  # the get returns only after the replica's ack
         client, old = sim.names[event[SOURCE]], _describe(self.held)
         new = _describe(event[MESSAGE].versions, "deletion")
-        return StoryStop(
+        return fitting_stop(
             f"{self.name} answered {client}'s get of {self.label} with {old}, but another replica had the newer {new}. "
-            f"{client} wrote that back to {self.name}, which is called read repair.",
-            fitting_brief(
-                f"{self.name} sent {old}, but {client} got the newer {new} and repaired {self.name}.",
-                f"{client} got the newer value, and repaired {self.name}.",
-            ),
-            repaired,
+            f"{client} wrote that back, which is called read repair.",
+            f"{self.name} sent {old}, but {client} got the newer {new} and repaired {self.name}.",
+            f"{client} got the newer value, and repaired {self.name}.",
+            note=repaired,
         )
 
     @stage("Check the guarantee", "The reads were not checked")
     def guarantee(self, sim: QuorumRun) -> StoryStop:
-        params, delay = sim.params, format_span(max(MIN_SPAN, self.repair_time - (self.missed_time or self.start)))
-        rule = f"{params.r} + {params.w} > {params.n}"
-        held = f"No get missed an acknowledged write: read and write quorums overlap, as r + w > n ({rule})."
-        stale = f"{self.label} was stale on {self.name} for {delay}{'' if self.missed_time else ' after the repair'}"
-        cost = f"{stale}, and {plural(sim.fault_log.harm_since_fault(), 'operation')} timed out."
-        return violation_stop(sim, cost) or StoryStop(
-            fitting_text(f"{held} {cost}", f"No stale read, as r + w > n ({rule}). {cost}"),
-            fitting_brief(f"No stale read, as {rule}. {stale}.", f"No stale read, as {rule}."),
+        rule = f"{sim.params.r} + {sim.params.w} > {sim.params.n}"
+        return violation_stop(sim) or fitting_stop(
+            f"No get missed an acknowledged write: read and write quorums overlap, as r + w > n ({rule}).",
+            f"No read was stale, as quorums overlap: {rule}.",
             tone="good",
         )
 

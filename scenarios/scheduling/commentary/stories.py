@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from engine.base.duration import SECOND, format_span
+from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, stage, violation_stop
+from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.common import busy_time
 from scenarios.common.last_sent import last_sent
-from scenarios.common.silence import can_exchange, describe_absence, is_silent
+from scenarios.common.silence import can_exchange, is_silent
+from scenarios.common.stops import fitting_stop
 from scenarios.common.tasks import Task
 from scenarios.scheduling.commentary.obstacles import obstacles
 from scenarios.scheduling.protocol import notes
@@ -23,6 +24,12 @@ from scenarios.scheduling.queries.history import Outcome, recent_runs
 from scenarios.scheduling.queries.run import SchedulingRun
 
 MAX_NAME_LENGTH = 10  # of a task from a file
+RECLAIM_REASONS: dict[type, str] = {
+    notes.WorkerUnreachable: "confirmed no assignment",
+    notes.WorkerSlow: "was slow",
+    notes.WorkerRestarted: "had restarted",
+    notes.WorkerLeft: "left",
+}
 
 
 def is_half_done(sim: SchedulingRun, agent: int) -> bool:
@@ -41,8 +48,6 @@ class LostTask(Story):
         super().__init__(sim)
         self.worker, self.worker_name, self.cue = worker, sim.names[worker], cue
         self.subject, self.task = task, abbreviate(task.id, MAX_NAME_LENGTH)
-        self.planned_end = scheduler_of(sim).workers[worker].free_at
-        self.reclaimed_at = 0
 
     @classmethod
     def at_change(cls, sim: SchedulingRun, change: FaultOrRepair) -> Story | None:
@@ -67,15 +72,16 @@ class LostTask(Story):
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.data.task == self.subject.id]
 
     def open(self, sim: SchedulingRun) -> StoryStop:
-        fault, loss = f"{describe_absence(sim, [self.worker], SCHEDULER)} during {self.task}", ""
+        holder = "it" if self.change.has_subject(self.worker) else self.worker_name
+        fault = f"{self.change.cause} while {holder} ran {self.task}"
         run = next(reversed(recent_runs(sim)), None)
         if run and (run.worker, run.end, run.outcome) == (self.worker, sim.now, Outcome.LOST):
-            fault = f"{self.worker_name} crashed {format_span(run.end - run.start)} into {self.task}"
-            loss = ", and that work is lost"
-        return StoryStop(
-            f"{fault}{loss}. The scheduler gets no notice of a {self.change.noun}, so it leaves {self.task} with "
-            f"{self.worker_name} until the heartbeat timeout.",
-            fitting_brief(f"{fault}. The scheduler is not told.", f"{fault}."),
+            fault = f"{self.worker_name} crashed {format_span(run.end - run.start)} into {self.task}, losing that work"
+        return fitting_stop(
+            f"{fault}. The scheduler gets no notice of a {self.change.noun}, so it waits for the heartbeat timeout.",
+            f"{fault}. The scheduler was not told.",
+            f"{self.worker_name} fell silent during {self.task}; only a timeout reveals that.",
+            f"Only a timeout reveals that {self.task} is lost.",
         )
 
     @stage("Wait for the timeout", "The scheduler did not declare {worker_name} dead")
@@ -83,18 +89,18 @@ class LostTask(Story):
         noted = self.cue or self.first(notes.WorkerDead, lambda note: note.data.worker == self.worker)
         if noted is None:
             return self.pass_on(sim) if self.first(notes.Completed) else None
-        self.reclaimed_at, taken = noted.time, f", and takes {self.task} back"
+        name = self.worker_name
         if not isinstance(noted.data, notes.WorkerDead):
-            text = noted.data.event_text.format(worker=self.worker_name, consequence=taken)
-            rule = f" Its heartbeats show that the task takes over {SLOW_FACTOR:g} times as long as planned."
-            brief = fitting_brief(text, f"{self.task} is taken from {self.worker_name}.")
-            return StoryStop(text + rule if isinstance(noted.data, notes.WorkerSlow) else text, brief, noted)
-        silence = f"{self.worker_name} was silent for over {sim.params.max_missed:,} heartbeat"
-        delay = "" if self.cue else f" {format_span(noted.time - self.start)} after the {self.change.noun}"
-        return StoryStop(
-            f"{silence} intervals. The scheduler declares it dead{delay}{taken}.",
-            f"{silence}s: {self.task} is reclaimed.",
-            noted,
+            reason = RECLAIM_REASONS[type(noted.data)]
+            brief = f"{name} {reason}, so it lost {self.task}."
+            rule = f" A slow task takes over {SLOW_FACTOR:g} times as long as planned."
+            text = f"{name} {reason}, so the scheduler took {self.task} back."
+            return fitting_stop(text + rule if isinstance(noted.data, notes.WorkerSlow) else text, brief, note=noted)
+        missed = f"over {sim.params.max_missed:,} heartbeat"
+        return fitting_stop(
+            f"{name} was silent for {missed} intervals, so the scheduler declared it dead, and took {self.task} back.",
+            f"{name} missed {missed}s, so it lost {self.task}.",
+            note=noted,
         )
 
     @stage("Wait for another worker", "No other worker started {task}")
@@ -102,28 +108,25 @@ class LostTask(Story):
         started = self.first(notes.Started)
         if started is None:
             return self.pass_on(sim) if self.first(notes.Completed) else self._lack_of_workers(sim)
-        brief = f"{sim.names[started.agent]} starts {self.task}{'' if self.cue else ' again,'} from the beginning."
-        wait = started.time - self.reclaimed_at
-        queued = f" {self.task} waited {format_span(wait)} for its turn." if wait >= SECOND else ""
-        return StoryStop(f"{brief} The scheduler keeps each task until it has a result.{queued}", brief, started)
+        fact = f"{sim.names[started.agent]} started {self.task}{'' if self.cue else ' again,'} from the beginning"
+        return fitting_stop(
+            f"{fact}. The scheduler keeps each task until it has a result.",
+            f"{sim.names[started.agent]} took over {self.task}, as the scheduler had no result.",
+            note=started,
+        )
 
     @stage("Wait for the result", "No worker completed {task}")
     def result(self, sim: SchedulingRun) -> StoryStop | None:
         completed = self.first(notes.Completed)
         if completed is None:
             return self._lack_of_workers(sim)
-        name, delay = sim.names[completed.data.worker], completed.time - self.planned_end
-        timing = f"{format_span(abs(delay))} {'later' if delay >= 0 else 'earlier'} than first planned"
-        if self.cue:  # the scheduler no longer has its first plan
-            timing = f"{format_span(completed.data.response)} after its arrival"
-        cost = (
-            f"{self.task} ended {timing}{', and missed its deadline' if self.subject.is_late(completed.time) else ''}."
-        )
-        return violation_stop(sim, cost) or StoryStop(
-            f"{name} completed {self.task}, and the scheduler accepted its result exactly once. {cost}",
-            f"{name} completed {self.task} once, {timing}.",
-            completed,
-            "good",
+        fact = f"{sim.names[completed.data.worker]} completed {self.task}"
+        return violation_stop(sim) or fitting_stop(
+            f"{fact}. It counted exactly once, because the scheduler accepts only the first result of a task.",
+            f"{fact}; the scheduler accepts only one result.",
+            f"{fact}; only one result counts.",
+            note=completed,
+            tone="good",
         )
 
     def _lack_of_workers(self, sim: SchedulingRun) -> StoryStop | None:
@@ -131,7 +134,7 @@ class LostTask(Story):
         workers = scheduler_of(sim).workers.values()
         if any(known.spec.can_run(self.subject) and can_exchange(sim, known.id, SCHEDULER) for known in workers):
             return None
-        return StoryStop(f"{self.task} waits: no reachable worker can run it.", tone="warn", is_ending=True)
+        return StoryStop(f"{self.task} had to wait: no reachable worker could run it.", tone="warn", is_ending=True)
 
 
 STORIES = Stories(responses=(LostTask,), obstacles=obstacles)

@@ -2,22 +2,18 @@
 
 from __future__ import annotations
 
-from engine.base.plural import plural
-from engine.declarations.decorators import one_of
-from engine.declarations.stories import Effect, Stories, Story, StoryStop, fitting_brief, stage, violation_stop
+from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
+from scenarios.common.stops import fitting_stop
 from scenarios.security.checks.adversary import adversary_of
 from scenarios.security.commentary.obstacles import obstacles
 from scenarios.security.protocol import notes
 from scenarios.security.protocol.messages import BROKER
 from scenarios.security.protocol.worker import Worker
-from scenarios.security.queries import counters
 from scenarios.security.queries.evidence import Case, evidence_of
 from scenarios.security.queries.run import SecurityRun
-
-MIN_ATTEMPTS = 4  # before the conclusion, so that real tasks are completed between them
 
 
 def _ending_without_work(sim: SecurityRun, text: str) -> StoryStop | None:
@@ -33,7 +29,6 @@ class AttackStory(Story):
         self.case: Case | None = None
         """The decision that the story tells, which the main view marks."""
         self.client = self.worker = self.action = ""
-        self.answered = counters.ANSWERED.value(sim)
 
     @classmethod
     def at_change(cls, sim: SecurityRun, change: FaultOrRepair) -> Story | None:
@@ -72,35 +67,29 @@ class Forgery(AttackStory):
         return adversary_of(sim).attack == "impersonate" and adversary_of(sim).stolen_serial is None
 
     def open(self, sim: SecurityRun) -> StoryStop:
-        change = "switches from its usual replays to" if sim.params.attack == "replay" else "now sends"
-        return StoryStop(
-            f"The adversary {change} forged tasks. It has no client's key, "
-            "so it uses its own, with a certificate that it has issued itself.",
-            "The adversary poses as clients, with its own certificate.",
+        change = "switched from its usual replays to" if sim.params.attack == "replay" else "began to send"
+        return fitting_stop(
+            f"The adversary {change} forged tasks. It has no client's key, so it issued a certificate for its own.",
+            "The adversary began to forge tasks, with its own certificate.",
         )
 
     @stage("Wait for a forgery", "No worker rejected a forgery")
     def rejection(self, sim: SecurityRun) -> StoryStop | None:
         if self.find_denial(sim, "forged", "signatures") is None:
-            return _ending_without_work(sim, "No forgery has reached a worker's signature check.")
+            return _ending_without_work(sim, "No forgery reached a worker's signature check.")
         step = "handshake" if sim.params.encryption else "task"
-        return StoryStop(
+        return fitting_stop(
             f"The adversary posed as {self.client}. {self.worker} rejected its {step} at the signature check, "
-            "because the authority has not signed that certificate.",
-            f"{self.worker} rejects a fake {self.client}: the authority did not certify it.",
+            "because the authority had not signed that certificate.",
+            f"{self.worker} rejected a fake {self.client}: the authority had not certified it.",
+            f"{self.worker} rejected a fake {self.client}, which had a bad certificate.",
         )
 
     @stage("Check the guarantee", "The attack was not checked")
-    def guarantee(self, sim: SecurityRun) -> StoryStop | None:
-        decided = [case for case in evidence_of(sim).cases if case.event > self.start_event]  # none is in transit
-        attempts = sum([case.interference in ("forged", "intercepted") for case in decided])
-        if attempts < MIN_ATTEMPTS and sim.now - self.start < self.stage_timeout(sim) // 4:
-            return None
-        cost = "Each rejection costs one certificate check and one audit log entry."
-        return violation_stop(sim, cost) or StoryStop(
-            f"In {plural(attempts, 'attempt')}, no forgery was accepted, while the workers answered "
-            f"{plural(counters.ANSWERED.value(sim) - self.answered, 'real task')}. {cost}",
-            f"No forgery was accepted in {plural(attempts, 'attempt')}.",
+    def guarantee(self, sim: SecurityRun) -> StoryStop:
+        return violation_stop(sim) or fitting_stop(
+            "No forgery was accepted, because a worker trusts only the certificates that the authority has signed.",
+            "No forgery passed: only the authority can certify a key.",
             tone="good",
         )
 
@@ -128,33 +117,30 @@ class Replay(AttackStory):
         return story
 
     def open(self, sim: SecurityRun) -> StoryStop:
-        is_usual = sim.params.attack == "replay"
-        return StoryStop(
-            f"The adversary {'returns to its usual attack, and' if is_usual else 'now'} replays real requests. A copy "
-            "has the client's valid signature, so the signature check cannot stop it.",
-            f"The adversary {'returns to' if is_usual else 'is'} replaying validly signed requests.",
+        change = "returned to replaying" if sim.params.attack == "replay" else "began to replay"
+        return fitting_stop(
+            f"The adversary {change} real requests. A copy has the client's valid signature, so the signature check "
+            "cannot stop it.",
+            f"The adversary {change} validly signed requests.",
         )
 
     @stage("Wait for a replay", "No worker rejected a replay")
     def rejection(self, sim: SecurityRun) -> StoryStop | None:
         if (case := self.case or self.find_denial(sim, "replayed", "replay_protection")) is None:
-            return _ending_without_work(sim, "No copy has reached a worker's replay check.")
-        return StoryStop(
-            f"Each task has a nonce, a number for a single use. The copy of “{self.action}” from {self.client} passed "
-            f"the signature check, but {self.worker} rejected it: {case.decision.reason}.",
-            fitting_brief(
-                f"{self.worker} rejects a copy of “{self.action}”: {case.decision.reason}.",
-                f"{self.worker} rejects a copy: {case.decision.reason}.",
-            ),
+            return _ending_without_work(sim, "No copy reached a worker's replay check.")
+        reason = case.decision.reason
+        return fitting_stop(
+            f"A copy of “{self.action}” from {self.client} passed the signature check, but {self.worker} rejected it: "
+            f"{reason}. A nonce is a single-use number.",
+            f"{self.worker} rejected a copy of “{self.action}”: {reason}.",
+            f"{self.worker} rejected a copy: {reason}.",
         )
 
     @stage("Check the guarantee", "The attack was not checked")
     def guarantee(self, sim: SecurityRun) -> StoryStop:
-        nonces = plural(one_of(Worker, sim, sim.ids[self.worker]).remembered_nonces, "nonce")
-        cost = f"To detect copies like that of “{self.action}”, {self.worker} stores {nonces} until their tasks expire."
-        return violation_stop(sim, cost) or StoryStop(
-            f"No worker has accepted a task twice in this run. {cost}",
-            f"No task ran twice; {self.worker} stores {nonces} to detect copies.",
+        return violation_stop(sim) or fitting_stop(
+            "No worker accepted a task twice, because each stores the nonce of a task until that task expires.",
+            "No task ran twice, as workers store each task's nonce.",
             tone="good",
         )
 

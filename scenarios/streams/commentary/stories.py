@@ -7,12 +7,13 @@ from itertools import takewhile
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import list_names, plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stories, Story, StoryStop, fitting_text, stage, violation_stop
+from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.agent_names import names_of
-from scenarios.common.silence import can_exchange, describe_absence
+from scenarios.common.silence import can_exchange
+from scenarios.common.stops import fitting_stop
 from scenarios.streams.commentary.obstacles import obstacles
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.consumer import Consumer
@@ -47,9 +48,7 @@ class Takeover(Story):
         self.partition = max(self.partitions, key=lambda partition: cluster.lag_of(sim, partition))
         self.offset = 0  # the committed offset from which the new owner reads
         self.repeated = 0  # the records after it that were processed before the takeover
-        self.backlog = 0  # the uncommitted records of all `partitions` at the takeover
-        self.ends: dict[str, int] = {}  # the offset after those records in each partition
-        self.pause = 0  # µs from the start to the takeover
+        self.ends: dict[str, int] = {}  # the end offset of each of the `partitions` at the takeover
         self.follow(sim)
 
     @classmethod
@@ -79,6 +78,10 @@ class Takeover(Story):
     def _committed(self, sim: StreamsRun, partition: str) -> int:
         return cluster.coordinator(sim).offsets.positions[partition].offset
 
+    def _has_committed_all(self, sim: StreamsRun) -> bool:
+        """Return whether the group has committed the records that waited at the takeover."""
+        return all(self._committed(sim, one) >= end for one, end in self.ends.items())
+
     def _assignment(self) -> Noted[notes.Assigned] | None:
         return self.first(notes.Assigned, lambda one: self.partition in one.data.partitions)
 
@@ -87,51 +90,58 @@ class Takeover(Story):
         stall = stall_of(sim)
         if stall is None or stall.duration < (2 + ASSIGNMENT_SESSIONS) * sim.params.session_timeout * SECOND:
             return None
-        return StoryStop(f"Records of {list_names(self.partitions)} still wait.", tone="warn", is_ending=True)
+        return StoryStop(f"The whole group stalled, so {self.partition} had no reader.", tone="warn", is_ending=True)
 
     def open(self, sim: StreamsRun) -> StoryStop:
-        absence = describe_absence(sim, [self.consumer], cluster.coordinator(sim).id)
-        owned, is_down = plural(len(self.partitions), "partition"), sim.lifecycle.is_down
-        fact = f"{absence} while it {'owned' if is_down(self.consumer) else 'owns'} {owned}. A partition has one reader"
-        text = f"{fact}, so no other consumer reads {list_names(self.partitions)} until the coordinator notices."
-        return StoryStop(fitting_text(text, f"{fact}."), f"{absence}; no other consumer reads {self.partition} yet.")
+        owner = "it" if self.change.has_subject(self.consumer) else self.name
+        fact = f"{self.change.cause} while {owner} owned {list_names(self.partitions)}."
+        rule = "A partition has one reader, so no other consumer reads it until the coordinator notices."
+        return fitting_stop(
+            f"{fact} {rule}",
+            f"{self.change.cause}. {rule}",
+            f"{self.partition} lost its only reader, {self.name}.",
+        )
 
     @stage("Wait for the timeout", "The coordinator did not evict {name}")
     def eviction(self, sim: StreamsRun) -> StoryStop | None:
         noted = self.first(notes.Evicted, lambda one: one.data.consumer == self.consumer)
         if noted is None:
             return None
-        timeout, brief = (
-            format_span(round(sim.params.session_timeout * SECOND)),
-            f"{self.name} is evicted and loses its partitions.",
+        if noted.data.reason != SESSION_TIMED_OUT:
+            text = f"The coordinator evicted {self.name}, because {noted.data.reason}."
+            return fitting_stop(
+                text,
+                f"{self.name} was evicted: {noted.data.reason}.",
+                f"{self.name} was evicted.",
+                note=noted,
+                tone="warn",
+            )
+        timeout = format_span(round(sim.params.session_timeout * SECOND))
+        return fitting_stop(
+            f"The coordinator had no heartbeat for the session timeout of {timeout}, so it evicted {self.name}. "
+            "A rebalance reassigns an evicted consumer's partitions.",
+            f"No heartbeat came for {timeout}, so {self.name} was evicted.",
+            note=noted,
+            tone="warn",
         )
-        cause = f"evicted {self.name}, because {noted.data.reason}"
-        if noted.data.reason == SESSION_TIMED_OUT:
-            cause = f"had no heartbeat from {self.name} for the session timeout of {timeout}, so it evicted {self.name}"
-            brief = f"No heartbeat for {timeout}: {brief}"
-        return StoryStop(f"The coordinator {cause}. A rebalance reassigns its partitions.", brief, noted, "warn")
 
     @stage("Wait for the takeover", "No consumer took over {partition}")
     def takeover(self, sim: StreamsRun) -> StoryStop | None:
         if (noted := self._assignment()) is None:
             return self._stalled(sim)
         log, offset = cluster.leader_log(sim, self.partition), f"the committed offset {self.offset:,}"
-        lag, self.pause = max(0, log.end.offset - self.offset), noted.time - self.start
         self.ends = {one: cluster.leader_log(sim, one).end.offset for one in self.partitions}
-        self.backlog = sum([max(0, end - self._committed(sim, one)) for one, end in self.ends.items()])
-        fact = (
-            f"{sim.names[noted.agent]} {'got back' if noted.agent == self.consumer else 'took over'} {self.partition}"
-        )
+        verb = "got back" if noted.agent == self.consumer else "took over"
+        fact = f"{sim.names[noted.agent]} {verb} {self.partition}"
         if log.start.offset > self.offset:
-            brief = f"{fact}, but its offset {self.offset:,} is deleted."
-            return StoryStop(f"{fact} at {offset}, but retention has deleted that record.", brief, noted, "warn")
-        again = f" It processes {plural(self.repeated, 'uncommitted record')} again." if self.repeated else ""
-        return StoryStop(
-            f"{fact} with a lag of {plural(lag, 'record')}. It resumed at {offset}, the last position that "
-            f"the group saved.{again}",
-            f"{fact} at {offset}; lag {lag:,}.",
-            noted,
-            is_ending=not self.backlog,
+            text = f"{fact} at {offset}, but retention had deleted that record."
+            return fitting_stop(text, f"{fact}, but offset {self.offset:,} was deleted.", note=noted, tone="warn")
+        again = f" That repeated {plural(self.repeated, 'uncommitted record')}." if self.repeated else ""
+        return fitting_stop(
+            f"{fact} at {offset}, the last position that the group saved.{again}",
+            f"{fact} at {offset}.",
+            note=noted,
+            is_ending=self._has_committed_all(sim),
         )
 
     @stage("Wait for the commit", "The group did not commit the records that {name} left")
@@ -141,18 +151,17 @@ class Takeover(Story):
             fact = f"{sim.names[skip.agent]} skipped from offset {skip.data.old:,} to {skip.data.new:,}"
             rule = "so it resumed at the earliest one left (Kafka's auto.offset.reset=earliest)"
             text = f"{fact} in {skip.data.partition}. Retention had deleted those records, {rule}."
-            return StoryStop(fitting_text(text, f"{fact}."), f"{fact}, because of retention.", skip, "warn")
+            return fitting_stop(text, f"{fact}, because of retention.", note=skip, tone="warn")
         if reset := self.first(notes.OffsetReset, lambda one: one.data.partition in self.partitions):
-            return StoryStop(f"A seek has moved the offset of {reset.data.partition}.", tone="warn")
-        if any(self._committed(sim, one) < end for one, end in self.ends.items()):
+            return StoryStop(f"A seek moved the offset of {reset.data.partition}.", tone="warn")
+        if not self._has_committed_all(sim):
             return self._stalled(sim)
-        records, pause = plural(self.backlog, "record"), format_span(self.pause)
-        lag = sum([cluster.lag_of(sim, one) for one in self.partitions])
-        cost = f"The takeover took {pause}."
-        return violation_stop(sim, cost) or StoryStop(
-            f"The group committed the {records} that waited in {list_names(self.partitions)}, and skipped none. {cost}"
-            + (f" Newer records cause the remaining lag of {lag:,}." if lag else ""),
-            f"{records} committed, none skipped; takeover in {pause}.",
+        reason = "a new owner starts at the committed offset"
+        return violation_stop(sim) or fitting_stop(
+            f"The group committed the records that had waited in {list_names(self.partitions)}. It skipped none, "
+            f"because {reason}.",
+            f"The group skipped no record, because {reason}.",
+            "No record was skipped: reading resumes at a committed offset.",
             tone="good",
         )
 

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from engine.base.duration import SECOND, format_span
+from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.declarations.responses import Response, StopAt
-from engine.declarations.stories import Stories, Story, StoryStop, fitting_text, stage, violation_stop
+from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
-from scenarios.common.silence import absence_of, can_exchange, is_silent
+from scenarios.common.silence import can_exchange, is_silent
+from scenarios.common.stops import fitting_stop
 from scenarios.voting.commentary.obstacles import obstacles, present_votes
 from scenarios.voting.protocol import notes
 from scenarios.voting.protocol.roles import CHAIR, Voter
@@ -73,15 +74,15 @@ class NoQuorum(Story):
             self.votes = current_tally(sim).weight_present  # a vote that is delegated to an absent voter is lost
 
     def open(self, sim: VotingRun) -> StoryStop:
-        absent, votes = _absent_voters(sim), present_votes(sim)
-        states = {absence_of(sim, one.id, CHAIR, is_plural=len(absent) > 1) for one in absent}
-        state = states.pop() if len(states) == 1 else "take no part"
-        fact = f"{len(absent):,} of {plural(len(chair_of(sim).poll.roll), 'voter')} {state}. Poll {self.poll} needs"
-        supply = f"the others have only {votes:,}" if votes else "the chair can get none"
+        votes, quorum = present_votes(sim), plural(self.quorum, "vote")
+        supply = f"the others had only {votes:,}" if votes else "the chair could get none"
         if not votes:
             self.omit("ballots")
-        quorum = plural(self.quorum, "vote")
-        return StoryStop(f"{fact} a quorum of {quorum}, but {supply}.", f"{fact} {quorum}.")
+        absent = f"{len(_absent_voters(sim)):,} of {plural(len(chair_of(sim).poll.roll), 'voter')}"
+        return fitting_stop(
+            f"The chair lost {absent}. Poll {self.poll} needed a quorum of {quorum}, but {supply}.",
+            f"Poll {self.poll} needed {quorum}, but the chair could get {votes:,}.",
+        )
 
     @stage("Wait for the ballots", "Not every running voter voted in poll {poll}")
     def ballots(self, sim: VotingRun) -> StoryStop | None:
@@ -91,10 +92,10 @@ class NoQuorum(Story):
         if poll.proposal.poll != self.poll or poll.roll.keys() - poll.box.keys() - set(absent):
             return None
         votes = f"{self.votes:,} of {self.quorum:,} required votes"
-        return StoryStop(
-            f"The others have all voted, and poll {self.poll} has {votes}. "
-            "The chair cannot tell a missing voter from a slow one, so it waits until the deadline.",
-            f"Poll {self.poll} has {votes}, so the chair waits.",
+        return fitting_stop(
+            f"Poll {self.poll} had {votes}. The chair cannot tell a missing voter from a slow one, so it waits until "
+            "the deadline.",
+            f"Poll {self.poll} had {votes}, so the chair waited.",
         )
 
     @stage("Wait for the deadline", "Poll {poll} did not lapse")
@@ -102,17 +103,15 @@ class NoQuorum(Story):
         if not self._is_closed(sim):
             return None
         if not self.first(notes.Lapsed) and chair_of(sim).poll.proposal.poll > self.poll and self.votes < self.quorum:
-            return StoryStop(f"A new poll has replaced poll {self.poll}.")
+            return StoryStop(f"A new poll replaced poll {self.poll}.")
         if self.votes >= self.quorum:
             return StoryStop(f"Poll {self.poll} reached its quorum with ballots that were in flight.")
-        waited = format_span(round(sim.params.deadline * SECOND))
-        cost = f"The chair waited for the whole {waited}."
-        return violation_stop(sim, cost) or StoryStop(
-            f"Poll {self.poll} closed without a winner: with {self.votes:,} of {self.quorum:,} required votes, "
-            f"the chair may not declare one. {cost}",
-            f"No quorum after {waited}, so poll {self.poll} decides nothing.",
-            self.first(notes.Lapsed, lambda note: note.data.poll == self.poll),
-            "warn",
+        return violation_stop(sim) or fitting_stop(
+            f"Poll {self.poll} closed without a winner: with {self.votes:,} of {self.quorum:,} required votes at the "
+            "deadline, the chair may not declare one.",
+            f"Poll {self.poll} missed its quorum, so it decided nothing.",
+            note=self.first(notes.Lapsed, lambda note: note.data.poll == self.poll),
+            tone="warn",
         )
 
     def _is_closed(self, sim: VotingRun) -> bool:
@@ -121,31 +120,22 @@ class NoQuorum(Story):
 
 
 def _describe_supply(sim: VotingRun, change: FaultOrRepair) -> str:
-    """Say that the chair has enough voters again, if `change` has brought any back."""
+    """Say that the chair had enough voters again, if `change` has brought any back."""
     poll = chair_of(sim).poll
     is_back = any(change.reconnects(CHAIR, voter) for voter in poll.roll) and sim.fault_log.periods
     if not (is_back and sim.params.poll_gap and present_votes(sim) >= poll.quorum):
         return ""
-    return f"A poll can get {plural(present_votes(sim), 'vote')} again, and needs {poll.quorum:,}."
-
-
-def _time_since_fault(sim: VotingRun, decided: Noted[notes.Decided]) -> str:
-    return format_span(decided.time - sim.fault_log.periods[-1].start.time)
-
-
-def _describe_decision(sim: VotingRun, decided: Noted[notes.Decided]) -> str:
-    fact, lapsed = f"Poll {decided.data.poll} reached its quorum", sim.fault_log.harm_since_fault()
-    lost = f", and {plural(lapsed, 'poll')} in between decided nothing" if lapsed else ""
-    cost = f"This decision came {_time_since_fault(sim, decided)} after the fault{lost}."
-    return fitting_text(f"{fact}, and “{decided.data.winner}” wins. {cost}", f"{fact}. {cost}")
-
-
-def _summarize_decision(sim: VotingRun, decided: Noted[notes.Decided]) -> str:
-    return f"Poll {decided.data.poll} reached its quorum, {_time_since_fault(sim, decided)} after the fault."
+    return f"A poll could get {plural(present_votes(sim), 'vote')} again, and needed {poll.quorum:,}."
 
 
 NEXT_DECISION = Response(
-    StopAt(notes.Decided, _describe_decision, "Wait for a decision", _summarize_decision, tone="good"),
+    StopAt(
+        notes.Decided,
+        "Poll {poll} reached its quorum, so “{winner}” won.",
+        "Wait for a decision",
+        "Poll {poll} reached its quorum, so it had a winner.",
+        tone="good",
+    ),
     opening=_describe_supply,
 )
 

@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
 from engine.base.errors import abbreviate
-from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Stories, Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
+from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle, has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.common.last_sent import last_sent
-from scenarios.common.silence import describe_absence, is_silent
+from scenarios.common.silence import is_silent
+from scenarios.common.stops import fitting_stop
 from scenarios.workflow.commentary.obstacles import is_cut_off_from_service, obstacles
 from scenarios.workflow.protocol import notes
 from scenarios.workflow.protocol.asl.execution import Execution, TaskRequest
 from scenarios.workflow.protocol.messages import ORCHESTRATOR, Assign
 from scenarios.workflow.protocol.orchestrator import MISSED_HEARTBEATS, RESTARTED
 from scenarios.workflow.protocol.worker import Worker
-from scenarios.workflow.queries import counters
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.run import WorkflowRun
 
@@ -68,7 +66,6 @@ class LostStep(Story):
         names = [abbreviate(name, MAX_NAME_LENGTH) for name in _finished_steps(execution)]
         self.finished = " and ".join(names) if len(names) <= MAX_NAMED_STEPS else f"the {len(names):,} earlier steps"
         self.repeater = ""  # the worker whose call has got the stored result
-        self.earlier_failures = counters.FAILED.value(sim)
 
     @classmethod
     def at_change(cls, sim: WorkflowRun, change: FaultOrRepair) -> Story | None:
@@ -91,26 +88,30 @@ class LostStep(Story):
             self.heard[kind] = [note for note in self.heard.get(kind, ()) if note.data.execution == self.execution]
 
     def open(self, sim: WorkflowRun) -> StoryStop:
-        fault = f"{describe_absence(sim, [self.worker], ORCHESTRATOR)} during step {self.step}."
-        fate = "has not arrived" if sim.lifecycle.is_alive(self.worker) else "is lost"
-        text = f"{fault} The service has applied its effect, but the result {fate}."
-        kept = f" The history records {self.finished} as done." if self.finished else ""
-        return StoryStop(fitting_text(text + kept, text), fitting_brief(f"{fault} Its result {fate}.", fault))
+        runner = "it" if self.change.has_subject(self.worker) else self.worker_name
+        fate = "had not arrived" if sim.lifecycle.is_alive(self.worker) else "was lost"
+        fact = f"The service had applied the effect, but the result {fate}."
+        return fitting_stop(
+            f"{self.change.cause} while {runner} ran {self.step}. {fact}",
+            f"{self.worker_name} fell silent during {self.step}. {fact}",
+            f"{self.step} had its effect, but the result {fate}.",
+            f"The step had its effect, but the result {fate}.",
+        )
 
     @stage("Wait for the timeout", "The orchestrator did not declare {worker_name} dead")
     def timeout(self, sim: WorkflowRun) -> StoryStop | None:
         lost = self.first(notes.WorkerLost, lambda note: note.data.worker == self.worker)
         if lost is None:
             return self.pass_on(sim) if self._completion() else self._failure(sim)
-        missed = f"{self.worker_name} missed {MISSED_HEARTBEATS} heartbeats"
-        verdict = f"{missed}, so the orchestrator declares it dead. It"
-        if lost.data.reason == RESTARTED:
-            missed = f"{self.worker_name} has restarted"
-            verdict = f"{missed} without its task, so the orchestrator"
-        return StoryStop(
-            f"{verdict} takes {self.step} back, and keeps every result that is in the history.",
-            f"{missed}: {self.step} is reclaimed.",
-            lost,
+        reason = (
+            "restarted without its task" if lost.data.reason == RESTARTED else f"missed {MISSED_HEARTBEATS} heartbeats"
+        )
+        fact = f"{self.worker_name} {reason}, so"
+        return fitting_stop(
+            f"{fact} the orchestrator took {self.step} back. It keeps every result that is in the history.",
+            f"{fact} it lost {self.step}.",
+            f"{fact} it lost the step.",
+            note=lost,
         )
 
     @stage("Wait for the second run", "No other worker ran {step}")
@@ -120,40 +121,37 @@ class LostStep(Story):
             notes.Deduplicated, lambda note: note.data.state == self.state and holder in (None, note.data.worker)
         )
         if holder is not None and (effect := self.first(notes.EffectApplied, lambda one: one.data.visit == self.visit)):
-            brief = f"{sim.names[holder]} takes over {self.step}."
-            return StoryStop(f"{brief} The service had not run that step yet, so it applies the effect.", brief, effect)
+            fact = f"{sim.names[holder]} took over {self.step}."
+            text = f"{fact} The service had not run that step, so it applied the effect."
+            return fitting_stop(text, f"{sim.names[holder]} ran the step, whose effect was missing.", note=effect)
         if repeat is None or self.token in orchestrator_of(sim).queue.tasks:
             return self.pass_on(sim) if self._completion() else self._failure(sim)
         self.repeater = sim.names[repeat.data.worker]
-        rerun = f"{self.repeater} runs {self.step} again"
-        return StoryStop(
-            f"{rerun}. Its call has the same idempotency key as the first, so the service returns the stored result, "
-            "and does not repeat the effect.",
-            fitting_brief(f"{rerun}; the service skips the effect.", f"{rerun}."),
-            repeat,
+        rerun = f"{self.repeater} ran {self.step} again"
+        return fitting_stop(
+            f"{rerun}. Its call had the same idempotency key, so the service returned the stored result without "
+            "repeating the effect.",
+            f"{rerun}; its key prevented the effect.",
+            f"{self.repeater} ran the step again; its key prevented the effect.",
+            note=repeat,
         )
 
     @stage("Wait for the result", "No worker completed {step}")
     def result(self, sim: WorkflowRun) -> StoryStop | None:
         if (completed := self._completion()) is None:
             return self._failure(sim)
-        origin = f"the {self.change.noun}" if self.start == self.change.time else "the step was taken back"
-        delay = f"{format_span(completed.time - self.start)} after {origin}"
         if self.first(notes.TaskCompleted, lambda note: note.data.visit in self.past_visits):
-            return StoryStop(f"{self.step} is done, but a finished step ran again.", tone="bad")
+            return fitting_stop(f"{self.step} ended, but a finished step ran again.", tone="bad")
         losses = sum([note.data.state == self.state for note in self.notes(notes.WorkerLost)])
         runs = "ran twice, and " if self.repeater and losses == 1 else ""
-        done = f"{self.step} is done {delay}: it {runs}had its effect once."
-        kept = f" No worker repeated {self.finished}." if self.finished else ""
-        failed = counters.FAILED.value(sim) - self.earlier_failures if sim.params.failure_rate else 0
-        luck = f" Steps also fail at random: {plural(failed, 'execution')} failed." if failed else ""
-        return violation_stop(sim, f"The result came {delay}.") or StoryStop(
-            fitting_text(done + kept + luck, done + luck, done),
-            fitting_brief(
-                f"{self.step} is done: one effect, no finished step repeated.", f"{self.step} had its effect once."
-            ),
-            completed,
-            "good",
+        done = f"{self.step} ended: it {runs}had its effect once."
+        kept = f" No worker repeated {self.finished}, which the history records." if self.finished else ""
+        return violation_stop(sim) or fitting_stop(
+            done + kept,
+            f"{self.step} had its effect once, because of its key.",
+            "The step had its effect once, because of its key.",
+            note=completed,
+            tone="good",
         )
 
     def _completion(self) -> Noted[notes.TaskCompleted] | None:
@@ -165,11 +163,12 @@ class LostStep(Story):
         if orchestrator.find_task(self.token) is not None:
             holder = orchestrator.holders.get(self.token)
             is_stuck = holder is None or is_cut_off_from_service(sim, holder)
-            stop = StoryStop(f"{self.step} has no result yet.", is_ending=True)
+            stop = fitting_stop(f"No worker could finish {self.step}.", is_ending=True)
             return stop if is_stuck and has_stopped_work(sim) else None
         brief = f"This attempt at {self.step} ended without a result."
         rule = "An error, a timeout, the failure of another branch or a cancellation ends an attempt."
-        return StoryStop(f"{brief} {rule}", brief, tone="warn", is_ending=True)
+        short = "The attempt at the step ended without a result."
+        return fitting_stop(f"{brief} {rule}", brief, short, tone="warn", is_ending=True)
 
 
 STORIES = Stories(responses=(LostStep,), obstacles=obstacles)
