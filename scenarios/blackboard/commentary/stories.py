@@ -163,8 +163,8 @@ class WrongEntry(Story):
         if posted is None:
             return None
         return violation_stop(sim) or fitting_stop(
-            f"A source posted the new entry {posted.data.text}. Nothing rested on the wrong {self.entry.text} any "
-            "more, because the board records each entry's support.",
+            f"The new entry {posted.data.text} followed. Nothing rested on the wrong {self.entry.text}, "
+            "because the board tracks each entry's support.",
             f"Nothing rested on {self.entry.text}: the board tracks each support.",
             tone="good",
         )

@@ -142,6 +142,7 @@ class Majority(Story):
         fact, limit = f"Order {self.order} failed", f"at most {plural(sim.params.m, 'faulty general')}"
         return fitting_stop(
             f"{fact}: {verdict.data.outcome}. The majority outvotes {limit}.",
+            f"{fact}: {verdict.data.outcome}.",
             f"{fact}: a majority outvotes {limit}.",
             note=verdict,
             tone=tone,

@@ -52,7 +52,7 @@ class LeadReplaced(Story):
 
     def __init__(self, sim: HierarchyRun, lead: Lead, team: list[Member], job: Job) -> None:
         super().__init__(sim)
-        self.lead_id, self.lead, self.job = lead.id, lead.name, job.number
+        self.lead_id, self.lead, self.job, self.job_size = lead.id, lead.name, job.number, len(job.tasks)
         self.successor, *self.siblings = [member.id for member in team]
         self.tasks = frozenset([task for member in (lead, *team) for task in member.tasks if task in job.tasks])
         self.finishers = {  # the worker that finished each of the tasks first
@@ -94,10 +94,9 @@ class LeadReplaced(Story):
 
     def open(self, sim: HierarchyRun) -> StoryStop:
         done = f"{len(self.finishers):,} of {len(self.tasks):,} tasks"
-        cause = self.change.cause
+        cause, team = self.change.cause, "its team" if self.change.has_subject(self.lead_id) else "the team"
         return fitting_stop(
-            f"{cause} when the team of {self.lead} had finished {done}. Members keep their tasks and results, "
-            "and work on.",
+            f"{cause} when {team} had finished {done}. Members keep their tasks and results, and work on.",
             f"{cause}. Members keep their tasks and results, so the team worked on.",
             f"{cause}, but each member keeps its own tasks.",
             f"The team lost {self.lead}, but each member keeps its tasks.",
@@ -110,8 +109,8 @@ class LeadReplaced(Story):
             return None
         name, missed = sim.names[self.successor], f"{self.lead} missed {sim.params.max_missed:,} heartbeats"
         return fitting_stop(
-            f"{missed}, so {name} moved up and reported to {sim.names[change.data.lead]}. A team needs no election: "
-            "its oldest member, with the lowest number, takes over.",
+            f"{missed}, so {name} moved up and reported to {sim.names[change.data.lead]}. There is no election: "
+            "the oldest member, with the lowest number, takes over.",
             f"{missed}, so {name}, the oldest, moved up.",
             note=change,
         )
@@ -135,8 +134,7 @@ class LeadReplaced(Story):
         name, followers = sim.names[self.successor], list_names([sim.names[one] for one in self.siblings])
         fact = f"{name} got no heartbeats, so it"
         return fitting_stop(
-            f"{fact} took over {followers} from {self.lead}. Members follow the oldest one that answers, "
-            "without an election.",
+            f"{fact} replaced {self.lead} as the lead of {followers}. Members follow the oldest one that answers.",
             f"{fact} replaced {self.lead}.",
             note=self.first(notes.TookOver, lambda note: note.agent == self.successor),
         )

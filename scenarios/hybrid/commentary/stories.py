@@ -137,7 +137,6 @@ class Resumption(FinalityStory):
         return fitting_stop(
             f"Two thirds voted for checkpoint {height}, so it became justified. A checkpoint is final only when two "
             "thirds also link it to its direct child.",
-            f"Two thirds justified checkpoint {height}; finality takes two links.",
             f"Two thirds voted, so checkpoint {height} became justified.",
             note=justified,
         )

@@ -103,7 +103,7 @@ class Absence(Story):
         fact = f"only {self.name} could {self.skill[2]}"
         loss = f"{cause}. The task {self.task} lost its provider, because {fact}"
         return fitting_stop(
-            f"{loss}, by {premises}." if (premises := _explain(sim, self.skill)) else f"{loss}.",
+            f"{loss}, as inferred from {premises}." if (premises := _explain(sim, self.skill)) else f"{loss}.",
             f"{loss}.",
             f"{cause}. Only it could {self.skill[2]}, so {self.task} lost its provider.",
             f"{self.task} lost its provider, as {fact}.",

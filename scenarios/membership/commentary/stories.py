@@ -145,7 +145,7 @@ class Detection(Story):
             return None
         accuser, timeout = sim.names[note.agent], format_span(self.timeout)
         return fitting_stop(
-            f"{accuser} got no ack from {self.name} in time, so it suspected {self.name}. A suspect may only be slow, "
+            f"{accuser} got no ack from {self.name}, so it suspected {self.name}. A suspect may only be slow, "
             f"so it gets {timeout} to refute that.",
             f"No ack came, so {accuser} suspected {self.name}, giving it {timeout} to refute.",
             f"{accuser} got no ack, so it suspected {self.name}.",

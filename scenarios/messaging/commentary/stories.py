@@ -81,7 +81,7 @@ class LostAck(Story):
         return fitting_stop(
             f"The links began to lose {loss} of messages and acks{usual if sim.params.loss else ''}. A sender retries "
             f"until it gets an ack, at most {plural(sim.params.retries, 'time')}.",
-            f"Links began to lose {loss}; a sender retries without an ack.",
+            f"Loss rose to {loss}, and each missing ack causes a retry.",
         )
 
     def _is_early(self, sim: MessagingRun) -> bool:

@@ -69,7 +69,7 @@ class Forgery(AttackStory):
     def open(self, sim: SecurityRun) -> StoryStop:
         change = "switched from its usual replays to" if sim.params.attack == "replay" else "began to send"
         return fitting_stop(
-            f"The adversary {change} forged tasks. It has no client's key, so it issued a certificate for its own.",
+            f"The adversary {change} forged tasks. It has no client's key, so it certified its own key.",
             "The adversary began to forge tasks, with its own certificate.",
         )
 

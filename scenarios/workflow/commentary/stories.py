@@ -131,8 +131,8 @@ class LostStep(Story):
         return fitting_stop(
             f"{rerun}. Its call had the same idempotency key, so the service returned the stored result without "
             "repeating the effect.",
-            f"{rerun}; its key prevented the effect.",
-            f"{self.repeater} ran the step again; its key prevented the effect.",
+            f"{rerun}; its key stopped a second effect.",
+            f"{self.repeater} ran the step again; its key stopped a second effect.",
             note=repeat,
         )
 

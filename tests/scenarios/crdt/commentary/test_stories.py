@@ -30,12 +30,11 @@ def test_opposite_updates_diverge_and_then_merge_to_one_value(seed, start_s):
     values = {row.name: row.value for row in main_view(sim).parts[0].rows}
     assert values[adder].endswith(f"◀ has {element}") and values[remover].endswith(f"◀ no {element}")
 
-    accepted = sum([isinstance(one.data, notes.Updated) and one.time > start for one in sim.trace.notes])
     assert f"{adder}'s add and {remover}'s remove of {element}" in next(stops).told.stop.text
 
     text = next(stops).told.stop.text
     merger = sim.agents[sim.ids[text.split()[0]]]
-    assert text.endswith(f"{element} is in the set." if element in merger.payload else f"{element} is gone.")
+    assert f"{'kept' if element in merger.payload else 'dropped'} {element}." in text
     (merge,) = [merge for merge in main_view(sim).parts[0].merges if merge.outcome.endswith("◀")]
     assert {(name, action) for name, _, action in merge.updates} == {
         (adder, f"add {element}"),
@@ -46,7 +45,7 @@ def test_opposite_updates_diverge_and_then_merge_to_one_value(seed, start_s):
     (value,) = {replica.value for replica in sim.agents}
     assert last.is_last and last.stop.tone == "good" and f"the same set, {value}." in last.stop.text
     assert main_view(sim).parts[0].merges[0].key == merge.key
-    assert f"accepted {accepted} updates while split" in last.stop.text and not list(stops)
+    assert not list(stops)
 
 
 @pytest.mark.integration
@@ -75,7 +74,7 @@ def test_any_fault_that_splits_the_replicas_leads_to_a_merge(fault, repair):
     sim, stops = responses_to("crdt", f"at 1s {fault}; at 40s {repair}", 70)
     adder, element, remover = re.match(r"(\w+) added (\w+) and (\w+)", stop_with(stops, "diverged").text).groups()
     assert element in sim.agents[sim.ids[adder]].payload and element not in sim.agents[sim.ids[remover]].payload
-    text = stop_with(stops, "have the same updates").text
+    text = stop_with(stops, "had the same updates").text
     (value,) = {replica.value for replica in sim.agents if sim.lifecycle.is_up(replica.id)}
     assert f"the same set, {value}." in text
 

@@ -20,11 +20,10 @@ def test_the_lieutenants_agree_by_majority(seed, start_s):
     [traitor] = [one.name for one in lieutenants if one.mode != "honest"]
 
     text, order = next(stops).told.stop.text, sim.agents[0].campaign.number
-    assert text.startswith(f"{traitor} became loyal. The only traitor is the commander g0, whose order {order} ")
+    assert text.startswith(f"{traitor} became loyal, and the commander g0 ") and f"order {order}." in text
     assert "4 > 3 × 1" in text and main_view(sim).title.endswith(f"order {order}")
     assert not sequence_diagram(sim).passages
     assert [general.campaign.status for general in sim.agents] == ["traitor", "loyal", "loyal", "loyal"]
-    sent = sim.messages["sent"]
 
     assert "g1 and g3 to attack, and g2 to retreat" in next(stops).told.stop.text
     assert [one.campaign.received[(0,)][0].order for one in lieutenants] == ["attack", "retreat", "attack"]
@@ -34,15 +33,14 @@ def test_the_lieutenants_agree_by_majority(seed, start_s):
         assert sorted(one.order for (one,) in general.campaign.received.values()) == ["attack", "attack", "retreat"]
 
     last = next(stops).told
-    assert last.is_last and last.stop.text.startswith("All 3 loyal lieutenants attack")
-    assert f"Order {order} took {sim.messages['sent'] - sent} messages" in last.stop.text
+    assert last.is_last and last.stop.text.startswith("All 3 loyal lieutenants chose to attack")
     assert [(one.campaign.number, one.campaign.decision) for one in lieutenants] == 3 * [(order, "attack")]
     assert sim.metrics()["valid"] and "valid" not in [row.name for row in sim.scenario.metric_views(sim)]
     assert len(sequence_diagram(sim).passages) == 9  # of this order only
 
-    assert next(stops).told.stop.text == f"g0 is honest again. Order {order + 1} is next."
+    assert next(stops).told.stop.text.endswith(f"before order {order + 1}.")
     last, given = next(stops).told, sim.agents[0].campaign.received[()][0].order
-    assert last.is_last and last.stop.text.startswith(f"All 3 loyal lieutenants {given}, as g0 ordered")
+    assert last.is_last and last.stop.text.startswith(f"All 3 loyal lieutenants chose to {given}, as g0 ordered")
     assert [one.campaign.decision for one in lieutenants] == 3 * [given]
 
 
@@ -63,7 +61,7 @@ def test_a_split_during_a_campaign_follows_the_next_order_and_reports_a_tie():
     driver = start_demo("generals", 1, "at 0.5s byzantine g0 split", generals=5, traitors=0)
     texts = [arrival.told.stop.text for arrival in play_through(driver, 1.04)]
     assert "order 3" in texts[0] and texts[2].endswith("A tie counts as retreat.")
-    assert texts[3].startswith("All 4 loyal lieutenants retreat")
+    assert texts[3].startswith("All 4 loyal lieutenants chose to retreat")
 
 
 @pytest.mark.integration
@@ -85,7 +83,7 @@ def test_there_is_no_story_where_the_majority_does_not_decide(params):
 )
 def test_false_or_missing_messages_are_decided_by_majority(fault, tone):
     sim, stops = responses_to("generals", f"at 0.5s {fault}", 1.04, traitors=0)
-    text = stop_with(stops, "have relayed").text
+    text = stop_with(stops, "lieutenants relayed").text
     votes = sim.agents[1].votes_for_path((0,), 2)
     assert f"{votes.count('attack')} for attack and {votes.count('retreat')} for retreat" in text
     last = next(stops)

@@ -4,7 +4,6 @@ from collections import Counter
 
 import pytest
 
-from engine.base.duration import SECOND
 from scenarios.hierarchy.protocol import notes
 from scenarios.hierarchy.protocol.jobs import value_of
 from scenarios.hierarchy.protocol.worker import Worker
@@ -22,11 +21,11 @@ def test_the_story_follows_the_team_to_the_end_of_its_job(seed, monkeypatch):
     runs, finish_task = Counter(), Worker.finish_task
     stops = first_story("hierarchy", seed, "Crash a lead")
     sim, text = next(stops)
-    finished, total, number = map(int, read(r"^lead-1 crashed .* finished (\d+) of (\d+) tasks of job (\d+)", text))
+    finished, total = map(int, read(r"finished (\d+) of (\d+) tasks", text))
     crash, job, team = sim.now, root_of(sim).job, [sim.agents[sim.ids[f"w-{one}"]] for one in (1, 2, 3)]
     tasks = {task for worker in team for task in worker.tasks}
     runs.update([task for worker in team for task in worker.values])
-    assert (finished, total, number) == (len(runs), len(tasks), job.number) and finished
+    assert (finished, total) == (len(runs), len(tasks)) and finished
 
     def count_run(worker):
         runs[worker.running] += 1
@@ -34,22 +33,19 @@ def test_the_story_follows_the_team_to_the_end_of_its_job(seed, monkeypatch):
 
     monkeypatch.setattr(Worker, "finish_task", count_run)
     _, text = next(stops)
-    assert "so w-1 moves up and reports to root" in text and team[0].lead == 0
+    assert "so w-1 moved up and reported to root" in text and team[0].lead == 0
 
     _, text = next(stops)
-    (results,) = read(rf"^w-1 now leads the team .* has (\d+) of {total} results", text)
+    (results,) = read(rf"^w-1 replaced lead-1 .* got (\d+) of {total} results", text)
     assert team[0].is_acting_lead and [worker.lead for worker in team[1:]] == [team[0].id] * 2
     assert len(team[0].values) == int(results) >= finished
     assert [node.name for node in org_chart(sim).nodes[1:] if not node.is_linked] == ["lead-1"]
 
     _, text = next(stops)
-    outage, duration = read(
-        rf"^Job {number} is done, .* no finished task .* for ([\d.]+) s, .* took ([\d.]+) s\.", text
-    )
-    [done], [took_over] = (notes_since(sim, crash, kind) for kind in (notes.JobDone, notes.TookOver))
+    number = job.number
+    assert text.startswith(f"Job {number} ended") and "no finished task ran again" in text
+    [done] = notes_since(sim, crash, notes.JobDone)
     assert done.data.total == sum(map(value_of, job.tasks)) and {runs[task] for task in tasks} == {1}
-    assert (took_over.time - crash) / SECOND == pytest.approx(float(outage), abs=0.051)
-    assert done.data.duration / SECOND == pytest.approx(float(duration), abs=0.051)
     assert org_chart(sim).title == f"job {number} is done; root prepares job {number + 1}"
     assert org_chart(sim).nodes[0].text == f"{len(job.tasks)}/{len(job.tasks)}"
 
@@ -64,15 +60,15 @@ def test_the_tree_has_no_bars_of_a_job_that_is_over():
 @pytest.mark.parametrize(
     ("script", "phrase"),
     [
-        ("at 14.2s freeze lead-1", "lead-1 is frozen. Its team has finished 3 of 9"),
-        ("at 14.2s partition lead-1 > *", "lead-1 cannot reach w-1"),
-        ("at 10.2s partition lead-1 | *", "leads w-2 and w-3 in place of lead-1"),
-        ("at 14.2s crash lead-1; at 15s crash w-1", "leads w-3 in place of lead-1"),
+        ("at 14.2s freeze lead-1", "its team had finished 3 of 9"),
+        ("at 14.2s partition lead-1 > *", "so the team worked on"),
+        ("at 10.2s partition lead-1 | *", "replaced lead-1 as the lead of w-2 and w-3"),
+        ("at 14.2s crash lead-1; at 15s crash w-1", "replaced lead-1 as the lead of w-3"),
     ],
 )
 def test_other_faults_make_a_team_replace_its_lead_too(script, phrase):
     sim, text = whole_story("hierarchy", script, 40)
-    successor, job = read(r"(w-\d) (?:now leads|got no heartbeats).* Job (\d) is done", text)
+    successor, job = read(r"(w-\d) (?:replaced|got no heartbeats).* Job (\d) ended", text)
     assert phrase in text and "crashed" not in text
     assert [sim.names[note.agent] for note in notes_since(sim, 0, notes.TookOver)] == [successor]
     assert notes_since(sim, 0, notes.JobDone)[-1].data.job == int(job)

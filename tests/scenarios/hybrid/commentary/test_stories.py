@@ -20,7 +20,7 @@ def test_the_chain_grows_while_finality_stalls_and_then_resumes(seed, start_s):
 
     text, node = next(stops).told.stop.text, canonical_node(sim)
     final, justified, tip = node.final, node.justified.height, node.tree.tip.height
-    assert final.height and text.startswith(f"The chain is final up to height {final.height}. With v1 and v2 silent")
+    assert final.height and text.startswith(f"v1 and v2 went silent when height {final.height} was final.")
     assert main_view(sim).parts[1].voters == ("v1☠", "v2☠", "v3", "v4")
 
     text, node = next(stops).told.stop.text, canonical_node(sim)
@@ -29,13 +29,13 @@ def test_the_chain_grows_while_finality_stalls_and_then_resumes(seed, start_s):
     assert {sim.names[vote.signer] for vote in votes} == {"v3", "v4"}
 
     text, node = next(stops).told.stop.text, canonical_node(sim)
-    assert f"from height {tip} to {node.tree.tip.height}. Finality stays at height {final.height}," in text
+    assert f"from height {tip} to {node.tree.tip.height}. Finality stayed at height {final.height}," in text
     assert (node.final.id, node.justified.height) == (final.id, justified)
 
-    assert f"Finality is at height {final.height}," in next(stops).told.stop.text
+    assert f"with height {final.height} final" in next(stops).told.stop.text
 
     text, node = next(stops).told.stop.text, canonical_node(sim)
-    assert f"checkpoint {node.justified.height}, so it is justified." in text and node.final.id == final.id
+    assert f"checkpoint {node.justified.height}, so it became justified." in text and node.final.id == final.id
 
     last, node = next(stops).told, canonical_node(sim)
     assert last.is_last and f"from height {final.height} to {node.final.height}." in last.stop.text
@@ -81,7 +81,7 @@ def test_any_fault_that_takes_away_half_of_the_votes_stalls_finality(fault, repa
     height = int(stop_with(stops, "got 2 of 4 votes").brief.split()[1])
     assert canonical_node(sim).justified.height < height
     final = canonical_node(sim).final.height
-    stop_with(stops, f"Finality stays at height {final}, which no node")
+    stop_with(stops, f"Finality stayed at height {final}, which no node")
     assert f"from height {final} to" in stop_with(stops, "No final block was reverted").text
     assert canonical_node(sim).final.height > final
 
@@ -90,10 +90,10 @@ def test_any_fault_that_takes_away_half_of_the_votes_stalls_finality(fault, repa
 def test_two_adjacent_justified_checkpoints_are_not_enough_without_their_link():
     script = "at 50s byzantine v1,v2 silent; at 98.5s byzantine v1,v2 honest"
     sim, stops = responses_to("hybrid", script, 150, seed=4)
-    assert "to link it to the very next checkpoint" in stop_with(stops, "so it is justified").text
+    assert "link it to its direct child" in stop_with(stops, "so it became justified").text
     text, node = next(stops).text, canonical_node(sim)
     assert {5, 6} <= set(node.tally.justified.values()) and node.final.height > 15
-    assert text.startswith(f"Two thirds linked checkpoint {node.final.height} to the next one")
+    assert text.startswith(f"Two thirds linked checkpoint {node.final.height} to its direct child")
     assert any(link.source == node.final.id and link.finalizes_source for link in node.tally.backing)
 
 

@@ -36,20 +36,19 @@ def test_a_retried_call_runs_once(seed):
     assert f"Call {step} of order {order}" in title and f"key {keys()[0]} " in request
     assert "✕" in result and "result lost" in result and "ran it" in result
 
-    assert f"retried call {step} of order {order}" in next(stops).brief
+    assert f"sent call {step} of order {order} again" in next(stops).text
     assert order in [note.data.order for note in notes_of(sim, "call-retried", lost_at)]
 
     assert f"key of call {step} of order {order}" in next(stops).text
     assert order in [note.data.order for note in notes_of(sim, "call-deduplicated", lost_at)]
 
     stop = next(stops)
-    assert f"{len(keys())} attempts, 1 execution" in stop.brief and stop.tone == "good"
+    assert stop.brief.startswith(f"{len(keys())} attempts") and stop.tone == "good"
     assert executions() == len(set(keys())) == 1
     picture = "\n".join(drawn(sim))
     assert picture.count(f"key {keys()[0]} ") == min(len(keys()), 4) and "no result yet" not in picture
     assert "◀" in picture.strip().splitlines()[-1] and "knew the key" in picture.strip().splitlines()[-1]
-    assert len(notes_of(sim, "call-retried")) > 3
-    assert [stop.text for stop in stops] == ["The message loss has ended."]
+    assert len(list(stops)) == 1  # the repair
 
 
 @pytest.mark.integration
@@ -59,9 +58,9 @@ def test_a_retried_call_runs_once(seed):
         ("at 2.5s freeze tools; at 6s thaw tools", "ran once"),
         ("at 2.5s latency 0.7s", "ran once"),
         ("at 2.5s loss 30%", "ran once"),
-        ("at 1s crash agent-1; at 2.5s loss 50% tools > *", "The loss delayed it"),
-        ("at 2.5s partition tools > *", "tools cannot reach agent-"),
-        ("at 2.5s loss 100% tools > agent-1", "tools cannot reach agent-1"),
+        ("at 1s crash agent-1; at 2.5s loss 50% tools > *", "The reply was lost"),
+        ("at 2.5s partition tools > *", "No result could reach agent-"),
+        ("at 2.5s loss 100% tools > agent-1", "No result could reach agent-1"),
     ],
 )
 def test_other_faults_make_an_agent_retry_too(script, phrase):

@@ -4,7 +4,6 @@ import re
 
 import pytest
 
-from engine.base.duration import format_span
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.screen import main_view
 from tests.support.responses import responses_to, stop_with
@@ -27,14 +26,13 @@ def test_a_task_fails_with_its_provider_and_the_graph_recovers(seed, start_s):
     driver = start_demo("knowledge", seed)
     sim, stops = driver.sim, press_through(driver, "Crash a provider", start_s)
 
-    crash = next(stops).told
-    assert crash.stop.brief == "a3 crashed. Only it can cut, so tubes has no provider."
+    assert "tubes lost its provider, because only a3 could cut" in next(stops).told.stop.text
     assert all(list(peer.graph.subjects("can", "cut")) == ["a3"] for peer in sim.alive(Peer))
     assert "✕ a3 can cut" in drawn(main_view(sim).parts, 78, 12)
     assert "✕ a3 ┬" in drawn(main_view(sim).wide_parts, 118, 17)
 
     stop = next(stops).told.stop
-    failing = re.search(r"fails too: (.+?)\.", stop.brief)[1].split(", ")
+    failing = re.search(r"failed too: (.+?)\.", stop.brief)[1].split(", ")
     assert failing == sorted(sim.agents[0].graph.subjects("depends-on", "tubes"))
     assert "from “bike depends-on frame” and “frame depends-on tubes”" in stop.text
     assert "bike ─depends-on─▶ frame ─depends-on─▶ tubes" in drawn(main_view(sim).parts, 78, 12)
@@ -44,7 +42,7 @@ def test_a_task_fails_with_its_provider_and_the_graph_recovers(seed, start_s):
 
     text = next(stops).told.stop.text
     missed = set(sim.agents[0].replica) - set(sim.agents[2].replica)
-    assert f"a3 has missed {len(missed)} new statement" in text and missed
+    assert f"a3 had missed {len(missed)} new statement" in text and missed
 
     restart = next(stops).told
     inferred = [fact for fact, proof in sim.agents[2].graph.proofs.items() if proof]
@@ -55,7 +53,6 @@ def test_a_task_fails_with_its_provider_and_the_graph_recovers(seed, start_s):
     last = next(stops).told
     (facts,) = {frozenset(peer.graph.proofs) for peer in sim.agents}
     assert f"the same {len(facts)} facts" in last.stop.text and last.is_last
-    assert last.stop.text.endswith(f"without a3 for {format_span(restart.time - crash.time)}.")
     assert not list(stops)
 
 
@@ -71,10 +68,9 @@ def test_a_task_fails_with_its_provider_and_the_graph_recovers(seed, start_s):
 )
 def test_any_fault_that_stops_an_agents_gossip_is_told(fault, repair):
     sim, stops = responses_to("knowledge", f"at 3s {fault}; at 30s {repair}", 45)
-    text = stop_with(stops, "a6 has missed").text
+    text = stop_with(stops, "a6 had missed").text
     assert f"missed {len(set(sim.agents[0].replica) - set(sim.agents[5].replica))} new" in text
-    assert "still fails" not in text
-    stop_with(stops, "a6 is up to date")
+    stop_with(stops, "a6 up to date")
     assert len({frozenset(peer.graph.proofs) for peer in sim.alive(Peer)}) == 1
 
 

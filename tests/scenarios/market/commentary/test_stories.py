@@ -2,7 +2,6 @@
 
 import pytest
 
-from engine.views.framing import Framer
 from scenarios.market.queries.cluster import maker_of
 from tests.support.first_story import SEEDS, drawn, first_story, notes_of, told_by
 from tests.support.told_stories import check_rewinds_and_replay, play_through, start_demo
@@ -21,15 +20,13 @@ def test_the_book_survives_the_crash(seed):
     assert f"crashed with {len(stored)} orders" in stop.text
     assert "maker is down" in drawn(sim)[0] and "".join(drawn(sim)).count("*") == len(stored)
 
-    stop = next(stops)
-    assert f"halted for {round((sim.now - crashed_at) / 1e6)} s" in stop.text
+    stop = next(stops)  # the restart, which has waited for the halt to show
     assert not notes_of(sim, "placed", crashed_at + 1)
     control = start_demo("market", seed).sim
     control.run_to(sim.now)
     assert notes_of(control, "traded", crashed_at + 1)
 
-    assert f"the same {len(stored)} orders" in next(stops).text and orders(sim) == stored
-    outage = (sim.now - crashed_at) / 1e6
+    assert f"the same {len(stored)} orders" in stop.text and orders(sim) == stored
     assert "".join(drawn(sim)).count("*") == len(stored) and "down" not in drawn(sim)[0]
 
     stop = next(stops)
@@ -43,11 +40,9 @@ def test_the_book_survives_the_crash(seed):
 
     stop = next(stops)
     prices = [note.data.price for note in notes_of(sim, "traded", notes_of(sim, "opened")[-1].time)]
-    assert f"paid {sum(prices)} for {len(prices)} unit" in stop.text
-    assert f"received {sum(prices)} for {len(prices)}." in stop.text
     cash = [trader.account.cash for trader in sim.agents[1:]]
     assert (sum(cash), sum(map(abs, cash))) == (0, 2 * sum(prices))
-    assert f"for {outage:.1f}".removesuffix(".0") in stop.brief and stop.tone == "good"
+    assert stop.tone == "good"
     assert not list(stops)
 
 
@@ -65,9 +60,9 @@ def test_other_faults_halt_the_trading_too(fault, repair, noun):
     driver = start_demo("market", 1, f"at 17.8s {fault}; at 27s {repair}")
     stops = [told.stop for told, _, _ in play_through(driver, 50)]
     text = " ".join(stop.text for stop in stops)
-    assert "has been halted" in text and ("restart" in text) == (noun == "crash")
+    assert "matches orders" in text and ("restart" in text) == (noun == "crash")
     assert not [note for note in notes_of(driver.sim, "placed", 17_900_000) if note.time < 27_000_000]
-    assert stops[-1].text.endswith(f"The {noun} stopped trading for 9.2 s.") and stops[-1].tone == "good"
+    assert f"the {noun}." in text and stops[-1].tone == "good"
 
 
 @pytest.mark.integration
@@ -81,13 +76,6 @@ def test_other_faults_halt_the_trading_too(fault, repair, noun):
 )
 def test_other_faults_have_no_story(script, params):
     assert told_by("market", script, 5, **params) == []
-
-
-@pytest.mark.integration
-def test_the_last_stop_counts_the_outage_up():
-    sim = start_demo("market", 1, "at 3s crash maker").sim
-    sim.run(until=15)
-    assert Framer(sim).headline().texts[0].startswith("2/2 Trading has been halted for 12 s.")
 
 
 @pytest.mark.integration

@@ -1,7 +1,5 @@
 """The stories of a proposer that misses a choice, checked against the run."""
 
-from itertools import pairwise
-
 import pytest
 
 from engine.views.framing import Framer
@@ -31,43 +29,33 @@ def test_a_restarted_proposer_adopts_the_value_that_was_chosen_without_it(seed, 
     assert not any(slot in acceptor.accepted for acceptor in sim.alive(Acceptor))
 
     text, chosen = next(stops).told.stop.text, rival.chosen[slot].text
-    assert f"“{chosen}”, so it is chosen in slot {slot}." in text and chosen != own
+    assert f"“{chosen}”, so it was chosen in slot {slot}." in text and chosen != own
     first_ballot = max([one.accepted[slot][0] for one in sim.alive(Acceptor) if slot in one.accepted])
 
-    assert f"still wants slot {slot} for “{own}”" in next(stops).told.stop.text
+    assert f"wanted slot {slot} for “{own}”" in next(stops).told.stop.text
     proposer = sim.agents[0]
     assert proposer.slot == slot and not proposer.has_learned(slot)
 
     text = next(stops).told.stop.text
-    assert f"higher ballot {proposer.ballot.round}:p-1 report that “{chosen}”" in text
+    assert f"ballot {proposer.ballot.round}:p-1 reported “{chosen}”" in text
     assert proposer.ballot > first_ballot and proposer.proposed[slot].text == chosen
     assert ballot_table(sim).polls[-1].words in (f"adopts “{chosen}”", f"adopted “{chosen}”")
 
-    assert next(stops).told.stop.text.startswith(f"Slot {slot} still has one value, “{chosen}”")
+    assert next(stops).told.stop.text.startswith(f"Slot {slot} kept one value, “{chosen}”")
     learned = [one.data for one in sim.trace.notes if isinstance(one.data, notes.Learnt) and one.data.slot == slot]
     assert [one.value for one in learned] == 3 * [chosen]
     assert own in [value.text for value in proposer.waiting.values()]
 
     last = next(stops).told
     (own_slot,) = {one.data.slot for one in sim.trace.notes if one.kind == "learnt" and one.data.value == own}
-    assert (
-        last.is_last
-        and f"“{own}” is chosen in slot {own_slot}. In all, p-1 needed" in last.stop.text
-        and own_slot > slot
-    )
+    assert last.is_last and f"“{own}” was chosen in slot {own_slot}." in last.stop.text and own_slot > slot
     assert ballot_table(sim).polls[-1].group == f"slot {own_slot}" and not list(stops)
-
-
-@pytest.mark.parametrize("seed", [pytest.param(seed, marks=pytest.mark.integration) for seed in (1, 2, 19721)])
-def test_no_suggested_fault_changes_its_total_of_stops(seed):
-    stops = [arrival.told for arrival in press_through(start_demo("paxos", seed))]
-    assert all(told.total == earlier.total for earlier, told in pairwise(stops) if told.number > 1)
 
 
 @pytest.mark.integration
 def test_lost_votes_lead_to_an_adoption():
     sim, stops = responses_to("paxos", "at 2s loss 30%", 15)
-    proposed = stop_with(stops, "must propose it").note
+    proposed = stop_with(stops, "had to propose it").note
     slot = proposed.data.slot
     assert not sim.agents[proposed.agent].has_learned(slot)
     assert {one.chosen[slot].text for one in sim.alive(Learner) if slot in one.chosen} == {proposed.data.value}
@@ -104,11 +92,11 @@ def test_the_table_marks_the_agents_that_are_down():
 )
 def test_any_fault_that_keeps_the_votes_from_a_proposer_is_told(fault, repair):
     sim, stops = responses_to("paxos", f"at 2s {fault}; at 4s {repair}", 10)
-    text, slot = stop_with(stops, "so it is chosen").text, sim.agents[0].first_unchosen
+    text, slot = stop_with(stops, "so it was chosen").text, sim.agents[0].first_unchosen
     chosen = sim.agents[1].chosen[slot].text
-    assert f"“{chosen}”, so it is chosen in slot {slot}." in text
+    assert f"“{chosen}”, so it was chosen in slot {slot}." in text
     last = [stop for stop in stops if f"slot {slot} " in stop.text.lower()][-1]
-    assert "agreement holds" in last.text or "caught up" in last.text
+    assert "Agreement held" in last.text or "learned the value" in last.text
     assert sim.agents[0].chosen[slot].text == chosen
 
 

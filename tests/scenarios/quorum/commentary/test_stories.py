@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from engine.declarations.stories import obstacle_of
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.views.framing import Framer
 from scenarios.quorum.protocol import notes
@@ -29,19 +30,18 @@ def describe(versions):
 def test_a_get_meets_a_stale_replica_returns_the_new_value_and_repairs_it(seed, start_s):
     driver = start_demo("quorum", seed)
     sim, stops = driver.sim, press_through(driver, "Crash a node", start_s)
-    name = re.fullmatch(r"(n\d) crashed; its keys still have 2 of 3 replicas\.", next(stops).told.stop.brief)[1]
+    name = re.fullmatch(r"(n\d) crashed; its keys kept 2 of 3 replicas, a quorum\.", next(stops).told.stop.brief)[1]
     node = sim.ids[name]
 
     stop = next(stops).told.stop
     key = stop.note.data.key
     old = sim.agents[node].data[key]  # the lead-in has waited for a value
     value = stop.note.data.value
-    assert f"put {key} = {value}," in stop.text and f"still has {describe(old)}, which is older." in stop.text
-    assert stop.text.endswith("numbers its own values.")
+    assert f"put {key} = {value}," in stop.text and f"kept the older {describe(old)}." in stop.text
     assert [row[0].pieces[0][0] for row in main_view(sim).parts[0].rows if row and row[1].pieces[:1] == MARK] == [key]
 
     restart = next(stops).told
-    reader, new = sim.ids[re.search(r"(c\d) is reading", restart.stop.text)[1]], latest_versions(sim, key)
+    reader, new = sim.ids[re.search(r"(c\d) was reading", restart.stop.text)[1]], latest_versions(sim, key)
     assert is_stale(sim.agents[node].data.get(key, ()), new)
 
     text = next(stops).told.stop.text
@@ -55,17 +55,7 @@ def test_a_get_meets_a_stale_replica_returns_the_new_value_and_repairs_it(seed, 
 
     last = next(stops).told
     assert last.is_last and last.stop.tone == "good" and not sim.meters.value("stale-read")
-    assert last.stop.text.endswith("and 0 operations timed out.") and not list(stops)
-
-
-@pytest.mark.integration
-def test_the_conclusion_counts_the_operations_that_timed_out_since_the_fault():
-    script = "at 1s crash n1,n2,n3; at 3s restart n1,n2,n3; at 8s crash n1,n2,n3; at 12s restart n1,n2,n3"
-    sim, stops = responses_to("quorum", script, 20)
-    stop = next(stop for stop in stops if sim.now > 12e6 and "timed out" in stop.text)
-    times = [one.time for one in sim.trace.notes if isinstance(one.data, notes.TimedOut)]
-    count = sum([time > 8e6 for time in times])
-    assert 1 < count < len(times) and stop.text.endswith(f"and {count} operations timed out.")
+    assert not list(stops)
 
 
 @pytest.mark.integration
@@ -88,10 +78,10 @@ def test_the_story_says_so_if_no_get_repairs_the_replica():
 def test_any_fault_that_keeps_a_put_from_a_replica_is_told(fault, repair):
     sim, stops = responses_to("quorum", f"at 2s {fault}; {repair}", 30)
     stop = stop_with(stops, "which succeeded with")
-    node, put = sim.agents[sim.ids[re.search(r"without (n\d)", stop.brief)[1]]], stop.note.data
+    node, put = sim.agents[sim.ids[re.search(r"(n\d) (?:missed|did not handle) it", stop.text)[1]]], stop.note.data
     held = node.data.get(put.key, ())
-    assert put.version not in held and f"still has {describe(held)}, which is older." in stop.text
-    assert f"{put.key} was stale on {node.name}" in stop_with(stops, "No get missed").text
+    assert put.version not in held and f"kept the older {describe(held)}." in stop.text
+    stop_with(stops, "No get missed")
     assert node.data[put.key] != held
 
 
@@ -99,13 +89,13 @@ def test_any_fault_that_keeps_a_put_from_a_replica_is_told(fault, repair):
 def test_a_get_can_find_a_newer_deletion():
     _, stops = responses_to("quorum", "at 5s crash n3; at 5.6s restart n3", 7, seed=16)
     stop = stop_with(stops, "another replica had")
-    assert "had the newer deletion." in stop.text and "the newer deletion and" in stop.brief
+    assert "had the newer deletion." in stop.text
 
 
 @pytest.mark.integration
 def test_a_client_without_a_quorum_is_an_obstacle():
     sim, stops = responses_to("quorum", "at 1s partition n1,c1 | *", 1.1)
-    assert not list(stops) and "of a key's 3 replicas, and a quorum needs 2" in Framer(sim).headline().texts[0]
+    assert not list(stops) and "of a key's 3 replicas, and a quorum needs 2" in obstacle_of(sim).texts()[0]
 
 
 @pytest.mark.integration

@@ -24,25 +24,21 @@ def test_the_story_follows_the_task_that_the_worker_was_running(seed):
     crash, worker, scheduler = sim.now, sim.ids["w-2"], scheduler_of(sim)
     start = [note for note in notes_since(sim, 0, notes.Started) if note.agent == worker][-1]
     assert (start.data.task, (crash - start.time) / SECOND) == (task, pytest.approx(float(lost), abs=0.051))
-    planned_end, deadline = start.time + scheduler.tasks[task].task.size, scheduler.tasks[task].task.deadline
     assert f"{task} lost" in main_view_text(sim)
 
     _, text = next(stops)
-    (delay,) = read(rf"declares it dead ([\d.]+) s after the crash, and takes {task} back", text)
     [dead] = notes_since(sim, crash, notes.WorkerDead)
-    assert (dead.time - crash) / SECOND == pytest.approx(float(delay), abs=0.051)
+    assert dead.data.worker == worker and f"declared it dead, and took {task} back" in text
     assert scheduler.tasks[task].task.assignee != worker
 
     _, text = next(stops)
-    (successor,) = read(rf"^(w-[134]) starts {task} again", text)
+    (successor,) = read(rf"^(w-[134]) started {task} again", text)
     assert sim.agents[sim.ids[successor]].task.id == task
 
     _, text = next(stops)
-    (delay,) = read(rf"^{successor} completed {task}, .* ended ([\d.]+) s later", text)
     [completed] = [note for note in notes_since(sim, 0, notes.Completed) if note.data.task == task]
-    assert (completed.time - planned_end) / SECOND == pytest.approx(float(delay), abs=0.2)
+    assert sim.names[completed.data.worker] == successor and text.startswith(f"{successor} completed {task}.")
     assert safety_holds(sim) and f"following {task}" in main_view_text(sim)
-    assert ("missed its deadline" in text) == (completed.time > deadline)
 
 
 def test_a_selected_task_replaces_that_of_the_story():
@@ -61,20 +57,20 @@ def test_a_selected_task_replaces_that_of_the_story():
 @pytest.mark.parametrize(
     ("script", "phrase"),
     [
-        ("at 12s freeze w-2", "w-2 is frozen during t12"),
-        ("at 12s partition w-2 > *", "w-2 cannot reach scheduler during t12"),
-        ("at 12s partition * > w-2", "suspends w-2 for confirming no assignment"),
-        ("at 12s loss 100% w-2 - scheduler", "after the link failure"),
+        ("at 12s freeze w-2", "while it ran t12"),
+        ("at 12s partition w-2 > *", "t12"),
+        ("at 12s partition * > w-2", "w-2 confirmed no assignment"),
+        ("at 12s loss 100% w-2 - scheduler", "w-2 was silent"),
         ("at 10s byzantine w-2 straggler", "takes over 1.5 times as long as planned"),
         ("at 12s crash w-2; at 13s freeze w-1; at 13.5s thaw w-1; at 14s loss 5%", "w-2 was silent"),
     ],
 )
 def test_other_faults_take_a_task_from_its_worker_too(script, phrase):
     sim, text = whole_story("scheduling", script, 60)
-    (task,), (successor,) = read(r"takes (\w+) back", text), read(r"(w-\d) completed", text)
+    (task,), (successor,) = read(r"took (\w+) back", text), read(r"(w-\d) completed", text)
     [completed] = [note.data for note in notes_since(sim, 0, notes.Completed) if note.data.task == task]
-    assert phrase in text and "work is lost" not in text
-    assert sim.names[completed.worker] == successor != "w-2" and f"{successor} starts {task}" in text
+    assert phrase in text and "losing that work" not in text
+    assert sim.names[completed.worker] == successor != "w-2" and f"{successor} started {task}" in text
 
 
 def test_the_story_is_the_same_after_rewinds_and_in_a_replay():

@@ -4,7 +4,7 @@ import pytest
 
 from scenarios.security.queries.evidence import evidence_of
 from scenarios.security.screen import main_view
-from tests.support.first_story import notes_of, told_by, whole_story
+from tests.support.first_story import told_by, whole_story
 from tests.support.told_stories import check_rewinds_and_replay, press_through, start_demo
 
 RUNS = [
@@ -33,9 +33,6 @@ def test_a_forgery_fails_the_signature_check_and_a_copy_the_replay_check(seed, s
 
     last = next(stops).told
     assert last.is_last and last.stop.tone == "good" and not sim.meters.value("forged accepted")
-    attempts = len([note for note in notes_of(sim, "denied", start) if note.data.reason == "bad certificate"])
-    answered = len(notes_of(sim, "answered", start))
-    assert f"In {attempts} attempts, no forgery" in last.stop.text and f"answered {answered} real" in last.stop.text
     start = next(stops).told.time
 
     text, case = next(stops).told.stop.text, marked_case(sim)
@@ -43,7 +40,6 @@ def test_a_forgery_fails_the_signature_check_and_a_copy_the_replay_check(seed, s
     assert (case.interference, case.decision.reason) == ("replayed", "nonce already used") and case.time > start
 
     last = next(stops).told
-    assert f"{sim.names[case.agent]} stores {len(sim.agents[case.agent]._replay_cache)} nonce" in last.stop.text
     assert last.is_last and last.stop.tone == "good" and not sim.meters.value("replays accepted")
     assert not list(stops)
 
@@ -68,13 +64,13 @@ def test_other_faults_make_a_worker_reject_a_request_too(script, attack, check):
     sim, text = whole_story("security", script, 30, attack=attack)
     case = marked_case(sim)
     assert case.decision.failed == check and case.time > 5_000_000 and f"{sim.names[case.agent]} rejected" in text
-    assert ("adversary" in text) == bool(case.interference) and "usual attack" not in text
+    assert ("adversary" in text) == bool(case.interference) and "returned to" not in text
 
 
 @pytest.mark.integration
 def test_the_story_ends_if_the_adversary_sees_no_request():
     _, text = whole_story("security", "at 4s partition broker | *; at 5s attack impersonate", 60)
-    assert text.endswith("No forgery has reached a worker's signature check.")
+    assert text.endswith("No forgery reached a worker's signature check.")
 
 
 @pytest.mark.integration

@@ -15,13 +15,13 @@ from tests.support.told_stories import check_rewinds_and_replay
 @pytest.mark.parametrize("seed", SEEDS)
 def test_another_consumer_resumes_at_the_committed_offset(seed):
     sim, stops = first_story("streams", seed)
-    partition = re.search(r"reads (\S+) yet", next(stops).brief)[1]
+    partition = next(stops).brief.split()[0]
     start, crashed = sim.now, sim.ids["c-01"]
     owned = list(cluster.coordinator(sim).group.members[crashed].assigned)
     assert partition in owned and len(owned) > 1
     assert any(line.startswith(f"[{partition}] ✕ c-01") for line in drawn(sim))
 
-    assert "c-01 is evicted and loses its partitions" in next(stops).brief
+    assert "c-01 was evicted" in next(stops).brief
     assert [note.data.consumer for note in notes_of(sim, "evicted", start)] == [crashed]
 
     stop = next(stops)
@@ -30,18 +30,17 @@ def test_another_consumer_resumes_at_the_committed_offset(seed):
         one.offsets[partition].offset for one in messages if isinstance(one, Assignment) and partition in one.offsets
     ][-1]
     owner, lag = cluster.owners(sim)[partition], cluster.lag_of(sim, partition)
-    assert stop.brief == f"{owner.name} took over {partition} at the committed offset {offset}; lag {lag}."
+    assert stop.brief == f"{owner.name} took over {partition} at the committed offset {offset}."
     waiting = [record.id for _, record in cluster.leader_log(sim, partition).records(offset, offset + lag)]
-    backlog = sum([cluster.lag_of(sim, one) for one in owned])
     ends = {one: cluster.leader_log(sim, one).end.offset for one in owned}
 
     stop = next(stops)
     assert lag > 0 and all(accounting.has_reached(sim, record, "answered") for record in waiting)
     assert all(cluster.coordinator(sim).offsets.positions[one].offset >= end for one, end in ends.items())
     assert all(one in stop.text for one in owned)
-    assert stop.brief.startswith(f"{backlog} record") and stop.tone == "good"
+    assert stop.tone == "good"
     assert sim.lifecycle.is_down(crashed)
-    assert [stop.brief for stop in stops] == ["c-01 restarted."]
+    assert len(list(stops)) == 1  # the restart
 
 
 @pytest.mark.integration
@@ -67,7 +66,7 @@ def test_no_takeover_is_told_if_none_can_come(script, params):
 def test_any_fault_that_ends_a_session_leads_to_a_takeover(fault):
     sim, stops = responses_to("streams", f"at 3s {fault}", 30)
     assert stop_with(stops, "evicted c-0").note in notes_of(sim, "evicted")
-    stop = stop_with(stops, "with a lag of")
+    stop = stop_with(stops, "the group saved")
     owner, partition, offset = re.match(r"(\S+) \w+ \w+ (\S+) at the committed offset (\d+)", stop.brief).groups()
     assert cluster.owners(sim)[partition].name == owner
     assert cluster.coordinator(sim).offsets.positions[partition].offset == int(offset)
@@ -76,7 +75,7 @@ def test_any_fault_that_ends_a_session_leads_to_a_takeover(fault):
 @pytest.mark.integration
 def test_the_takeover_counts_the_records_that_are_processed_again():
     sim, stops = responses_to("streams", "at 3s partition c-01 > coordinator", 30, partitions=3)
-    repeated = int(re.search(r"processes (\d+) uncommitted", stop_with(stops, "took over").text)[1])
+    repeated = int(re.search(r"repeated (\d+) uncommitted", stop_with(stops, "took over").text)[1])
     before = counters.DUPLICATES.value(sim)
     stop_with(stops, "skipped none")
     assert counters.DUPLICATES.value(sim) - before == repeated > 1
@@ -89,7 +88,7 @@ def test_retention_deletes_the_committed_offset_during_a_long_session_timeout(ti
     takeover, last = stop_with(stops, "took over"), next(stops)
     skip = last.note.data
     assert skip in [note.data for note in notes_of(sim, "skipped")]
-    assert f"committed offset {skip.old}, but retention has deleted" in takeover.text
+    assert f"committed offset {skip.old}, but retention had deleted" in takeover.text
     assert f"skipped from offset {skip.old} to {skip.new} in {skip.partition}." in last.text
 
 

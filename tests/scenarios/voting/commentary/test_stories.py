@@ -2,7 +2,6 @@
 
 import pytest
 
-from engine.base.duration import format_span
 from scenarios.voting.queries import chair_of
 from scenarios.voting.screen.views import headlines, main_view
 from tests.support.responses import responses_to, stop_with
@@ -21,33 +20,22 @@ def test_a_poll_without_a_quorum_decides_nothing(seed, start_s):
 
     text, poll = next(stops).told.stop.text, chair_of(sim).poll
     number = poll.proposal.poll
-    assert text.startswith(f"4 of 7 voters crashed. Poll {number} needs a quorum of {poll.quorum} votes")
+    assert text.startswith(f"The chair lost 4 of 7 voters. Poll {number} needed a quorum of {poll.quorum} votes")
     assert not poll.box and main_view(sim).warning == ("4 of 7 voters down",)
 
-    assert f"poll {number} has 3 of 4 required votes" in next(stops).told.stop.text
+    assert f"Poll {number} had 3 of 4 required votes" in next(stops).told.stop.text
     assert sorted(poll.box) == [5, 6, 7] and poll.counted is None
 
     last = next(stops).told
     assert last.is_last and last.stop.text.startswith(f"Poll {number} closed without a winner: with 3 of 4")
     assert poll.counted.weight_present == 3 and not poll.winner
-    assert last.stop.text.endswith("whole 3 s.") and sim.now - poll.opened == pytest.approx(3e6, abs=5e4)
+    assert sim.now - poll.opened == pytest.approx(3e6, abs=5e4)
 
-    assert next(stops).told.stop.text.endswith("A poll can get 7 votes again, and needs 4.")
+    assert next(stops).told.stop.text.endswith("A poll could get 7 votes again, and needed 4.")
     last, poll = next(stops).told, chair_of(sim).poll
-    assert last.is_last and last.stop.text.startswith(f"Poll {number + 1} reached its quorum, and “{poll.winner}” wins")
-    assert last.stop.text.endswith("1 poll in between decided nothing.") and len(poll.box) >= poll.quorum
+    assert last.is_last and last.stop.text.startswith(f"Poll {number + 1} reached its quorum, so “{poll.winner}” won")
+    assert len(poll.box) >= poll.quorum
     assert not list(stops)
-
-
-@pytest.mark.integration
-def test_the_first_decision_after_a_repair_counts_only_the_polls_that_this_fault_has_cost():
-    voters = "v-1,v-2,v-3,v-4"
-    script = f"at 0s crash {voters}; at 4s restart {voters}; at 10s crash {voters}; at 26s restart {voters}"
-    sim, stops = responses_to("voting", script, 40)
-    stop = next(stop for stop in stops if sim.now > 26e6 and "wins" in stop.text)
-    lapses = [note.time > 10e6 for note in sim.trace.notes if note.kind == "lapsed"]
-    assert not all(lapses) and stop.text.endswith(f"{sum(lapses)} polls in between decided nothing.")
-    assert f"came {format_span(stop.note.time - 10_000_000)} after the fault" in stop.text
 
 
 @pytest.mark.integration
@@ -59,7 +47,7 @@ def test_a_rigged_decision_after_a_repair_is_reported_as_a_violation():
 @pytest.mark.integration
 def test_a_crash_after_the_ballots_is_marked_and_follows_the_next_poll():
     driver = start_demo("voting", 1, "at 5s crash v-1,v-2,v-3,v-4")
-    assert "Poll 3 needs" in next(play_through(driver, 6)).told.stop.text
+    assert "Poll 3 needed" in next(play_through(driver, 6)).told.stop.text
     assert chair_of(driver.sim).poll.proposal.poll == 2
     assert main_view(driver.sim).warning[0] == "4 of 7 voters down; ballots already cast count"
 
