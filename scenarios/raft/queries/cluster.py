@@ -61,6 +61,14 @@ def log_rank(server: Server) -> tuple[int, ...]:
     return rules.log_rank(server.last_entry)
 
 
+def last_common_index(server: Server, leader: Server) -> int:
+    """Return the last index up to which the logs agree. Compacted entries are committed, so they count as equal."""
+    index, compacted = min(server.log.last, leader.log.last), max(server.log.start, leader.log.start)
+    while index > compacted and server.log.term_at(index) != leader.log.term_at(index):
+        index -= 1
+    return index
+
+
 def reachable_members(sim: RaftRun, leader: Server) -> list[Server]:
     """Return the running members that can exchange messages with `leader`, including the leader."""
     members = set(leader.members.servers)

@@ -70,11 +70,7 @@ def _server(sim: RaftRun, server: Server, leader: Server | None, usual_lag: int)
 
 def _entries_behind(server: Server, leader: Server) -> int:
     """Return how many of the entries that `leader` has committed `server` lacks, or has from another term."""
-    shared = min(server.log.last, leader.commit_index)
-    compacted = max(server.snapshot.index, leader.snapshot.index)
-    while shared > compacted and server.log.term_at(shared) != leader.log.term_at(shared):
-        shared -= 1
-    return leader.commit_index - shared
+    return max(0, leader.commit_index - cluster.last_common_index(server, leader))
 
 
 def _in_old_term(server: Server, lag: int) -> Activity:

@@ -9,6 +9,7 @@ import pytest
 
 from engine.base.errors import CommandError
 from engine.base.streams import Stream
+from engine.declarations.stories import obstacle_of
 from engine.protocols.log import Log
 from engine.simulation import Simulation
 from engine.views.causal_chains import first_event_about
@@ -328,7 +329,7 @@ def test_all_servers_may_leave() -> None:
 def test_the_status_line_advises_wider_timeouts_for_five_hundred_servers() -> None:
     sim = launch("raft", {"servers": 500}, 1)
     sim.run(until=0.16)
-    assert "widen election_timeout" in str(list(sim.scenario.headlines(sim)))
+    assert "widen election_timeout" in obstacle_of(sim).texts()[0]
     sim = launch("raft", {"servers": 500, "election_timeout": "150ms-3s"}, 1)
     sim.run(until=4)
     assert sim.metrics()["committed"] > 1

@@ -87,7 +87,7 @@ class Rejoin(RaftStory):
         super().__init__(sim)
         server = max(returned, key=lambda one: (one.raft_state == "leader", max(one.term, leader.term), -one.log.last))
         self.leader, self.server, self.name = leader.id, server.id, server.name
-        self.committed, matched = COMMITTED.value(sim), _last_common_index(server, leader)
+        self.committed, matched = COMMITTED.value(sim), cluster.last_common_index(server, leader)
         self.missing = max(0, self.committed - matched)
         if self.missing:
             self.mark_entry(matched + 1, f"{self.name} missed it")
@@ -112,7 +112,7 @@ class Rejoin(RaftStory):
     def _first_conflict(self, sim: RaftRun) -> int:
         """Return the first index at which the server and the leader have different entries, or 0."""
         server, leader = server_of(sim, self.server), server_of(sim, self.leader)
-        index = _last_common_index(server, leader) + 1
+        index = cluster.last_common_index(server, leader) + 1
         return index if index <= min(server.log.last, leader.log.last) else 0
 
     def open(self, sim: RaftRun) -> StoryStop:
@@ -190,7 +190,7 @@ class Rejoin(RaftStory):
     def _is_repaired(self, server: Server, leader: Server) -> bool:
         if (server.leader, server.term) != (leader.id, leader.term) or server.commit_index < self.committed:
             return False
-        return _last_common_index(server, leader) >= server.log.last
+        return cluster.last_common_index(server, leader) >= server.log.last
 
     @stage("Check the outcome", "{name} did not catch up")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
@@ -199,11 +199,3 @@ class Rejoin(RaftStory):
             return conclude(sim, reason, "The deletion was safe: those entries were never committed.")
         reason = "a leader has all of them, and copies its log to each follower that it reaches"
         return conclude(sim, reason, f"{GUARANTEE}: a leader has all of them.")
-
-
-def _last_common_index(server: Server, leader: Server) -> int:
-    """Return the last index up to which the logs agree. Compacted entries are committed, so they count as equal."""
-    index, compacted = min(server.log.last, leader.log.last), max(server.log.start, leader.log.start)
-    while index > compacted and server.log.term_at(index) != leader.log.term_at(index):
-        index -= 1
-    return index

@@ -73,11 +73,8 @@ def _delay(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
 
 
 def _duplicates(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
-    return StoryStop(
-        "A duplicate changes nothing: a follower skips the entries that it has, and a vote, an ack or a request "
-        "counts only once.",
-        "A duplicate changes nothing: each message counts only once.",
-    )
+    brief = "A duplicate changes nothing: each message counts only once."
+    return StoryStop(f"{brief} A follower skips the entries that it has.", brief)
 
 
 def _clock(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:

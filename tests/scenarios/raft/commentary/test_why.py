@@ -6,9 +6,9 @@ import pytest
 
 from engine.base.duration import SECOND, format_moment
 from engine.base.viewdata.countdown_text import format_remaining
+from engine.declarations.stories import obstacle_of
 from engine.runtime.events import TIME
 from scenarios.raft.checks.faults import MISBEHAVIOURS
-from scenarios.raft.commentary.headlines import headlines
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import Answered, Asked
 from scenarios.raft.queries import cluster
@@ -41,8 +41,8 @@ def agent_of(moment, name):
     ],
 )
 def test_the_status_line_names_the_direction_that_fails(fault, when, cause):
-    [headline] = headlines(run_until(history_of("raft", 15773, [f"at 2s {fault}"], 1.9), when))
-    assert headline.texts[0].startswith("leader s1 cannot commit") and headline.texts[0].endswith(f": {cause}")
+    text = obstacle_of(run_until(history_of("raft", 15773, [f"at 2s {fault}"], 1.9), when)).texts()[0]
+    assert text == f"Leader s1 cannot commit: {cause}"
 
 
 def test_a_leader_that_hears_nothing_is_not_replaced():

@@ -6,6 +6,8 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.declarations.ignored_params import ignored_warnings
+from engine.declarations.obstacles import Reach
+from engine.declarations.stories import obstacle_of
 from scenarios.launch import launch
 from scenarios.raft.commentary.headlines import headlines
 from scenarios.raft.protocol import transfer
@@ -177,7 +179,8 @@ def test_a_delayed_message_of_a_failed_transfer_does_not_override_the_lease(dela
 def test_unavailable_counts_each_kind_of_outage(fault, outage):
     sim = run(f"at 1s {fault}", 2, election_timeout="2s-4s", latency_model="constant")
     assert sim.metrics()["unavailable"] == pytest.approx(0.03 + outage)
-    assert [headline.tone for headline in headlines(sim)] == ["warn" if outage else "accent"]
+    obstacle, tones = obstacle_of(sim), [headline.tone for headline in headlines(sim)]
+    assert ((obstacle is not None and obstacle.reach is Reach.ALL) or "warn" in tones) == bool(outage)
 
 
 def test_unavailable_counts_a_leader_that_steps_down_for_a_higher_term():
@@ -196,8 +199,7 @@ def test_a_slow_network_is_reported_with_an_election_timeout_that_works(params, 
     params = {"servers": 3, "latency_model": "constant", **params}
     sim = launch("raft", params, 1, script)
     sim.run(until=1)
-    (headline,) = headlines(sim)
-    timeout = re.search(r"a round trip takes \w+: rerun with election_timeout=(\S+)", headline.texts[0])[1]
+    timeout = re.search(r"a round trip takes \w+: rerun with election_timeout=(\S+)", obstacle_of(sim).texts()[0])[1]
     sim.run(until=21)
     assert f"election_timeout={timeout}" in str(sim.invariants())
     sim = launch("raft", {**params, "election_timeout": timeout}, 1, script)
