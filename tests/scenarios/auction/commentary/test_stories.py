@@ -276,19 +276,11 @@ def test_a_dead_link_concerns_only_the_tasks_of_its_own_manager(manager):
     assert first.told.stop.text.startswith(f"{contractor.name} has no link to {manager} while") and last.told.is_last
 
 
-@pytest.mark.parametrize(
-    ("fault", "is_obstacle"),
-    [
-        ("crash m-1", False),
-        ("partition m-1 | s-1 | *", True),
-        ("partition * > m-1,s-1", True),
-        ("crash contractor", True),
-    ],
-)
-def test_only_a_state_that_needs_a_repair_is_an_obstacle(fault, is_obstacle):
+@pytest.mark.parametrize("fault", ["crash m-1", "partition m-1 | s-1 | *", "partition * > m-1,s-1", "crash contractor"])
+def test_a_market_without_a_leader_or_contractors_has_an_obstacle(fault):
     driver = start_demo("auction", 5, f"at 5s {fault}")
     driver.go_to_time(5_100_000)
-    assert has_obstacle(driver.sim) == is_obstacle
+    assert has_obstacle(driver.sim)
 
 
 @pytest.mark.parametrize(
