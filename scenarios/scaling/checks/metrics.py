@@ -53,6 +53,8 @@ class ScalingMetrics(Scenario):
     @hears(notes.Retry)
     def count_retry(self, sim: ScalingRun, noted: Noted[notes.Retry]) -> None:
         counters.RETRIES_BY.per(noted.agent).add(sim)
+        if noted.data.why == notes.TASK_OVERDUE:
+            counters.OVERDUE_RETRIES.add(sim)
 
     @hears(notes.Done, notes.DeadLetter)
     def record_task_end(self, sim: ScalingRun, noted: Noted[notes.Done | notes.DeadLetter]) -> None:

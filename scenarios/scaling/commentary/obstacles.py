@@ -19,7 +19,8 @@ MIN_IDLE_SHARE = 0.25  # of a task's mean service time; a shorter wait for the n
 
 PATTERNS = (
     Pattern("Live workers keep losing their leases", "false failure", counters.FALSE_DEATHS.value),
-    Pattern("Lost tasks and results keep workers idle", "resend", counters.RESENDS.value),
+    Pattern("Results keep timing out", "timeout", counters.OVERDUE_RETRIES.value),
+    Pattern("Tasks and results keep getting lost", "resend", counters.RESENDS.value),
     Pattern("Live workers keep being suspected", "false alarm", counters.FALSE_SUSPICIONS.value),
 )
 
@@ -29,6 +30,11 @@ def obstacles(sim: ScalingRun) -> Iterator[Obstacle]:
     for find in (coordinator_obstacle, client_obstacle, _empty_pool, _overload, _slow_network):
         if obstacle := find(sim):
             yield obstacle
+
+
+def has_outage(sim: ScalingRun) -> bool:
+    """Return whether no new task can run until a repair."""
+    return bool(coordinator_obstacle(sim) or client_obstacle(sim))
 
 
 def coordinator_obstacle(sim: ScalingRun) -> Obstacle | None:

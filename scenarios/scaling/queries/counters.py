@@ -34,6 +34,7 @@ LATENCY = SampleSet("latency")  # seconds
 RESPONSE = Count("response")  # µs, summed over the tasks that are done or lost
 LOST = Count.of(notes.DeadLetter)
 DUPLICATES = Count.of(notes.DuplicateResult)
+OVERDUE_RETRIES = Count("overdue retries")
 RETRIES_BY = Count("retry by")  # per manager
 SHED_WITH_PRIORITY = Count("shed with priority")  # per priority
 

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, StateSpan
-from scenarios.scaling.commentary.stories.network import IdleWorkers
+from scenarios.scaling.commentary.stories.network import NetworkStory
 from scenarios.scaling.commentary.stories.workers import NO_TASK, Attempt, WorkerStory
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.queries import cluster
@@ -35,7 +35,7 @@ def subject_of(sim: ScalingRun, task: int) -> Subject:
         workers += [story.result.data.worker] if story.result else []
         return Subject(story.task, story.attempts, {one: _role(sim, story, one) for one in workers if one is not None})
     if not task:
-        roles = {story.worker: f"waited on task {story.task}"} if isinstance(story, IdleWorkers) and story.task else {}
+        roles = {story.worker: f"waited on task {story.task}"} if isinstance(story, NetworkStory) and story.task else {}
         return Subject(NO_TASK, (), roles)
     holders = [one for one in cluster.workers(sim) if one.task and one.task.task == task]
     done = [note for note in sim.trace.notes if isinstance(note.data, notes.Done) and note.data.task == task]

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from engine.declarations.stories import Stories
 from scenarios.scaling.commentary.obstacles import PATTERNS, obstacles
-from scenarios.scaling.commentary.stories.load import Burst, CatchUp, Overload
-from scenarios.scaling.commentary.stories.network import IdleWorkers
+from scenarios.scaling.commentary.stories.load import Burst, Overload
+from scenarios.scaling.commentary.stories.network import LostTasks, SlowNetwork
+from scenarios.scaling.commentary.stories.outages import CatchUp, Outage
 from scenarios.scaling.commentary.stories.pool import GUARANTEE
 from scenarios.scaling.commentary.stories.rules import RULES
 from scenarios.scaling.commentary.stories.workers import LateWorker, ReturningWorker, SilentWorker
@@ -21,7 +22,7 @@ def _response_time(sim: ScalingRun) -> int:
 
 
 STORIES = Stories(
-    responses=(CatchUp, Overload, Burst, IdleWorkers, SilentWorker, LateWorker, ReturningWorker),
+    responses=(Outage, CatchUp, Overload, Burst, LostTasks, SlowNetwork, SilentWorker, LateWorker, ReturningWorker),
     rules=RULES,
     guarantee=GUARANTEE,
     role=lambda sim, agent: sim.names[agent] if sim.names[agent] in ("coordinator", "clients") else "",

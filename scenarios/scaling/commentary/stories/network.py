@@ -1,19 +1,16 @@
-"""The story of a network that loses or delays the messages of all workers."""
+"""The stories of a network that loses or delays all messages: the first idle worker, and the rule that repeats it."""
 
 from __future__ import annotations
 
 from engine.base.commands.values import MILLION
-from engine.base.plural import plural
+from engine.base.duration import format_span
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Effect, Story, StoryStop, fitting_text, stage
+from engine.declarations.stories import Effect, Story, StoryStop, stage
 from engine.runtime.stories.change import FaultOrRepair
-from engine.runtime.stories.harm import has_obstacle
 from scenarios.common.silence import can_exchange
-from scenarios.scaling.commentary.stories.load import MIN_BACKLOG
-from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool, tell_decision
+from scenarios.scaling.commentary.obstacles import has_outage, idles_workers
 from scenarios.scaling.commentary.stories.workers import NO_TASK
-from scenarios.scaling.commentary.why.status import delay_rule
-from scenarios.scaling.commentary.why.tasks import resend_rule
+from scenarios.scaling.protocol import notes
 from scenarios.scaling.protocol.messages import COORDINATOR, NO_WORKER
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
 from scenarios.scaling.protocol.worker import Worker
@@ -23,63 +20,105 @@ from scenarios.scaling.queries.run import ScalingRun
 MIN_LOSS = MILLION // 10  # with less, the workers rarely wait
 
 
-class IdleWorkers(PoolStory):
-    """Workers wait for messages while tasks are queued, so their utilization understates the load."""
+def _concerns_whole_pool(sim: ScalingRun, change: FaultOrRepair) -> bool:
+    """Return whether `change` is a fault of all links, in one pool that can serve tasks."""
+    return not change.agents and not sim.params.lead_count and not has_outage(sim)
+
+
+class NetworkStory(Story):
+    """Follows the first `worker` that the network makes wait for a `task`."""
 
     def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
-        self.worker, self.task = NO_WORKER, NO_TASK  # the example
-        self.samples = self.idle_samples = 0  # of ready workers, while tasks are queued
+        self.worker, self.task = NO_WORKER, NO_TASK
+
+    def tell_wait(self, sim: ScalingRun, event: str, brief: str) -> StoryStop:
+        """Return the stop about the first wait, with its effect on an autoscaler that reads utilization."""
+        coordinator = cluster.coordinator(sim)
+        is_misled = coordinator.dispatcher.has_central_queue and coordinator.sizer.policy in UTILIZATION_POLICIES
+        return StoryStop(
+            f"{event} The autoscaler mistakes such waits for spare capacity." if is_misled else event, brief
+        )
+
+
+class LostTasks(NetworkStory):
+    """The coordinator notices a lost assignment or result only from the worker's heartbeats."""
+
+    hears = (notes.Resent,)
 
     @classmethod
     def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
-        coordinator = cluster.coordinator(sim)
         is_lossy = change.effect is Effect.LOSS and (sim.network.default_link.loss or 0) >= MIN_LOSS
-        is_slow = change.effect is Effect.DELAY and 2 * sim.network.median_delay > coordinator.dispatcher.slack
-        is_misled = coordinator.dispatcher.has_central_queue and coordinator.sizer.policy in UTILIZATION_POLICIES
-        return cls(sim) if (is_lossy or is_slow) and is_misled and not change.agents and not has_obstacle(sim) else None
+        return cls(sim) if is_lossy and _concerns_whole_pool(sim, change) else None
 
     def open(self, sim: ScalingRun) -> StoryStop:
-        rule = (resend_rule if self.change.effect is Effect.LOSS else delay_rule)(cluster.coordinator(sim))
-        return StoryStop(fitting_text(f"{self.change.cause}. {rule}", self.change.brief), self.change.brief)
+        brief = f"The network began to lose {_loss(sim):.0%} of all messages."
+        return StoryStop(f"{brief} A task needs two to get through: its assignment, and its result.", brief)
 
-    def follow(self, sim: ScalingRun) -> None:
-        ready = cluster.ready_workers(sim) if cluster.coordinator(sim).dispatcher.waiting else []
-        self.samples += len(ready)
-        self.idle_samples += sum([one_of(Worker, sim, record.id).task is None for record in ready])
-
-    def _has_waited(self, sim: ScalingRun, decisions: int) -> bool:
-        """Return whether the autoscaler has made this many `decisions` since the latest stop."""
-        sizer = cluster.coordinator(sim).sizer
-        return bool(sizer.calculation) and sim.now > sim.fault_log.stories.stops[-1].time + decisions * sizer.interval
-
-    @stage("Wait for a queue", "No worker had to wait")
-    def wait(self, sim: ScalingRun) -> StoryStop | None:
-        coordinator, queued = cluster.coordinator(sim), cluster.count_queued(sim)
-        overdue = [
-            plan for plan in cluster.overdue_plans(sim) if plan.tasks and can_exchange(sim, plan.id, COORDINATOR)
-        ]
-        plan = next((plan for plan in overdue if one_of(Worker, sim, plan.id).task is None), None)
-        can_grow = coordinator.sizer.desired < coordinator.sizer.max_size
-        if not (plan and can_grow and coordinator.dispatcher.waiting >= MIN_BACKLOG and self._has_waited(sim, 1)):
-            cost = f"The pool has {describe_pool(sim)}, and {plural(queued, 'task')} queued."
-            return self.conclude(sim, cost, cost) if self.is_out_of_time(sim) else None
-        self.worker, self.task = plan.id, next(iter(plan.tasks))
-        has_run = self.task in one_of(Worker, sim, plan.id).finished
-        cause = f"its result of task {self.task} has not arrived" if has_run else f"task {self.task} has not reached it"
-        brief = f"{plan.name} is idle while {queued:,} tasks are queued"
-        load = " A periodic spike has added to the queue." if self.has_met_periodic_spike(sim) else ""
-        return StoryStop(f"{brief}: {cause}. Its heartbeats report that wait as spare capacity.{load}", f"{brief}.")
-
-    @stage("Wait for the autoscaler", "The autoscaler made no decision")
-    def decision(self, sim: ScalingRun) -> StoryStop | None:
-        return tell_decision(sim) if self._has_waited(sim, 2) else None
-
-    @stage("Check the outcome", "The autoscaler made no decision")
-    def outcome(self, sim: ScalingRun) -> StoryStop | None:
-        if not self._has_waited(sim, 3):
+    @stage("Wait for a lost task", "No task had to be resent")
+    def resend(self, sim: ScalingRun) -> StoryStop | None:
+        resent = self.first(notes.Resent, lambda note: can_exchange(sim, sim.ids[note.data.worker], COORDINATOR))
+        if resent is None:
             return None
-        idle = f"{self.idle_samples / self.samples:.0%}"
-        cost = f"While tasks were queued, workers were idle {idle} of the time, which hides load from the autoscaler."
-        stop = self.conclude(sim, cost, f"Workers were {idle} idle.")
-        return stop._replace(tone="warn") if stop.tone == "good" else stop
+        self.worker, self.task, name = sim.ids[resent.data.worker], resent.data.task, resent.data.worker
+        has_run = self.task in one_of(Worker, sim, self.worker).finished
+        cause = "its result was lost" if has_run else "its assignment was lost"
+        event = f"The coordinator resent task {self.task} to {name}, because {cause}."
+        return self.tell_wait(sim, event, f"Task {self.task} was resent, because {cause}.")._replace(note=resent)
+
+    @stage("See why it repeats", "The loss did not repeat")
+    def repetition(self, sim: ScalingRun) -> StoryStop | None:
+        loss = _loss(sim)
+        share = f"{1 - (1 - loss) * (1 - loss):.0%}"
+        effect = "blocks its worker" if cluster.coordinator(sim).dispatcher.has_central_queue else "waits"
+        return StoryStop(
+            f"At {loss:.0%} loss, {share} of tasks lose their assignment or result. Each {effect} until two heartbeats "
+            "show that the task is missing.",
+            f"At {loss:.0%} loss, {share} of tasks lose their assignment or result.",
+            tone="warn",
+        )
+
+
+def _loss(sim: ScalingRun) -> float:
+    """Return the share of all messages that the network loses."""
+    return (sim.network.default_link.loss or 0) / MILLION
+
+
+class SlowNetwork(NetworkStory):
+    """A worker gets no task from the central queue while its result is late, so it idles for a round trip."""
+
+    @classmethod
+    def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
+        is_slow = change.effect is Effect.DELAY and idles_workers(sim)
+        return cls(sim) if is_slow and _concerns_whole_pool(sim, change) else None
+
+    def open(self, sim: ScalingRun) -> StoryStop:
+        brief = f"The latency became {format_span(sim.network.median_delay)} for each message."
+        return StoryStop(f"{brief} A task needs two: its assignment, and its result.", brief)
+
+    @stage("Wait for an idle worker", "No worker had to wait")
+    def wait(self, sim: ScalingRun) -> StoryStop | None:
+        if not cluster.coordinator(sim).dispatcher.waiting:
+            return None
+        for plan in cluster.overdue_plans(sim):
+            worker, task = one_of(Worker, sim, plan.id), next(iter(plan.tasks), NO_TASK)
+            if worker.task is None and task in worker.finished and can_exchange(sim, plan.id, COORDINATOR):
+                self.worker, self.task = plan.id, task
+                event = f"{plan.name} idled while tasks were queued, because its result of task {task} was in transit."
+                return self.tell_wait(sim, event, f"{plan.name} sat idle, because its last result was in transit.")
+        return None
+
+    @stage("See why it repeats", "The wait did not repeat")
+    def repetition(self, sim: ScalingRun) -> StoryStop | None:
+        coordinator, round_trip = cluster.coordinator(sim), 2 * sim.network.median_delay
+        if round_trip > coordinator.health.overdue_limit:
+            limit = format_span(coordinator.health.overdue_limit)
+            brief = f"A round trip of {format_span(round_trip)} exceeds the {limit} limit on a result."
+            return StoryStop(f"{brief} So the coordinator takes tasks back from healthy workers.", brief, tone="warn")
+        slack = format_span(coordinator.dispatcher.slack)
+        return StoryStop(
+            f"A worker gets no task while its result is over {slack} late. A round trip of {format_span(round_trip)} "
+            "makes every result that late.",
+            f"Workers idle after each task, for a round trip of {format_span(round_trip)}.",
+            tone="warn",
+        )

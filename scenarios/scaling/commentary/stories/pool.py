@@ -1,13 +1,15 @@
-"""The base of the stories of a worker pool: the guarantee, and the scenario's own load."""
+"""The base of the stories of a worker pool: the guarantee, and the decisions of the autoscaler."""
 
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, violation_stop
-from scenarios.scaling.queries import arrivals, cluster, counters
+from engine.declarations.stories import Story, StoryStop, fitting_text, stage, violation_stop
+from engine.views.parts.countdowns import timer_countdown
+from scenarios.scaling.queries import cluster, counters, waiting
 from scenarios.scaling.queries.run import ScalingRun
 
-GUARANTEE = "No task was counted twice."
+GUARANTEE = "No task was counted twice: only its first result counts."
+MAX_WORDS = 25  # in a stop
 
 
 class PoolStory(Story):
@@ -15,51 +17,63 @@ class PoolStory(Story):
 
     def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
-        self._dead_letters = counters.LOST.value(sim)
-        self.earliest = sim.now
-        """The time (µs) from which the arriving tasks belong to the story."""
-
-    def has_met_periodic_spike(self, sim: ScalingRun) -> bool:
-        """Return whether the scenario's own load has had a spike during the story."""
-        return arrivals.has_periodic_spike(sim, self.earliest, sim.now)
+        self._shed_before = cluster.coordinator(sim).sizing.shed
 
     def is_out_of_time(self, sim: ScalingRun) -> bool:
         """Return whether this is the last test of the present stage."""
         return sim.now + 1 - sim.fault_log.stories.stops[-1].time >= self.stage_timeout(sim)
 
-    def restate(self, sim: ScalingRun) -> StoryStop | None:
-        """Keep the stop about the autoscaler in step with the caption of the main view."""
-        is_latest = not self.is_over and self.stops > 1 and self.plan[self.stops - 2] == "decision"
-        return tell_decision(sim) if is_latest and cluster.coordinator(sim).sizer.calculation else None
-
-    def conclude(self, sim: ScalingRun, cost: str, brief_cost: str, event: str = "") -> StoryStop:
-        """Return the last stop: the sentence `event`, the guarantee as checked in this run, and the `cost`."""
-        if violation := violation_stop(sim, cost):
+    def conclude(self, sim: ScalingRun, event: StoryStop | None = None) -> StoryStop:
+        """Return the last stop: any `event`, and then the guarantee that has held in this run, with its reason."""
+        if violation := violation_stop(sim):
             return violation
         dead_letters = counters.LOST.value(sim)
-        guarantee = brief = "No accepted task was lost or counted twice."
         if dead_letters:
-            recent = dead_letters - self._dead_letters
-            brief = f"{plural(recent or dead_letters, 'task')} ran out of retries{'' if recent else ' earlier'}."
-            guarantee = f"{brief} {GUARANTEE}"
-        text = f"{event} {guarantee} {cost}".strip()
-        load = "A periodic spike added to the load." if self.has_met_periodic_spike(sim) else ""
-        return StoryStop(
-            fitting_text(f"{text} {load}".strip(), text, f"{event} {guarantee} {brief_cost}".strip(), brief),
-            fitting_brief(f"{brief} {brief_cost}", brief),
-            tone="warn" if dead_letters else "good",
-            is_ending=True,
-        )
+            text, brief = f"{GUARANTEE} A task that has used all its retries is dead-lettered.", GUARANTEE
+        elif cluster.coordinator(sim).sizing.shed > self._shed_before:
+            text = (
+                "The full pool shed some tasks, but no accepted task was lost, because tasks are shed only on arrival."
+            )
+            brief = "No accepted task was lost: tasks are shed only on arrival."
+        else:
+            text = (
+                "No accepted task was lost or counted twice, because the coordinator keeps each until its first result."
+            )
+            brief = "No accepted task was lost: each is kept until its result."
+        stop = StoryStop(text, brief, tone="warn" if dead_letters else "good", is_ending=True)
+        if event is None:
+            return stop
+        text = concise_text(f"{event.text} {brief}", f"{event.brief} {brief}", event.text)
+        return stop._replace(text=text, brief=event.brief, note=event.note)
+
+    @stage("Check the guarantee", "The story did not end")
+    def outcome(self, sim: ScalingRun) -> StoryStop | None:
+        return self.conclude(sim)
 
 
-def tell_decision(sim: ScalingRun) -> StoryStop:
-    """Return the stop that compares the queue with what the autoscaler used for its last decision."""
-    sizer, queued = cluster.coordinator(sim).sizer, cluster.count_queued(sim)
-    queue = f"the {plural(queued, 'queued task')}" if queued else "the queue"
-    brief = f"The autoscaler sees heartbeats, not {queue}"
-    return StoryStop(fitting_text(f"{brief}: {sizer.calculation[0]}.", f"{brief}."), f"{brief}.")
+def concise_text(*texts: str) -> str:
+    """Return the first of `texts` that has few enough words and cells for a stop, or else the last."""
+    return fitting_text(*[text for text in texts[:-1] if len(text.split()) <= MAX_WORDS], texts[-1])
 
 
-def describe_pool(sim: ScalingRun) -> str:
-    """Return the ready workers beside the desired ones, as the chart counts them."""
-    return f"{plural(len(cluster.ready_workers(sim)), 'worker')} ready, {cluster.desired_size(sim):,} desired"
+def tell_decision(sim: ScalingRun) -> StoryStop | None:
+    """Return the stop about what the autoscaler can see, if it has just made a decision."""
+    coordinator = cluster.coordinator(sim)
+    timer, sizer = timer_countdown(coordinator, waiting.SCALE_TIMER), coordinator.sizer
+    if not sizer.calculation or timer is None or timer.duration - timer.remaining > sim.fault_log.stories.interval:
+        return None
+    choice = f"The autoscaler chose {plural(sizer.desired, 'worker')}"
+    text = f"{choice}, because it sees only heartbeats, and not the queue"
+    return StoryStop(
+        concise_text(f"{text}: {sizer.calculation[0]}.", f"{text}. A silent worker reports no load."),
+        f"{choice}: it cannot see the queue.",
+    )
+
+
+def describe_stop(sim: ScalingRun, agent: int) -> str:
+    """Return a predicate such as `froze` for an agent that has just fallen silent."""
+    if agent in sim.lifecycle.left:
+        return "left"
+    if sim.lifecycle.is_up(agent):
+        return "lost contact"
+    return "crashed" if sim.lifecycle.is_down(agent) else "froze"

@@ -5,48 +5,29 @@ from __future__ import annotations
 from math import inf
 
 from engine.base.duration import SECOND
-from engine.base.plural import plural
-from engine.declarations.stories import Effect, Rule, StoryStop, fitting_text
-from engine.runtime.behaviours import count_during_attack
+from engine.declarations.stories import Effect, Rule, StoryStop
 from engine.runtime.stories.change import FaultOrRepair
-from scenarios.scaling.commentary.headlines import has_backlog
-from scenarios.scaling.commentary.obstacles import client_obstacle, coordinator_obstacle
-from scenarios.scaling.commentary.stories.pool import describe_pool
 from scenarios.scaling.commentary.why import attacks, autoscaler, health, status, tasks
 from scenarios.scaling.protocol.manager.silence import SilenceRule
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
 from scenarios.scaling.protocol.worker import Worker
-from scenarios.scaling.queries import cluster, counters
+from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
 
 
 def _silence(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
-    if obstacle := coordinator_obstacle(sim) or client_obstacle(sim):
-        harm = f"{obstacle.texts()[-1]}."
-        return StoryStop(
-            f"{harm} {_describe_outage(sim)}", f"{harm} No new task can run.", tone="warn", names_harm=True
-        )
     if change.separates(COORDINATOR, cluster.clients(sim).id):
-        brief = "The clients get no acks and resend, but a task is admitted only once."
-        return StoryStop(f"{brief} Their tasks still reach the coordinator.", brief)
+        brief = "A task that the clients resend is admitted only once."
+        return StoryStop(f"The clients resend a task that gets no ack. {brief}", brief)
     started_after = change.time - sim.params.startup * SECOND
     if change.agents and all(sim.lifecycle.joined.get(agent, -inf) > started_after for agent in change.agents):
-        return StoryStop(SilenceRule.FAILED_START, "A worker that is still starting has no task to lose.")
+        return StoryStop(SilenceRule.FAILED_START, "A starting worker has no task to lose.")
     links = [(one.id, one.manager) for one in cluster.workers(sim)]
     links += [(lead.id, COORDINATOR) for lead in cluster.managers(sim)]
     if any(change.separates(*link) for link in links):
         return StoryStop(SilenceRule.SUMMARY, "A silent worker's tasks are retried once its lease expires.")
-    return StoryStop("The pool sends no message over the links that are closed.")
-
-
-def _describe_outage(sim: ScalingRun) -> str:
-    """Say why the pool cannot overcome its obstacle, and where the tasks wait."""
-    if not coordinator_obstacle(sim):
-        return f"The autoscaler cannot see their load, and the pool has {describe_pool(sim)}."
-    if not sim.lifecycle.is_up(COORDINATOR):
-        return "It has no standby, and only it assigns tasks. The clients keep each new task until it is accepted."
-    return "New workers cannot help. The coordinator keeps each task that it has accepted until it has the result."
+    return StoryStop("The pool sends no message over the links that were closed.")
 
 
 def _loss(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
@@ -62,7 +43,7 @@ def _delay(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
 
 def _duplicates(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     text = "An agent skips a task whose number it knows, and only the first result of a task counts."
-    return StoryStop(text, "Each task has a number, so a copy of it or of its result is ignored.")
+    return StoryStop(text, "A copy is ignored, because each task has a number.")
 
 
 def _clock(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
@@ -81,29 +62,25 @@ def _lies(sim: ScalingRun, change: FaultOrRepair) -> StoryStop | None:
     if not isinstance(worker, Worker):
         return None
     if (entry := cluster.find_record(sim, worker.id)) is None:
-        return StoryStop(f"{worker.name} is no longer in the pool, so it can do no further harm.")
+        return StoryStop(f"{worker.name} had left the pool, so its attack had ended.")
     manager, _ = entry
     if worker.mode == "duplicator":
-        ignored = plural(count_during_attack(sim, worker, counters.DUPLICATES.name), "extra result")
-        return StoryStop(f"{attacks.RESULT_RULE} That has discarded {ignored}.", attacks.RESULT_RULE)
+        return StoryStop(attacks.RESULT_RULE)
     if worker.mode == "liar" and manager.sizer.policy in UTILIZATION_POLICIES:
-        effect = f"Whenever {worker.name} has spare time, its false 100% argues for more workers than the load needs."
-        brief = "The autoscaler believes false reports, which can enlarge the pool."
-        return StoryStop(fitting_text(f"{autoscaler.REPORT_RULE} {effect}", effect), brief, tone="warn")
+        effect = "A false 100% makes it ask for more workers than the load needs."
+        brief = "The autoscaler cannot check a report, so it believes a lie."
+        return StoryStop(f"{autoscaler.REPORT_RULE} {effect}", brief, tone="warn")
     if worker.mode == "liar":
-        return StoryStop(f"The {manager.sizer.policy} policy ignores the reported utilization.")
+        return StoryStop(f"The {manager.sizer.policy} policy ignores reported utilization.")
     if worker.mode in ("slow", "hoarder"):
         rule = health.ejection_rule(manager, "slow" if worker.mode == "slow" else "hoards")
-        brief = f"{worker.name} is still in the pool."
-        return StoryStop(f"{brief} {rule}", brief, tone="warn")
+        return StoryStop(rule, "Its heartbeats hide the fault, so only results can reveal it.", tone="warn")
     return None
 
 
-def _repair(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
-    health, queued = cluster.coordinator(sim).health, cluster.count_queued(sim)
-    brief = f"The pool has {describe_pool(sim)}, and {plural(queued, 'task')} queued."
-    final = " An ejected worker cannot rejoin." if any(agent in health.ejected for agent in change.agents) else ""
-    return StoryStop(brief + final, brief, tone="warn" if has_backlog(sim) else "plain")
+def _repair(sim: ScalingRun, change: FaultOrRepair) -> StoryStop | None:
+    is_ejected = any(agent in cluster.coordinator(sim).health.ejected for agent in change.agents)
+    return StoryStop("An ejected worker cannot rejoin, even after its repair.") if is_ejected else None
 
 
 RULES: dict[Effect, Rule] = {

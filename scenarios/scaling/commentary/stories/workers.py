@@ -5,27 +5,27 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
-from engine.base.duration import SECOND, format_moment, format_span
+from engine.base.duration import SECOND, format_span
 from engine.base.plural import list_names, noun_for, plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
+from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, stage
 from engine.runtime.stories.change import FaultOrRepair
-from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, is_silent
 from scenarios.scaling.checks.faults import SLOWDOWN
-from scenarios.scaling.commentary.obstacles import coordinator_obstacle
-from scenarios.scaling.commentary.stories.pool import PoolStory, describe_pool, tell_decision
-from scenarios.scaling.commentary.why.health import ejection_rule
+from scenarios.scaling.commentary.obstacles import coordinator_obstacle, has_outage
+from scenarios.scaling.commentary.stories.pool import PoolStory, concise_text, describe_stop, tell_decision
 from scenarios.scaling.protocol import notes
+from scenarios.scaling.protocol.manager.health import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
 from scenarios.scaling.protocol.worker import Worker
-from scenarios.scaling.queries import cluster, counters
+from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
 
 NO_TASK = 0  # tasks are numbered from 1
+MAX_NAMES = 3  # of tasks or workers, in one stop
 
 
 class Attempt(NamedTuple):
@@ -55,17 +55,10 @@ def _separated_workers(sim: ScalingRun, change: FaultOrRepair) -> list[int]:
 
 
 def _name_tasks(tasks: Sequence[int]) -> str:
-    """Return a text such as `task 11` or `tasks 11 and 13`."""
+    """Return a text such as `task 11`, `tasks 11 and 13` or `5 tasks`."""
+    if len(tasks) > MAX_NAMES:
+        return plural(len(tasks), "task")
     return f"{noun_for(len(tasks), 'task')} {list_names([str(task) for task in tasks])}"
-
-
-def _describe_later_start(sim: ScalingRun, decision: int) -> str:
-    """Return a sentence, with a leading space, if a starting worker was added after the time `decision` (µs)."""
-    starting = [record.name for record in cluster.starting_workers(sim)]
-    later = [name for name in starting if sim.lifecycle.joined.get(sim.ids[name], 0) > decision]
-    if not later:
-        return ""
-    return f" A later decision added {later[0] if len(later) == 1 else plural(len(later), 'worker')}."
 
 
 class WorkerStory(PoolStory):
@@ -90,17 +83,14 @@ class WorkerStory(PoolStory):
         self.attempts: list[Attempt] = []
         self.result: Noted[notes.Done] | None = None
         self.replacement: int | None = None
-        self.cost = ""
-        """The sentence for the last stop, if the fault has affected no task."""
 
     @classmethod
     def at_cue(cls, sim: ScalingRun, change: FaultOrRepair, cue: Noted[Any]) -> Story | None:
         """Begin at the removal of a worker that has the fault, if that was not certain at first."""
         worker = sim.ids[cue.data.worker]
-        if change.is_repair or worker not in change.agents or sim.params.lead_count or has_obstacle(sim):
+        if change.is_repair or worker not in change.agents or sim.params.lead_count or has_outage(sim):
             return None
         story = cls(sim, worker)
-        story.earliest = change.time
         story.omit("suspicion", "overdue")
         if isinstance(cue.data, notes.Dead):
             story.task = next(iter(cue.data.reclaimed), NO_TASK)
@@ -143,72 +133,68 @@ class WorkerStory(PoolStory):
     @stage("Wait for the retry", "No worker finished task {task}")
     def retry(self, sim: ScalingRun) -> StoryStop | None:
         if not self.task:
-            return StoryStop(f"{self.name} had no unfinished task, so no work is repeated.")
+            return self.pass_on(sim)
         if dead_letter := self.first(notes.DeadLetter, lambda note: note.data.task == self.task):
-            brief = f"Task {self.task} has no retries left, so the coordinator dead-letters it."
+            brief = f"Task {self.task} was dead-lettered: it had no retries left."
             return StoryStop(brief, note=dead_letter, tone="bad")
         if self.result is None:
-            return None
-        finisher = sim.names[self.result.data.worker]
-        if self.result.data.worker == self.worker and not self.change.has_restarted(sim, self.worker):
-            return StoryStop(f"The result of task {self.task} has come from {self.name} after all.", note=self.result)
-        lost = "it lost in the crash" if finisher == self.name else f"{self.name} never finished"
-        ran = f"{finisher} ran task {self.task}, which {lost}, from the start."
-        if finisher != self.name and self.task in one_of(Worker, sim, self.worker).finished:
-            ran = f"{finisher} ran task {self.task} again, since no result came from {self.name}."
-        return StoryStop(
-            f"{ran} The coordinator counts only the first result of a task, but its side effects can occur twice.",
-            f"{finisher} ran task {self.task} from the start, and its result is accepted.",
-            self.result,
-        )
+            return self._tell_replacement_first(sim)
+        if self.result.time < sim.fault_log.stories.stops[-1].time - sim.fault_log.stories.interval:
+            return self.pass_on(sim)  # the result came before the latest stop
+        finisher, task = sim.names[self.result.data.worker], self.task
+        if finisher != self.name:
+            brief = f"{finisher} took over task {task}, because {self.name} returned no result."
+        elif self.change.has_restarted(sim, self.worker):
+            brief = f"{finisher} reran task {task}, because the crash had erased it."
+        else:
+            return StoryStop(f"{finisher} returned task {task} after all: the first result counts.", note=self.result)
+        rule = "A retry starts from the beginning, so a task's side effects can occur twice."
+        return StoryStop(f"{brief} {rule}", brief, self.result)
+
+    def _tell_replacement_first(self, sim: ScalingRun) -> StoryStop | None:
+        """Return the stop about the replacement if it is due before the retry, and then exchange the two stages."""
+        stop = self.replace.find(self, sim) if "replace" in self.plan[self.stops :] else None
+        if stop is not None:
+            self.plan[self.stops - 1 : self.stops + 1] = ["replace", "retry"]
+        return stop
 
     @stage("Wait for the replacement", "No worker replaced {name}")
     def replace(self, sim: ScalingRun) -> StoryStop | None:
         coordinator = cluster.coordinator(sim)
         reconciled = self.reconciliation()
         if reconciled is None:
-            draining = self.first(notes.Draining, self.is_about_worker)
-            if draining is None or self.worker in coordinator.health.ejected:
+            if not self.first(notes.Draining, self.is_about_worker) or self.worker in coordinator.health.ejected:
                 return None
-            removal = f"A scale-down at {format_moment(draining.time)} chose {self.name} for removal"
-            later = _describe_later_start(sim, draining.time)
-            return StoryStop(f"{removal}, so the autoscaler started no replacement.{later}", f"{removal}.")
-        record = None if self.replacement is None else coordinator.records.get(self.replacement)
+            return StoryStop(f"{self.name} got no replacement, because a scale-down had chosen it.")
+        if self.replacement is None:
+            return self._tell_no_start(reconciled)
+        name, record = sim.names[self.replacement], coordinator.records.get(self.replacement)
+        if ready := self.first(notes.Ready, lambda note: note.data.worker == name):
+            return StoryStop(
+                f"{name} replaced {self.name}, because the autoscaler had found the pool below its desired size. A "
+                f"start takes {sim.params.startup:g} s.",
+                f"{name} replaced {self.name}, because the pool had too few workers.",
+                ready,
+            )
         if record and record.state == "starting":
             return None
-        ready = record and self.first(notes.Ready, lambda note: note.data.worker == record.name)
-        if not record or not ready:
-            self.replacement = None
-            return self._tell_no_replacement(sim, reconciled)
-        delay = format_span(ready.time - self.earliest)
+        self.replacement = None
+        has_failed = self.first(notes.Dead, lambda note: note.data.worker == name)
         return StoryStop(
-            f"{record.name} replaces {self.name}, {delay} after the fault. The autoscaler found the pool below its "
-            f"desired size, and a start takes {sim.params.startup:g} s.",
-            f"{record.name} has started, and replaces {self.name}, {delay} after the fault.",
-            ready,
+            f"{name} did not replace {self.name}: it {'never registered' if has_failed else 'became surplus'}."
         )
 
-    def _tell_no_replacement(self, sim: ScalingRun, reconciled: Noted[notes.Reconciled]) -> StoryStop:
-        wanted, had = plural(reconciled.data.desired, "worker"), f"{reconciled.data.workers:,}"
-        decision = f"At {format_moment(reconciled.time)}, the autoscaler wanted {wanted}, and had {had}"
-        outcome = ", so it started no replacement" if reconciled.data.workers >= reconciled.data.desired else ""
-        later = _describe_later_start(sim, reconciled.time)
-        if not outcome and not sim.network.is_open_to_newcomer(COORDINATOR):
-            later = " A new worker is cut off from the coordinator too, so it cannot help."
+    def _tell_no_start(self, reconciled: Noted[notes.Reconciled]) -> StoryStop:
+        """Return the stop about a decision that started no worker after the loss."""
+        if reconciled.data.workers < reconciled.data.desired:
+            return StoryStop(f"A draining worker replaced {self.name}, because it needed no start.", note=reconciled)
+        wanted = plural(reconciled.data.desired, "worker")
         return StoryStop(
-            f"{decision} without {self.name}{outcome}.{later}",
-            fitting_brief(f"{decision} without {self.name}.", f"{decision}."),
+            f"The autoscaler did not replace {self.name}, because it wanted {wanted}, and had "
+            f"{reconciled.data.workers:,} without it.",
+            f"{self.name} got no replacement, because {wanted} sufficed.",
+            reconciled,
         )
-
-    @stage("Check the outcome", "Task {task} did not end")
-    def outcome(self, sim: ScalingRun) -> StoryStop | None:
-        if self.task in cluster.coordinator(sim).open:
-            return None
-        if self.result is None:
-            return self.conclude(sim, self.cost, self.cost)
-        took = f"Task {self.task} took {format_span(self.result.time - self.result.data.since)}"
-        work = format_span(self.result.data.service)
-        return self.conclude(sim, f"{took} from arrival to result, for {work} of work.", f"{took}.")
 
 
 class SilentWorker(WorkerStory):
@@ -237,23 +223,19 @@ class SilentWorker(WorkerStory):
         super().follow(sim)
 
     def open(self, sim: ScalingRun) -> StoryStop:
-        serving = [one for one in cluster.ready_workers(sim) if not is_silent(sim, one.id, COORDINATOR)]
-        absent = [one for one in cluster.workers(sim) if is_silent(sim, one.id, COORDINATOR)]
-        left = f" That leaves {plural(len(serving), 'worker')} ready." if len(absent) > 1 else ""
-        if not sim.lifecycle.is_down(self.worker):
-            cause = f"{self.change.cause}. The coordinator does not know yet"
-            kept = f"it keeps task {self.task} until it has the result" if self.task else "it expects heartbeats"
-            return StoryStop(fitting_text(f"{cause}, but {kept}.{left}", f"{cause}."), self.change.brief)
-        if not self.task:
+        names = [sim.names[worker] for worker in _separated_workers(sim, self.change)]
+        who = list_names(names) if len(names) <= MAX_NAMES else plural(len(names), "worker")
+        event = f"{who} {describe_stop(sim, self.worker)}"
+        if self.task and sim.lifecycle.is_down(self.worker):
             return StoryStop(
-                f"{self.name} crashed while idle. The coordinator does not know yet, and may still assign it a "
-                f"task.{left}",
-                f"{self.name} crashed while idle. The coordinator may still assign it a task.",
+                f"{event}, but task {self.task} survived, because the coordinator keeps a copy until its result.",
+                fitting_brief(
+                    *[f"{one}, but the coordinator kept task {self.task}." for one in (event, f"{self.name} crashed")]
+                ),
             )
+        briefs = [f"{one}; only missing heartbeats reveal that." for one in (event, f"{self.name} fell silent")]
         return StoryStop(
-            f"{self.name} crashed, and lost its work on task {self.task}. The coordinator does not know yet, but it "
-            f"keeps every task until it has the result.{left}",
-            f"{self.name} crashed and lost task {self.task}. The coordinator still has a copy.",
+            f"{event}. The coordinator can learn of that only from missing heartbeats.", fitting_brief(*briefs)
         )
 
     @stage("Wait for the suspicion", "The coordinator did not suspect {name}")
@@ -261,48 +243,32 @@ class SilentWorker(WorkerStory):
         suspected = self.first(notes.Suspected, self.is_about_worker)
         if suspected is None:
             return self.pass_on(sim) if self.worker not in cluster.coordinator(sim).records else None
-        silence = f"No heartbeat for {format_span(suspected.data.silence)}"
-        text = f"{silence}: the coordinator suspects {self.name} and sends it no more tasks."
-        brief = f"{silence}: {self.name} is suspected, and gets no new tasks."
+        silence, effect = format_span(suspected.data.silence), ", and stopped sending it tasks."
         if tasks := _unfinished_tasks(sim, self.worker):
-            sent = f"{text} It has already sent {_name_tasks(tasks)}"
-            text = fitting_text(f"{sent}, which must wait in case {self.name} is only slow.", f"{sent}.")
-            brief = fitting_brief(f"{silence}: {self.name} is suspected. It was sent {_name_tasks(tasks)}.", brief)
-        return StoryStop(text, brief, suspected)
+            effect = f". It left {_name_tasks(tasks)} there, in case {self.name} was only slow."
+        return StoryStop(
+            f"After {silence} without a heartbeat, the coordinator suspected {self.name}{effect}",
+            f"{self.name} was suspected, because no heartbeat came for {silence}.",
+            suspected,
+        )
 
     @stage("Wait for the autoscaler", "The autoscaler made no decision")
     def decision(self, sim: ScalingRun) -> StoryStop | None:
-        coordinator = cluster.coordinator(sim)
-        if self.worker not in coordinator.records:
-            return self.pass_on(sim)
-        is_decided = (
-            sim.now > sim.fault_log.stories.stops[-1].time + coordinator.sizer.interval
-            and coordinator.sizer.calculation
-        )
-        return tell_decision(sim) if is_decided else None
+        return tell_decision(sim) if self.worker in cluster.coordinator(sim).records else self.pass_on(sim)
 
     @stage("Wait for the lease's end", "The lease of {name} did not expire")
     def expiry(self, sim: ScalingRun) -> StoryStop | None:
         if self.worker in cluster.coordinator(sim).records:
             return None
-        self.cost = f"Removing {self.name} took {format_span(sim.now - self.earliest)}."
         dead = self.first(notes.Dead, self.is_about_worker)
         if dead is None:
-            return StoryStop(f"A scale-down removed {self.name} before its lease expired.")
+            return StoryStop(f"{self.name} was removed as surplus before its lease expired.")
         lease = f"{cluster.coordinator(sim).health.rule.lease / SECOND:g} s lease"
-        reclaimed = dead.data.reclaimed
-        tasks = f"takes back {_name_tasks(reclaimed)}" if reclaimed else "removes it from the pool"
-        expired = f"{self.name}'s {lease} expired."
-        alive = f" It cannot tell that {self.name} is still running." if sim.lifecycle.is_up(self.worker) else ""
-        text = (
-            f"No heartbeat renewed the {lease} of {self.name}, so it has expired. The coordinator declares "
-            f"{self.name} dead, and {tasks}."
-        )
-        return StoryStop(
-            fitting_text(text + alive, text),
-            fitting_brief(f"{expired} The coordinator {tasks}.", f"{expired} Its tasks return to the queue."),
-            dead,
-        )
+        tasks = f", and took back {_name_tasks(dead.data.reclaimed)}" if dead.data.reclaimed else ""
+        text = f"The coordinator declared {self.name} dead{tasks}, because no heartbeat renewed its {lease}."
+        alive = f" {self.name} was in fact running." if sim.lifecycle.is_up(self.worker) else ""
+        brief = f"{self.name} was declared dead, because its {lease} expired."
+        return StoryStop(concise_text(text + alive, text), brief, dead)
 
 
 class ReturningWorker(WorkerStory):
@@ -312,7 +278,7 @@ class ReturningWorker(WorkerStory):
 
     def __init__(self, sim: ScalingRun, worker: int) -> None:
         super().__init__(sim, worker)
-        self.duplicates = counters.DUPLICATES.value(sim)
+        self.was_in_pool = worker in cluster.coordinator(sim).records
 
     @classmethod
     def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
@@ -333,33 +299,32 @@ class ReturningWorker(WorkerStory):
 
     def open(self, sim: ScalingRun) -> StoryStop:
         if self.change.has_restarted(sim, self.worker):
-            brief = f"{self.name} restarts without its tasks, and needs {sim.params.startup:g} s to start."
-            return StoryStop(f"{brief} It must then register with the coordinator.", brief)
-        is_known = self.worker in cluster.coordinator(sim).records
-        removal = "" if is_known else ", but the coordinator has removed it, so it must register again"
-        state = f"{self.name} has kept its state{removal}."
-        return StoryStop(fitting_text(f"{self.change.cause}. {state}", state), self.change.brief)
+            brief = f"{self.name} restarted without its tasks: it keeps none on disk."
+            return StoryStop(f"{brief} It needs {sim.params.startup:g} s to start, and must then register.", brief)
+        if self.was_in_pool:
+            return StoryStop(f"{self.name} came back with its state, before its lease expired.")
+        brief = f"{self.name} came back, but the coordinator had removed it."
+        return StoryStop(f"{brief} A removed worker must register again.", brief)
 
     @stage("Wait for {name} to rejoin", "{name} did not register")
     def registration(self, sim: ScalingRun) -> StoryStop | None:
         has_restarted = self.change.has_restarted(sim, self.worker)
-        self.cost = f"The restart took {format_span(sim.now - self.start)}." if has_restarted else ""
-        if not has_restarted and (late := counters.DUPLICATES.value(sim) - self.duplicates):
-            self.cost = f"The coordinator ignored {plural(late, 'result')} that came after a task had ended."
         if ready := self.first(notes.Ready, self.is_about_worker):
-            brief = f"{self.name} has registered, which makes {describe_pool(sim)}."
+            if self.was_in_pool and not self.first(notes.Dead, self.is_about_worker):
+                return StoryStop(f"{self.name} registered in time, so it kept its place in the pool.", note=ready)
+            brief = f"{self.name} rejoined, because the pool had room for it."
             is_surplus = len(cluster.ready_workers(sim)) > cluster.desired_size(sim)
-            rule = " The autoscaler removes any surplus at its next decision." if is_surplus else ""
+            rule = " The autoscaler removes surplus workers at each decision." if is_surplus else ""
             return StoryStop(brief + rule, brief, ready)
         if unwanted := self.first(notes.Unwanted, self.is_about_worker):
-            return StoryStop(f"The pool is full, so the coordinator tells {self.name} to leave.", note=unwanted)
+            return StoryStop(f"{self.name} was told to leave, because the pool was full.", note=unwanted)
         if self.worker in sim.lifecycle.left:
-            return StoryStop(f"The coordinator had already removed {self.name}, and tells it to leave.")
+            cause = "had been ejected" if self.worker in cluster.coordinator(sim).health.ejected else "was surplus"
+            return StoryStop(f"{self.name} was told to leave, because it {cause}.")
         coordinator = cluster.coordinator(sim)
         record, repaired = coordinator.records.get(self.worker), coordinator.ctx.steady - (sim.now - self.start)
         if not has_restarted and record and record.state == "ready" and record.detector.last > repaired:
-            brief = f"A heartbeat has renewed the lease of {self.name} in time, so it stays."
-            return StoryStop(f"{brief} The coordinator retries a silent worker's tasks only after its lease.", brief)
+            return StoryStop(f"{self.name} stayed, because a heartbeat renewed its lease in time.")
         return None
 
 
@@ -371,7 +336,7 @@ class LateWorker(WorkerStory):
 
     @classmethod
     def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
-        if change.is_repair or sim.params.lead_count or has_obstacle(sim):
+        if change.is_repair or sim.params.lead_count or has_outage(sim):
             return None
         modes = ("hoarder", "slow") if 0 < sim.params.eject < SLOWDOWN else ("hoarder",)
         attackers = change.agents if change.effect is Effect.LIES else ()
@@ -382,15 +347,16 @@ class LateWorker(WorkerStory):
         return cls(sim, late[0]) if late else None
 
     def open(self, sim: ScalingRun) -> StoryStop:
-        brief = self.change.brief
         if not sim.network.is_open(COORDINATOR, self.worker):
-            fault = f"No task can reach {self.name} any more"
+            fault = "stopped receiving tasks"
         elif sim.agents[self.worker].mode == "slow":
-            fault = f"{self.name} now takes {SLOWDOWN} times as long for each new task"
-            brief = f"{self.name} runs new tasks {SLOWDOWN}× slower, but its heartbeats continue."
+            fault = f"became {SLOWDOWN}× slower"
         else:
-            fault = f"{self.name} now accepts tasks, but finishes none"
-        return StoryStop(f"{fault}. It still sends heartbeats, so the failure detector cannot notice.", brief)
+            fault = "began to hoard tasks"
+        return StoryStop(
+            f"{self.name} {fault}. The failure detector cannot notice that, because it watches only heartbeats.",
+            f"{self.name} {fault}, which heartbeats do not show.",
+        )
 
     @stage("Wait for a late result", "No result of {name} was late")
     def overdue(self, sim: ScalingRun) -> StoryStop | None:
@@ -404,41 +370,40 @@ class LateWorker(WorkerStory):
         if task is None or task.id in worker.finished or not plan.is_behind(sim.now, coordinator.dispatcher.slack):
             return None
         self.task = task.id
-        state = "is still running it" if task.id in worker.held else "has not received it"
-        late = f"Task {task.id} should take {format_span(task.end - task.start)}, but {self.name} {state}."
-        rule = ejection_rule(coordinator, "hoards")
-        if worker.mode == "slow":
-            rule = (
-                "The coordinator compares each result with the expected time, and ejects a worker that is "
-                f"{sim.params.eject:g}× slower."
-            )
-        return StoryStop(f"{late} {rule}", late)
+        cause = "had not finished it" if task.id in worker.held else "had not received it"
+        return StoryStop(
+            f"Task {task.id} became overdue, because {self.name} {cause} after the expected "
+            f"{format_span(task.end - task.start)}. The coordinator times every result.",
+            f"Task {task.id} became overdue, because {self.name} {cause}.",
+        )
 
     @stage("Wait for the removal", "The coordinator did not remove {name}")
     def removal(self, sim: ScalingRun) -> StoryStop | None:
-        self.cost = f"Removing {self.name} took {format_span(sim.now - self.earliest)}."
         ejected = self.first(notes.Ejected, self.is_about_worker)
         if ejected is None:
             if not self.first(notes.Draining, self.is_about_worker):
                 return None
             return StoryStop(
-                f"A scale-down removes {self.name} before the coordinator has ejected it. That is luck: a scale-down "
-                "does not consider speed.",
-                f"By luck, a scale-down removes {self.name} before it is ejected.",
+                f"A scale-down chose {self.name} before its ejection. That was luck: a scale-down ignores speed.",
+                f"By luck, a scale-down chose {self.name} before it could be ejected.",
             )
-        if ejected.data.why == "slow":
-            pace = f"{format_decimal(ejected.data.pace / 1000)}×"
-            return StoryStop(
-                f"The coordinator ejects {self.name}: on a moving average, its tasks take {pace} the expected time, "
-                f"and the limit is {sim.params.eject:g}×. It can never register again.",
-                f"{self.name} is ejected: its tasks take {pace} the expected time (limit {sim.params.eject:g}×).",
-                ejected,
-            )
-        brief = f"The coordinator ejects {self.name}, which can never register again."
-        is_told = ejected.data.why == "hoards" and self.task
-        rule = (
-            "Its overdue tasks return to the queue."
-            if is_told
-            else ejection_rule(cluster.coordinator(sim), ejected.data.why)
+        cause, brief_cause = _describe_ejection(sim, ejected.data)
+        return StoryStop(
+            f"The coordinator ejected {self.name} for good, because {cause}.",
+            f"{self.name} was ejected, because {brief_cause}.",
+            ejected,
         )
-        return StoryStop(f"{brief} {rule}", brief, ejected)
+
+
+def _describe_ejection(sim: ScalingRun, ejected: notes.Ejected) -> tuple[str, str]:
+    """Return the reason for an ejection as a clause, and a shorter one."""
+    limit = f"{sim.params.eject:g}×"
+    if ejected.why == "slow":
+        pace = f"its tasks took {format_decimal(ejected.pace / 1000)}×"
+        return f"{pace} the expected time on average, and the limit is {limit}", f"{pace} as long"
+    if ejected.why == "link":
+        return f"its heartbeats took {limit} as long as another worker's while tasks waited", "its link was too slow"
+    if ejected.why == "flaps":
+        return f"{MAX_DEATH_STREAK} of its leases in a row had expired", "its leases kept expiring"
+    limit = format_span(cluster.coordinator(sim).health.overdue_limit)
+    return f"{MAX_OVERDUE_STREAK} of its results in a row were {limit} overdue", "its results were overdue"
