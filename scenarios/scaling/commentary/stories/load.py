@@ -43,7 +43,8 @@ def tell_scale_up(sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
     else:
         cause = "the forecast needed more" if grows.data.policy == "predictive" else "too many tasks were open"
     change = f"The autoscaler scaled up from {sizes}"
-    texts = [f"{change}: {reason}." for reason in (grows.data.why, *calculation[:1])]
+    reasons = () if grows.data.policy == "predictive" else (grows.data.why, *calculation[:1])  # a forecast is too long
+    texts = [f"{change}: {reason}." for reason in reasons]
     return StoryStop(
         concise_text(*texts, f"{change}, because {cause}."),
         fitting_brief(f"Scaled up from {sizes}, because {cause}.", f"Scaled up, because {cause}."),
@@ -124,7 +125,7 @@ class Burst(SpikeStory):
             return StoryStop(f"{brief} A worker runs one task at a time.", brief)
         if sim.now < self.end:
             return None
-        brief = "The burst ended without building up a backlog."
+        brief = "The burst ended without lengthening the queue much."
         return self.conclude(sim, StoryStop(brief, brief))
 
     @stage("Wait for the autoscaler", "The autoscaler added no worker")

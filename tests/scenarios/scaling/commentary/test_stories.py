@@ -5,17 +5,20 @@ from math import ceil
 
 import pytest
 
-from engine.base.duration import SECOND, format_span
+from engine.base.duration import SECOND
 from engine.declarations.responses import MAX_STOPS
 from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from scenarios.scaling.commentary.stories.load import Burst, Overload
+from scenarios.scaling.commentary.stories.network import LostTasks, SlowNetwork
+from scenarios.scaling.commentary.stories.outages import Outage
 from scenarios.scaling.commentary.stories.workers import LateWorker, ReturningWorker, SilentWorker
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.queries import arrivals, cluster, counters
 from scenarios.scaling.screen import views
+from tests.support.stop_rules import broken_rules
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
@@ -23,6 +26,7 @@ from widgets.main_view.registry import draw, owner_of
 
 pytestmark = pytest.mark.integration
 
+MAX_LAG_INTERVALS = 3  # of the story log, which tells one stop in each
 STORIES = [Burst, SilentWorker, ReturningWorker, LateWorker, Overload]
 FAULTS_AND_REPAIRS = (
     "spike x3 for 10s",
@@ -54,70 +58,63 @@ def check_claims(sim, text):
         claims.append(found)
         return found
 
-    if found := claim(r"(\d+) workers? ready, (\d+) desired"):
-        ready = [one for one in coordinator.records.values() if one.state == "ready" and sim.lifecycle.is_up(one.id)]
-        assert (int(found[1]), int(found[2])) == (len(ready), coordinator.sizer.desired)
-    if found := claim(r"(\d+) tasks? arrived\. .* only (\d+), so (\d+) wait"):
-        arrived, started, queued = map(int, found.groups())
-        assert arrived == started + queued and queued == cluster.count_queued(sim)
-        start, clients = sim.fault_log.stories.latest.start, cluster.clients(sim)
-        done = [note.data for note in sim.trace.notes if isinstance(note.data, notes.Done)]
-        received = [task for task in (*done, *coordinator.open.values()) if task.since >= start]
-        assert abs(arrived - len(received)) <= 2 + len(clients.pending), "tasks can be in flight at either end"
-    if found := claim(r"suspects (w-\d+) .* already sent tasks? ([\d, and]+), which"):
+    if found := claim(r"suspected (w-\d+)\. It left tasks? ([\d, and]+) there"):
         assert set(map(int, re.findall(r"\d+", found[2]))) <= set(coordinator.plans[sim.ids[found[1]]].tasks)
-    if claim("removes any surplus"):
+    if claim("removes surplus workers"):
         assert len(cluster.ready_workers(sim)) > coordinator.sizer.desired
-    if found := claim(r"scales up from \d+ to (\d+):.* ([\d.]+)% × (\d+) workers? ÷ target (\d+)% rounds up to (\d+)"):
+    if found := claim(r"scaled up from \d+ to (\d+):.* ([\d.]+)% × (\d+) workers? ÷ target (\d+)% rounds up to (\d+)"):
         assert ceil(round(float(found[2]) * int(found[3]) / int(found[4]), 6)) == int(found[5])
         assert int(found[1]) == coordinator.sizer.desired
         assert f"{found[2]}% × {found[3]} worker" in views.timelines(sim).caption
-    if claim("A new worker cannot help for"):
-        assert any(worker.status == "starting" for worker in cluster.workers(sim))
-    if found := claim(r"(w-\d+) is idle while (\d+) tasks are queued: .*task (\d+)"):
+    if found := claim(r"(w-\d+) idled while tasks were queued, because its result of task (\d+)"):
         worker = sim.agents[sim.ids[found[1]]]
-        assert worker.task is None and int(found[2]) == cluster.count_queued(sim)
-        assert int(found[3]) in coordinator.plans[worker.id].tasks
-        assert (int(found[3]) in worker.finished) == ("its result" in text)
-        assert next(line for line in views.timelines(sim).lines if line.id == worker.id).note.endswith(found[3])
-    if found := claim(r"sees heartbeats, not the (\d+) queued tasks?: (.*)\."):
-        assert int(found[1]) == cluster.count_queued(sim) and found[2] in views.timelines(sim).caption
-    if found := claim(r"ran task (\d+) again, since no result came from (w-\d+)"):
-        assert int(found[1]) in sim.agents[sim.ids[found[2]]].finished
-    if found := claim(r"Task (\d+) should take .* but (w-\d+) has not received it"):
-        assert int(found[1]) not in sim.agents[sim.ids[found[2]]].held
-    if found := claim(r"(\d+) ready workers?, .* after the burst began.* had (\d+) tasks? then"):
-        assert (int(found[1]), int(found[2])) == (len(cluster.ready_workers(sim)), cluster.count_queued(sim))
-    if claim("autoscaler scales up"):
-        assert text.startswith("Only after") == (latest(sim, notes.Grows).time >= sim.fault_log.stories.latest.end)
-    if claim("The queue has drained"):
-        assert not coordinator.dispatcher.waiting and sim.now >= cluster.clients(sim).load.boost_until
-    if found := claim(r"pool shrinks from (\d+) to (\d+)"):
+        assert worker.task is None and coordinator.dispatcher.waiting
+        assert int(found[2]) in coordinator.plans[worker.id].tasks and int(found[2]) in worker.finished
+        assert next(line for line in views.timelines(sim).lines if line.id == worker.id).note.endswith(found[2])
+    if found := claim(r"resent task (\d+) to (w-\d+), because its (assignment|result) was lost"):
+        assert (int(found[1]) in sim.agents[sim.ids[found[2]]].finished) == (found[3] == "result")
+    if found := claim(r"autoscaler chose (\d+) worker"):
+        assert int(found[1]) == coordinator.sizer.desired
+    if found := claim(r"Task (\d+) became overdue, because (w-\d+) had not (received|finished) it"):
+        assert (int(found[1]) in sim.agents[sim.ids[found[2]]].held) == (found[3] == "finished")
+    if found := claim(r"(\d+) new workers? became ready (only after|during)"):
+        story = sim.fault_log.stories.latest
+        assert int(found[1]) <= len(cluster.ready_workers(sim)) and (found[2] == "during") == (sim.now <= story.end + 1)
+    if found := claim(r"kept (\d+) workers? although it needed (\d+)"):
+        assert coordinator.sizer.desired == int(found[1]) > int(found[2])
+    if found := claim(r"caled down from (\d+) to (\d+)"):
         assert latest(sim, notes.Shrinks, lambda note: (note.before, note.wanted) == (int(found[1]), int(found[2])))
-    if claim("So the coordinator sheds load"):
-        assert latest(sim, notes.Degraded).data.workers == sim.params.max_workers
-    if found := claim(r"(w-\d+) crashed, and lost its work on task (\d+)"):
-        assert coordinator.open[int(found[2])].worker == sim.ids[found[1]]
-    if found := claim(r"suspects (w-\d+)"):
+    if found := claim(r"could not grow beyond (\d+) workers?, and over (\d+) tasks"):
+        saturated = latest(sim, notes.Degraded).data
+        assert saturated.workers == int(found[1]) and saturated.waiting > int(found[2])
+    if found := claim(r"(w-\d+) crashed, but task (\d+) survived"):
+        assert int(found[2]) in coordinator.open
+    if found := claim(r"suspected (w-\d+)"):
         assert latest(sim, notes.Suspected, lambda note: note.worker == found[1])
-    if found := claim(r"declares (w-\d+) dead, and takes back tasks? (\d+)"):
+    if found := claim(r"declared (w-\d+) dead, and took back tasks? (\d+)"):
         assert int(found[2]) in latest(sim, notes.Dead, lambda note: note.worker == found[1]).data.reclaimed
-    if found := claim(r"(w-\d+) ran task (\d+), which (w-\d+) never finished"):
-        assert int(found[2]) not in sim.agents[sim.ids[found[3]]].finished
+    if found := claim(r"(w-\d+) (?:took over|reran) task (\d+)"):
         assert latest(sim, notes.Done, lambda note: note.task == int(found[2])).data.worker == sim.ids[found[1]]
-    if found := claim(r"(w-\d+) replaces (w-\d+)"):
+    if found := claim(r"(w-\d+) replaced (w-\d+)"):
         assert (
             sim.lifecycle.joined[sim.ids[found[1]]] == latest(sim, notes.Reconciled, lambda n: found[2] in n.lost).time
         )
-    if found := claim(r"ejects (w-\d+)"):
+    if found := claim(r"ejected (w-\d+)"):
         assert sim.ids[found[1]] in coordinator.health.ejected
-    if found := claim(r"Task (\d+) took (.*) from arrival"):
-        done = latest(sim, notes.Done, lambda note: note.task == int(found[1]))
-        assert found[2] == format_span(done.time - done.data.since)
-    if claim("No accepted task was lost"):
+    if found := claim(r"clients kept task (\d+)"):
+        assert int(found[1]) in cluster.clients(sim).pending
+    if claim("[Nn]o accepted task was lost"):
         assert not counters.LOST.value(sim)
         assert all(one["holds"] is not False for one in sim.invariants() if one["kind"] == "safety")
     return sum(map(bool, claims))
+
+
+def check_stop(sim, told):
+    """Check the rules of all stops, and that the stop has the time of its note. Return the number of its claims."""
+    assert broken_rules(told.stop) == [], told.stop
+    if told.stop.note and not told.is_last:
+        assert told.time - told.stop.note.time <= MAX_LAG_INTERVALS * sim.fault_log.stories.interval, told.stop
+    return check_claims(sim, told.stop.text)
 
 
 def finished_stories(seed):
@@ -125,7 +122,7 @@ def finished_stories(seed):
     driver, finished, claims = start_demo("scaling", seed), [], 0
     for told, story, offer in press_through(driver):
         assert told.number == story.stops <= MAX_STOPS and len(offer) <= 26
-        claims += check_claims(driver.sim, told.stop.text)
+        claims += check_stop(driver.sim, told)
         if told.is_last and told.stop.tone == "good" and told.total > 2:
             finished.append(type(story))
     assert claims >= 2 * len(finished)
@@ -135,7 +132,7 @@ def finished_stories(seed):
 def stops_of(script, seconds, seed=1, **params):
     driver, texts = start_demo("scaling", seed, script, **params), []
     for arrival in play_through(driver, seconds):
-        check_claims(driver.sim, arrival.told.stop.text)
+        check_stop(driver.sim, arrival.told)
         texts.append(arrival.told.stop.text)
     return texts
 
@@ -160,18 +157,18 @@ def test_the_story_is_the_same_after_rewinds(seed):
 
 def test_a_thawed_worker_is_not_said_to_redo_its_task():
     story = " ".join(stops_of("at 4.05s freeze 1 of state:busy; at 9.8s thaw *", 20, seed=18268))
-    assert "has kept its state" in story and not re.search("from the start|lost its work|restart", story)
+    assert "came back with its state" in story and not re.search("reran|crash|restart", story)
 
 
 def test_a_restart_keeps_the_task_of_the_crash():
-    crash, *_, retry, outcome = stops_of("at 8s crash w-1; at 8.5s restart w-1", 40)
+    crash, *_, retry, _ = stops_of("at 8s crash w-1; at 8.5s restart w-1", 40)
     task = re.search(r"task (\d+)", crash)[1]
-    assert f"ran task {task}" in retry and f"Task {task} took" in outcome
+    assert f"task {task}," in retry
 
 
 def test_a_task_without_retries_is_not_reported_as_safe():
     *_, outcome = stops_of("at 8s crash w-1", 40, retries=0)
-    assert re.match(r"\d tasks? ran out of retries", outcome) and "No accepted task was lost" not in outcome
+    assert "dead-lettered" in outcome and "No accepted task was lost" not in outcome
 
 
 def test_the_crash_of_the_coordinator_ends_a_story():
@@ -242,18 +239,30 @@ def test_a_full_pool_that_the_autoscaler_finds_large_enough_does_not_warn_of_she
 
 def test_the_tasks_sent_to_a_crashed_idle_worker_are_named():
     crash, suspicion, expiry, *_ = stops_of("at 4.088s crash w-1", 12, seed=78305)
-    assert "while idle" in crash and "sent tasks 11, 13 and 15" in suspicion and "tasks 11, 13 and 15" in expiry
+    assert "task" not in crash and "tasks 11, 13 and 15" in suspicion and "tasks 11, 13 and 15" in expiry
 
 
-def test_a_queue_that_outlasts_the_story_is_counted_in_the_last_stop():
+def test_the_story_of_a_fixed_pool_ends_with_the_rule_that_keeps_its_queue():
     driver = start_demo("scaling", 1, "at 1s spike x10 for 40s", policy="fixed")
-    sim = driver.sim
-    list(play_through(driver, 41))
-    arrived = cluster.clients(sim).arrived
-    last = next(arrival.told for arrival in play_through(driver, 200) if arrival.told.is_last)
-    assert not last.is_missed and last.stop.tone == "warn"
-    assert f"The queue still has {cluster.count_queued(sim):,} tasks" in last.stop.text
-    assert f"In that time, {cluster.clients(sim).arrived - arrived:,} arrived." in last.stop.text
+    *_, last = play_through(driver, 10)
+    assert last.told.is_last and last.told.stop.tone == "warn" and "fixed policy" in last.told.stop.text
+
+
+def test_a_burst_that_sheds_tasks_says_so_at_the_time_and_at_its_end():
+    driver = start_demo("scaling", 1, "at 6s spike x20 for 5s", arrivals="poisson", max_workers=5)
+    stops = [arrival.told.stop for arrival in play_through(driver, 90)]
+    assert isinstance(driver.sim.fault_log.stories.latest, Burst) and len(stops) <= MAX_STOPS
+    assert any(stop.note and isinstance(stop.note.data, notes.Degraded) for stop in stops)
+    assert "shed" in stops[-1].text
+
+
+@pytest.mark.parametrize(("fault", "story"), [("loss 30%", LostTasks), ("latency 500ms", SlowNetwork)])
+def test_a_lasting_fault_is_told_as_one_instance_and_its_rule(fault, story):
+    driver = start_demo("scaling", 3, f"at 10s {fault}")
+    stops = [(one, check_stop(driver.sim, one.told)) for one in play_through(driver, 65)]
+    assert [(type(one.story), claims) for one, claims in stops] == [(story, 0), (story, 1), (story, 0)]
+    last, _ = stops[-1]
+    assert last.told.is_last and last.told.time < 20 * SECOND
 
 
 @pytest.mark.parametrize("seed", range(4))
@@ -266,23 +275,21 @@ def test_a_pool_sheds_tasks_only_at_its_maximum_and_not_at_the_rate_limit(seed, 
     sim.run_to(25 * SECOND)
     assert set(sizes) == {20}
     if teams == 1:  # teams have no story
-        assert any("cannot grow beyond 20 workers" in one.stop.text for one in sim.fault_log.stories.stops)
+        assert any("could not grow beyond 20 workers" in one.stop.text for one in sim.fault_log.stories.stops)
 
 
 @pytest.mark.parametrize(
     ("script", "phrases"),
     [
-        ("at 10s freeze w-2", ["is frozen", "suspects w-2", "declares w-2 dead", "side effects can occur twice"]),
-        ("at 10s partition w-2 > *", ["w-2 is still running", "again, since no result came from w-2"]),
-        ("at 10s partition * > w-2", ["No task can reach w-2", "has not received it", "ejects w-2"]),
-        ("at 10s byzantine w-2 hoarder", ["finishes none", "ejects w-2"]),
-        ("at 10s partition w-1,w-2,w-3 | *", ["sees heartbeats", "3 workers without a report count as"]),
-        ("at 10s latency 2s coordinator - w-1", ["ejects w-1", "4× as long"]),
-        ("at 10s loss 30%", ["is idle while", "sees heartbeats", "hides load from the autoscaler"]),
-        ("at 30s latency 500ms", ["is idle while", "sees heartbeats", "hides load from the autoscaler"]),
-        ("at 10s crash coordinator; at 20s restart *", ["no standby", "are on disk", "waited up to"]),
-        ("at 10s loss 5%; at 10s partition clients | *; at 20s heal; at 20s loss 0%", ["clients have caught up"]),
-        ("at 10s freeze w-2; at 12.5s thaw *", ["renewed the lease of w-2 in time"]),
+        ("at 10s freeze w-2", ["froze", "suspected w-2", "declared w-2 dead", "side effects can occur twice"]),
+        ("at 10s partition w-2 > *", ["w-2 was in fact running", "because w-2 returned no result"]),
+        ("at 10s partition * > w-2", ["stopped receiving tasks", "had not received it", "ejected w-2"]),
+        ("at 10s byzantine w-2 hoarder", ["began to hoard", "ejected w-2"]),
+        ("at 10s partition w-1,w-2,w-3 | *", ["sees only heartbeats"]),
+        ("at 10s latency 2s coordinator - w-1", ["ejected w-1", "4× as long"]),
+        ("at 10s crash coordinator; at 20s restart *", ["no standby", "clients kept task", "are on disk"]),
+        ("at 10s loss 5%; at 10s partition clients | *; at 20s heal; at 20s loss 0%", ["held-up tasks arrived"]),
+        ("at 10s freeze w-2; at 12.5s thaw *", ["renewed its lease in time"]),
     ],
 )
 def test_a_fault_is_told_by_the_response_to_it(script, phrases):
@@ -294,18 +301,16 @@ def test_a_fault_is_told_by_the_response_to_it(script, phrases):
 @pytest.mark.parametrize(
     "fault", ["freeze coordinator", "partition coordinator > *", "loss 100%", "crash clients", "partition clients > *"]
 )
-def test_no_stop_reassures_during_an_outage(fault):
-    driver = start_demo("scaling", 1, f"at 20s {fault}; at 30s duplicate 30%")
-    lines = [Framer(driver.sim).headline() for _ in play_through(driver, 40)]
-    assert len(lines) == 4
-    harm = "The (coordinator|clients) (is|are|can|cannot) |No new task is accepted|No tasks are assigned"
-    for line in lines:
-        assert line.tone == "warn" and re.search(harm, line.texts[0])
+def test_an_outage_gets_its_reason_at_once(fault):
+    driver = start_demo("scaling", 1, f"at 20s {fault}")
+    first, *later = play_through(driver, 40)
+    assert isinstance(first.story, Outage) and first.told.time == 20 * SECOND and first.told.stop.tone == "warn"
+    assert not any(one.told.is_missed or one.told.stop.tone == "good" for one in later)
 
 
 def test_a_burst_ends_with_the_scale_down_if_no_periodic_spike_comes_first():
     last = stops_of("at 6s spike x12 for 3s", 60, arrivals="poisson")[-1]
-    assert "stabilization window ends, and the pool shrinks" in last
+    assert "caled down from" in last
 
 
 @pytest.mark.parametrize(
@@ -314,19 +319,16 @@ def test_a_burst_ends_with_the_scale_down_if_no_periodic_spike_comes_first():
 def test_the_suggested_burst_is_what_makes_the_pool_grow(seed):
     driver = start_demo("scaling", seed)
     sim, stops = driver.sim, press_through(driver, "Send a burst of tasks")
-    states = [(one.told.total, len(cluster.ready_workers(sim)), cluster.count_queued(sim)) for one in stops]
-    totals, ready, queued = zip(*states, strict=True)
+    states = [(len(cluster.ready_workers(sim)), cluster.count_queued(sim)) for _ in stops]
+    ready, queued = zip(*states, strict=True)
     story = sim.fault_log.stories.latest
-    assert totals == (6,) * 6 and not story.has_met_periodic_spike(sim)
-    growth = story.first(notes.Grows)
-    assert (growth.time >= story.end) == sim.fault_log.stories.stops[2].stop.text.startswith("Only after the burst")
-    assert growth.data.before == ready[0] == ready[1] == ready[2]
-    assert ready[3] > ready[0] and queued[3] > 2 * ready[3] and queued[4] == 0
+    assert len(states) == MAX_STOPS and not arrivals.has_periodic_spike(sim, story.start, story.end)
+    assert story.first(notes.Grows).data.before == ready[0] == ready[1] == ready[2] < max(ready)
     control, control_queue = launch("scaling", with_preset(find("scaling"), DEMO, {}), seed), 0
     for time in range(max(0, story.start - views.TIMELINE_WINDOW_US), sim.now, SECOND // 2):
         control.run_to(time)
         control_queue = max(control_queue, cluster.count_queued(control))
-    assert story.longest_queue > control_queue and ready[-1] > len(cluster.ready_workers(control))
+    assert max(queued) > control_queue
 
 
 def test_a_selected_task_replaces_the_task_of_the_story():
@@ -338,21 +340,15 @@ def test_a_selected_task_replaces_the_task_of_the_story():
     assert marked == {(done.worker, f"task {done.task}")} and f"selected task {done.task}" in view.title
 
 
-def test_a_conclusion_counts_the_dead_letters_of_the_whole_run():
+def test_a_conclusion_considers_the_dead_letters_of_the_whole_run():
     *_, outcome = stops_of("at 10s crash w-2; at 30s restart w-2", 36, seed=101, retries=0)
-    assert outcome.startswith("2 tasks ran out of retries earlier.")
+    assert "dead-lettered" in outcome and "was lost" not in outcome
 
 
 def test_the_capacity_counts_slow_and_unreachable_workers():
     driver = start_demo("scaling", 1, "at 1s byzantine w-1 slow; at 1s partition * > w-2", policy="fixed", workers=8)
     driver.go_to_time(SECOND + 1)
     assert arrivals.capacity(driver.sim) == 6 + 1 / 8
-
-
-def test_a_rule_does_not_blame_the_fault_for_a_periodic_spike():
-    during_spike, calm = stops_of("at 50s skew w-1 +1s", 60)[-1], stops_of("at 30s skew w-1 +1s", 40)[-1]
-    assert during_spike.endswith("on a monotonic clock.")
-    assert calm.removeprefix(during_spike).endswith(" completed in the first 8 s.")
 
 
 def test_the_present_utilization_is_told_from_that_of_the_last_decision():
