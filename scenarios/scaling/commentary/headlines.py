@@ -44,7 +44,7 @@ def has_backlog(sim: ScalingRun) -> bool:
 def _with_load(sim: ScalingRun, texts: tuple[str, ...]) -> tuple[str, ...]:
     """Return `texts`. During a load spike, add a longer one that names it, so that no fault is blamed for the queue."""
     factor = load.spike_factor(sim, sim.now)
-    return (f"{round(factor, 1):g}× load: {texts[0]}", *texts) if factor else texts
+    return (f"At {round(factor, 1):g}× load, {texts[0][0].lower()}{texts[0][1:]}", *texts) if factor else texts
 
 
 def _attack_headlines(sim: ScalingRun) -> Iterator[ExplainedHeadline]:

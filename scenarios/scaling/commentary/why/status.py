@@ -91,9 +91,9 @@ def full_pool(evidence: ScalingEvidence) -> Points:
 
 def slow_network(evidence: ScalingEvidence) -> Points:
     """Yield why a slow network leaves the workers idle."""
-    round_trip = brief_duration(2 * evidence.sim.network.median_delay)
-    yield by_rule(delay_rule(cluster.managers(evidence.sim)[0]), f"A round trip takes {round_trip}.")
-    yield load.recent_flow(evidence)
+    sim = evidence.sim
+    delays = list(network_delays(evidence, max(0, sim.now - sim.meters.window), sim.now))
+    yield from delays or [by_rule(delay_rule(cluster.managers(sim)[0]))]
 
 
 def overdue_results(evidence: ScalingEvidence, plans: Sequence[WorkerPlan]) -> Points:

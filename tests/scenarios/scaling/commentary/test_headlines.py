@@ -74,7 +74,7 @@ def test_a_stopped_worker_has_no_work_and_adds_no_capacity(command: str, health:
 
 
 def test_a_backlog_during_a_spike_names_the_load() -> None:
-    assert status(backlog(script="at 0.1s spike x3 for 5s", arrival_rate=0.01)).startswith("3× load: ")
+    assert status(backlog(script="at 0.1s spike x3 for 5s", arrival_rate=0.01)).startswith("At 3× load, ")
 
 
 def test_a_script_selects_a_frozen_worker_by_its_last_state() -> None:

@@ -330,7 +330,7 @@ def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
 )
 def test_the_status_line_has_the_numbers_that_keep_the_pool_at_its_size(name, expected):
     [headline] = headlines(history_at(name, After(notes.Submitted, plus=0.1)).sim)
-    assert headline.texts[0].endswith(f"not scaling up: {expected}")
+    assert headline.texts[0].endswith(f"Not scaling up: {expected}")
 
 
 @pytest.mark.parametrize(
