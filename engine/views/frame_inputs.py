@@ -6,7 +6,7 @@ from msgspec import Struct
 
 from engine.base.viewdata.panes import Headline
 from engine.base.viewdata.story_lines import StoryHeadline
-from engine.views.verdict import VerdictHeadline
+from engine.judge.verdict import Verdict
 
 
 class FrameInputs(Struct, frozen=True, kw_only=True):
@@ -28,7 +28,7 @@ class FrameInputs(Struct, frozen=True, kw_only=True):
     """Whether the run is playing, so that the next frame will show a later time."""
     is_waiting_at_stop: bool = False
     """Whether the playing run stands still for a stop of a story to be read."""
-    verdict: VerdictHeadline | None = None
+    verdict: Verdict | None = None
     """The verdict from the control run. Without one, the status line says only what this run shows."""
     guide_stop: StoryHeadline | None = None
     """The sentence about a suggested fault that has no story to tell its effect."""

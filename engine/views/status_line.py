@@ -23,6 +23,7 @@ from engine.base.viewdata.status_text import (
 )
 from engine.base.viewdata.story_lines import StoryHeadline
 from engine.declarations.authoring.members import is_built_in
+from engine.judge.sentences import Finding
 from engine.runtime.liveness.stalls import stall_of, stuck_invariant, unmet_invariants
 from engine.views.fault_notes import fault_index
 from engine.views.frame_inputs import FrameInputs
@@ -40,12 +41,11 @@ from engine.views.headline import (
     with_cause,
 )
 from engine.views.headline_hold import HeadlineHold
-from engine.views.verdict import Finding, VerdictHeadline, own_verdict_headline
+from engine.views.verdict import VERDICT_DISPLAY_TIME_S, VerdictHeadline, verdict_headline
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-VERDICT_DISPLAY_TIME_S = 10.0  # real seconds for which the status line reports a harm that is over
 REPAIR_ANSWER_TIME_S = 1.0  # real seconds for which the answer to a repair hides the verdict
 
 
@@ -153,7 +153,7 @@ def _adds_to_stop(sim: Simulation, headline: Headline, *, is_at_stop: bool) -> b
 def with_live_verdict(sim: Simulation, candidates: Sequence[Headline], inputs: FrameInputs) -> list[Headline]:
     """Return the `candidates` of `sim` with the judge's verdict, and without those that give way to it."""
     speed = inputs.speed or type(sim.scenario).default_speed
-    verdict = inputs.verdict or own_verdict_headline(sim)
+    verdict = verdict_headline(sim, inputs.verdict)
     if verdict and _is_worth_showing(sim, verdict, candidates, speed):
         others = [one for one in candidates if not _is_read_repair(sim, one, speed)]
         candidates = [_with_explanation(sim, verdict, candidates), *others]

@@ -1,42 +1,44 @@
-"""The judge's verdict on a run, as the live state in the status line."""
+"""The judge's verdict on a run, as the live state in the status line: the obstacle first, and then its effect."""
 
 from __future__ import annotations
 
-from enum import Enum, auto
+from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
+from engine.base.tone import Tone
 from engine.base.viewdata.panes import Headline
-from engine.declarations.obstacles import Reach
-from engine.declarations.stories import obstacle_of
+from engine.declarations.obstacles import Obstacle, Reach
+from engine.declarations.stories import obstacle_of, patterns_of, screen_time
+from engine.judge.alone import verdict_without_control
 from engine.judge.harms import Measure, ReportedHarm
+from engine.judge.judgement import Condition
+from engine.judge.sentences import (
+    SEPARATOR,
+    Finding,
+    Sentence,
+    Texts,
+    describe_cause,
+    describe_normal_work,
+    describe_outage,
+    describe_pattern,
+    describe_run,
+)
+from engine.judge.verdict import Verdict
 from engine.runtime.liveness.stalls import stall_of
-from engine.views.headline import STALLED, describe_outage, end_reason, with_cause
+from engine.views.headline import SPLIT, STALLED, VERDICT, WAITING, end_reason
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-
-class Finding(Enum):
-    """What a verdict says about a run, the most urgent first."""
-
-    STOPPED = auto()
-    """No work is completed, or an obstacle holds up all of it."""
-    HINDERED = auto()
-    """An obstacle holds up some work, or a response keeps repeating."""
-    HARMED = auto()
-    """The work shows a symptom, such as a backlog or a fork."""
-    COST = auto()
-    """The harm has paused or ended, but the run is not known to have recovered. The verdict gives the cost so far."""
-    RECOVERED = auto()
-    UNHARMED = auto()
+VERDICT_DISPLAY_TIME_S = 10.0  # on the screen, for a harm that is over
 
 
 class VerdictHeadline(Headline, frozen=True):
-    """The verdict of the judge. Its `rank` says only which of a scenario's own headlines come before it.
+    """The verdict of the judge. Its `rank` says only which other headlines come before it.
 
     Attributes:
         finding: What it says.
-        since: The virtual time (µs) since which it has said that.
+        since: The virtual time (µs) since which the run has been in that condition.
         harm: The harm that it measures, if any.
         has_obstacle: Whether it names the run's present obstacle.
     """
@@ -47,16 +49,95 @@ class VerdictHeadline(Headline, frozen=True):
     has_obstacle: bool = False
 
 
-def own_verdict_headline(sim: Simulation) -> VerdictHeadline | None:
-    """Return the verdict of the judge without a control run, or None if this run alone shows no harm."""
-    obstacle = obstacle_of(sim)
-    if stall := None if end_reason(sim) else stall_of(sim):
-        texts = with_cause(describe_outage(stall.work, stall.duration), obstacle.texts() if obstacle else ())
-        answer, harm = "heal" if sim.network.cuts else "", ReportedHarm(Measure.OUTAGE)
-        return VerdictHeadline(
-            texts, "bad", STALLED, answer, finding=Finding.STOPPED, harm=harm, has_obstacle=obstacle is not None
-        )
-    if obstacle is None:
+def verdict_headline(sim: Simulation, verdict: Verdict | None = None) -> VerdictHeadline | None:
+    """Return the live state of `sim`, or None if there is no fact to give.
+
+    `verdict` is that of a control run. Without one, the judge says only what this run shows.
+    """
+    verdict, obstacle = verdict or verdict_without_control(sim), obstacle_of(sim)
+    sentence = _sentence_about_work(sim, verdict, obstacle)
+    pattern = describe_pattern(verdict, patterns_of(sim)) if verdict else ()
+    parts = [part for part in _parts(verdict, obstacle, sentence, pattern) if part]
+    if not parts:
         return None
-    finding = Finding.STOPPED if obstacle.reach is Reach.ALL else Finding.HINDERED
-    return VerdictHeadline(obstacle.texts(), "warn", 52, obstacle.answer, finding=finding, has_obstacle=True)
+    finding = sentence.finding if sentence else Finding.HINDERED
+    if obstacle and obstacle.reach is Reach.ALL:
+        finding = Finding.STOPPED
+    elif (obstacle or pattern) and finding is not Finding.STOPPED:
+        finding = Finding.HINDERED
+    harm = sentence.harm if sentence else None
+    return VerdictHeadline(
+        _joined(parts, keeps_second=sentence is not None and sentence.finding is Finding.STOPPED),
+        tone_of(finding),
+        _rank(sim, finding, harm),
+        obstacle.answer if obstacle else "heal" if finding is Finding.STOPPED and sim.network.cuts else "",
+        finding=finding,
+        since=verdict.latest.since if verdict else 0,
+        harm=harm,
+        has_obstacle=obstacle is not None,
+    )
+
+
+def tone_of(finding: Finding) -> Tone:
+    """Return the tone of a sentence with `finding`."""
+    return "bad" if finding is Finding.STOPPED else "good" if finding.is_good else "warn"
+
+
+def _sentence_about_work(sim: Simulation, verdict: Verdict | None, obstacle: Obstacle | None) -> Sentence | None:
+    """Return the measure of the work that belongs beside `obstacle`. A violation has a headline of its own."""
+    sentence = describe_run(verdict._replace(violations={})) if verdict else None
+    if sentence and sentence.finding is Finding.STOPPED:
+        return sentence
+    if stall := None if end_reason(sim) else stall_of(sim):  # one that no fault has caused
+        return describe_outage(stall.work, stall.duration)
+    if verdict is None or sentence is None or (obstacle and _says_enough(obstacle, verdict)):
+        return None
+    if not sentence.finding.is_good:
+        return sentence
+    if obstacle or not verdict.is_well:
+        return None
+    is_old = sim.now - verdict.latest.since > screen_time(sim, VERDICT_DISPLAY_TIME_S)
+    if verdict.has_recovered and not (is_old and verdict.active):
+        return sentence
+    return None if verdict.is_outdated else describe_normal_work(verdict)
+
+
+def _says_enough(obstacle: Obstacle, verdict: Verdict) -> bool:
+    """Return whether `obstacle` holds up all work, or counts the branches or the agents that a symptom would count."""
+    is_broadcast_backlog = verdict.work.is_broadcast and verdict.condition.holds_back_work
+    return obstacle.reach is Reach.ALL or verdict.condition is Condition.FORKED or is_broadcast_backlog
+
+
+def _parts(
+    verdict: Verdict | None, obstacle: Obstacle | None, sentence: Sentence | None, pattern: Texts
+) -> Iterator[Texts]:
+    """Yield the parts of the line, the most important first."""
+    yield obstacle.texts() if obstacle else ()
+    measure = sentence.texts if sentence else ()
+    yield from (measure, pattern) if sentence and sentence.finding is Finding.STOPPED else (pattern, measure)
+    is_less_work = sentence and sentence.harm == ReportedHarm(Measure.WORK)
+    if verdict and is_less_work and not obstacle and (cause := describe_cause(verdict)):
+        yield (cause,)
+
+
+def _joined(parts: list[Texts], *, keeps_second: bool) -> Texts:
+    """Return the forms of the line, longest first. It has at most two facts, and the second is never a bare label.
+
+    A narrow line drops the second part before it shortens the first, unless it `keeps_second`, as it does an outage.
+    """
+    first, *later = parts
+    starts = [text for text in first if SEPARATOR not in text][: None if keeps_second else 1]
+    seconds = [text[0].lower() + text[1:] for part in later[:1] for text in part[:-1] or part]
+    return *[f"{start}{SEPARATOR}{second}" for second in seconds for start in starts], *first
+
+
+def _rank(sim: Simulation, finding: Finding, harm: ReportedHarm | None) -> int:
+    """Return the rank of a verdict. A scenario describes a fork and the gain of an attack better than a count does."""
+    measure = harm.measure if harm else None
+    if finding is Finding.STOPPED and measure is Measure.OUTAGE and not end_reason(sim):
+        return STALLED
+    if finding in (Finding.STOPPED, Finding.HINDERED):
+        return SPLIT
+    if measure is Measure.FAILURES and sim.lifecycle.misbehaved and not finding.is_good:
+        return WAITING
+    return SPLIT if finding is Finding.HARMED and measure is not Measure.FORK else VERDICT

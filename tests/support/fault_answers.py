@@ -5,7 +5,6 @@ from unittest.mock import Mock
 from msgspec.structs import replace
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
-from app.runs.control_run.lines import verdict_headline
 from app.runs.live.commands.command_trial import CommandTrial
 from app.runs.live.launch import launch_runs
 from app.runs.live.pacing.driver import Driver
@@ -64,17 +63,16 @@ class Demo:
         while self.driver.is_seeking:
             self.driver._continue_seek(1)
 
-    def snapshot(self):
-        """Return the recovery from the latest fault, or None."""
-        if self.controls is None or not self.sim.fault_log.periods:
+    def verdict(self):
+        """Return the verdict on the latest faults, or None."""
+        if self.controls is None:
             return None
         while self.controls.has_work:
             self.controls.work(1)
-        return self.controls.snapshot(self.controls.compared[-1])
+        return self.controls.verdict()
 
     def status_text(self):
-        snapshot = self.snapshot()
-        return self.framer.status_text(replace(self.inputs, verdict=snapshot and verdict_headline(self.sim, snapshot)))
+        return self.framer.status_text(replace(self.inputs, verdict=self.verdict()))
 
     def headline(self):
         return self.status_text().bold

@@ -3,7 +3,7 @@
 from typing import NamedTuple
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import closing_lines, verdict_headline
+from app.runs.control_run.lines import closing_lines
 from app.runs.questions.reasons import questions_about
 from engine.base.viewdata.status_text import ViolationHeadline
 from engine.tools.explanation.violations.symptom import violated
@@ -37,7 +37,7 @@ class Moment:
             for _ in range(10):
                 if controls.catch_up(60):
                     break
-            verdict = verdict_headline(sim, controls.snapshot(controls.compared[-1]))
+            verdict = controls.verdict()
             self.lines = sorted([*self.lines, *closing_lines(controls)], key=lambda line: line.time)
         self.headline = self.framer.headline(FrameInputs(has_tutorial=True, verdict=verdict))  # which tells no story
         self.questions = questions_about(history, controls)

@@ -52,14 +52,14 @@ async def press_next(screen, pilot):
     screen.draw(everything=True)
     await settle(pilot)
     lines, controls = screen_text(screen.app).splitlines(), screen.control.controls
-    snapshot = controls.snapshot(controls.compared[-1]) if controls and sim.fault_log.periods else None
+    snapshot = controls.verdict() if controls and sim.fault_log.periods else None
     return Stop(
         kind,
         offer,
         sim.now,
         status_line(screen),
         lines[-1].strip(),
-        snapshot and snapshot.state,
+        snapshot and snapshot.condition,
         any(stall_of(history.sim) for history in screen.driver.runs.histories),
         sim.fault_log.stories.current is not None,
     )

@@ -9,7 +9,6 @@ from dataclasses import dataclass, field
 from time import process_time
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import verdict_headline
 from app.runs.live.launch import start_session
 from app.runs.live.session import Session
 from app.runs.questions.searches import search_for_harm, search_for_line
@@ -75,8 +74,8 @@ class Demo:
         """Return the status line while the run plays, and the snapshot of the latest faults."""
         controls = self.controls
         controls.catch_up(1)
-        snapshot = controls.snapshot(controls.compared[-1])
-        return headline(self.sim, is_playing=True, verdict=verdict_headline(self.sim, snapshot)), snapshot
+        snapshot = controls.verdict()
+        return headline(self.sim, is_playing=True, verdict=snapshot), snapshot
 
     def ask(self, score):
         """Add the answer of `W` to `score`, and return the status line. A violation has a dialog of its own."""

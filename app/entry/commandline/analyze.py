@@ -127,8 +127,8 @@ def _format_result(recording: Recording, label: str, sim: Simulation, findings: 
 
 def _verdict_rows(period: dict[str, Any]) -> list[tuple[str, str]]:
     """Return a row for the recovery from the faults of `period`, or else for its last verdict, if there is one."""
-    from app.runs.control_run.verdicts import NO_WORK
-    from app.runs.control_run.wording import list_faults
+    from app.runs.control_run.fault_list import list_faults
+    from app.runs.control_run.report import NO_WORK
 
     known = [one for one in period["verdicts"] if one["unknown"] != NO_WORK]
     last = period["recovery"] or next(reversed(known), None)

@@ -14,6 +14,7 @@ from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.observers.evidence import Evidence
 from engine.views.events import event_error_line, event_line, is_routine
 from engine.views.metrics import listed_metric_views
+from engine.views.verdict import verdict_headline
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import TraceEvent
@@ -35,6 +36,8 @@ class Narrator:
         self._printed_time = 0
         self._repeats: dict[str, tuple[int, int]] = {}  # The count and last time of each text in this streak.
         self._failed_kinds: set[str] = set()  # Note kinds whose formatting raised an exception.
+        self._judged_time = 0  # That of the latest reading of the work that the judge has had.
+        self._verdict: object = None  # What the latest verdict has said, apart from its running counts.
 
     def print_intro(self) -> None:
         """Print the scenario's title, its number of agents and the seed."""
@@ -52,7 +55,24 @@ class Narrator:
         return True
 
     def print_new_events(self) -> None:
-        """Print the notes that were recorded since the last call."""
+        """Print the notes that were recorded since the last call, and any new verdict of the judge."""
+        self._print_new_notes()
+        if self.sim.fault_log.periods and self.sim.series.work.time != self._judged_time:
+            self._judged_time = self.sim.series.work.time
+            self._print_new_verdict()
+
+    def _print_new_verdict(self) -> None:
+        headline = verdict_headline(self.sim)
+        if headline is None:
+            self._verdict = None
+            return
+        said = headline.finding, headline.harm, headline.has_obstacle
+        if said != self._verdict:
+            self._print_repeats()
+            self._print(self.sim.now, f"{headline.texts[0]}.")
+        self._verdict = said
+
+    def _print_new_notes(self) -> None:
         trace = self.sim.trace
         if trace.note_count == self._last_serial:
             return

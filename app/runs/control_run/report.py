@@ -6,17 +6,16 @@ from collections.abc import Callable
 from typing import Any
 
 from app.runs.control_run.controls import ControlRuns, has_control_runs
-from app.runs.control_run.faults import ComparedFaults
-from app.runs.control_run.forms import VerdictForm
-from app.runs.control_run.recovery import HarmSign
-from app.runs.control_run.sentences import describe_cause, summarize
-from app.runs.control_run.snapshot import RecoverySnapshot
-from app.runs.control_run.verdicts import Verdict
-from app.runs.control_run.wording import describe
+from app.runs.control_run.effects import Setback, effects_of
 from app.runs.rewinding.history import History
 from engine.base.duration import seconds
-from engine.runtime.observers.fault_log import FaultPeriod
+from engine.judge.faults import ComparedFaults
+from engine.judge.sentences import SEPARATOR, describe_cause, summarize
+from engine.judge.verdict import Verdict
+from engine.runtime.observers.work_trail import UNMEASURED
 
+NO_WORK = "this scenario does not measure its work"
+"""The reason for an unknown cost that only the JSON output reports, because it says nothing about the fault."""
 PROGRESS_INTERVAL_S = 0.1
 DIGITS = 4  # a reading is taken one microsecond before a round time
 
@@ -32,35 +31,18 @@ def fault_costs(history: History, on_progress: Callable[[int], None] = lambda no
     while controls.has_work:
         controls.work(PROGRESS_INTERVAL_S)
         on_progress(controls.latest_time)
-    return [
-        _period_data(faults.first, controls.verdicts(faults.first), _recovery_of(controls, faults))
-        for faults in controls.compared
-    ]
+    return [_period_data(controls, faults) for faults in controls.compared]
 
 
-def _recovery_of(controls: ControlRuns, faults: ComparedFaults) -> dict[str, Any] | None:
-    """Return the data of the recovery from `faults`. A later fault without an effect does not replace its text."""
-    snapshot = controls.snapshot(faults)
-    if snapshot is None:
-        return None
-    harmful = [one for one in controls.milestones(faults) if one.has_had_effect]
-    is_news = (
-        snapshot.has_had_effect
-        or snapshot.violations
-        or snapshot.form not in (VerdictForm.WORKING, VerdictForm.UNKNOWN)
-    )
-    told = harmful[-1] if harmful and not is_news else snapshot
-    return _recovery_data(snapshot, " · ".join(filter(None, (summarize(told), describe_cause(told)))))
-
-
-def _period_data(period: FaultPeriod, verdicts: list[Verdict], recovery: dict[str, Any] | None) -> dict[str, Any]:
+def _period_data(controls: ControlRuns, faults: ComparedFaults) -> dict[str, Any]:
     """Return the cost of one fault period, as `analyze --json` prints it.
 
     Keys:
         faults: The commands that the control run leaves out, other than repairs.
         start, repaired: The times of the first fault and of the repair. `repaired` is null if a fault remains.
-        verdicts: Each [verdict](control-run.md#the-cost-of-a-fault); the last one stands. It has its `time`, its
-            `text`, and its `effects`, the worst first. `unknown` is null, or the reason why there is no comparison.
+        verdicts: The [verdict](control-run.md#the-cost-of-a-fault) at the repair, and at the end of each comparison;
+            the last one stands. It has its `time`, its `text`, and its `effects`, the worst first.
+            `unknown` is null, or the reason why there is no comparison.
             Only the JSON lists a verdict that is unknown because the scenario measures no work.
         recovery: The [recovery](#recovery-from-a-fault). It is null if the scenario measures no work, or if the control
             run has a problem.
@@ -68,24 +50,44 @@ def _period_data(period: FaultPeriod, verdicts: list[Verdict], recovery: dict[st
     An effect has a `text`, an `amount` (a count, or seconds) and a `kind`: `violation`, `fraud`, `exception`, `stall`,
     `failed work`, `less work`, `delay` or `backlog`.
     """
+    period, last = faults.first, controls.verdict(faults)
+    verdicts = {verdict.time: verdict for verdict in controls.milestones(faults)}
+    if last is not None and len(states := [one for one in last.states if one.reading.time <= period.repaired]) > 1:
+        at_repair = controls.verdict_at(faults, states)
+        verdicts.setdefault(at_repair.time, at_repair)
+    ordered = [verdicts[time] for time in sorted(verdicts)]
+    entries = [_verdict_data(verdict, effects_of(controls.sim, verdict)) for verdict in ordered]
+    if problem := controls.problem(faults):
+        entries.append(_unknown_data(*problem))
+    harmful = [verdict for verdict in ordered if verdict.has_had_effect or verdict.violations]
+    has_recovery = last is not None and last.work is not UNMEASURED
     return {
         "faults": list(period.faults),
         "start": seconds(period.start.time),
         "repaired": None if period.repair is None else seconds(period.repaired),
-        "verdicts": [
-            {
-                "time": seconds(verdict.time),
-                "text": describe(verdict),
-                "effects": [{"kind": one.kind, "amount": one.amount, "text": one.text} for one in verdict.effects],
-                "unknown": verdict.unknown or None,
-            }
-            for verdict in verdicts
-        ],
-        "recovery": recovery,
+        "verdicts": entries,
+        "recovery": _recovery_data(last, harmful[-1] if harmful else last) if last and has_recovery else None,
     }
 
 
-def _recovery_data(snapshot: RecoverySnapshot, text: str) -> dict[str, Any]:
+def _verdict_data(verdict: Verdict, effects: list[Setback]) -> dict[str, Any]:
+    time, is_measured = verdict.latest.reading.time, verdict.work is not UNMEASURED
+    if not (is_measured or effects):
+        return _unknown_data(time, NO_WORK)
+    return {
+        "time": round(seconds(time), DIGITS),
+        "text": summarize(verdict) if is_measured else effects[0].text,
+        "effects": [effect._asdict() for effect in effects],
+        "unknown": None,
+    }
+
+
+def _unknown_data(time: int, reason: str) -> dict[str, Any]:
+    text = f"Cost unknown, because {reason}"
+    return {"time": round(seconds(time), DIGITS), "text": text, "effects": [], "unknown": reason}
+
+
+def _recovery_data(verdict: Verdict, told: Verdict) -> dict[str, Any]:
     """Return the recovery from one fault period, as `analyze --json` prints it. Times are in seconds.
 
     Keys:
@@ -96,16 +98,11 @@ def _recovery_data(snapshot: RecoverySnapshot, text: str) -> dict[str, Any]:
             if that has not happened, if the run was never behind, and where luck exceeds the effect, as in mining.
         behind: The units of work that the run lacked at `time`; null where luck exceeds the effect.
     """
-    states, last = snapshot.states, snapshot.states[-1]
-    outages = [state.outages.longest for state in states]
-    if last.sign is HarmSign.STOPPED:
-        outages.append(last.reading.time - last.outages.start)
-    last_harmed = next((state for state in reversed(states) if state.sign is not None), last)
-    caught_up_after = round(seconds(last_harmed.ended - snapshot.faults.first.start.time), DIGITS)
+    caught_up_after = verdict.caught_up_after
     return {
-        "time": round(seconds(last.reading.time), DIGITS),
-        "text": text,
-        "outage": round(seconds(max(outages)), DIGITS),
-        "caught_up_after": caught_up_after if last_harmed.has_caught_up else None,
-        "behind": None if snapshot.luck else last.reading.gap,
+        "time": round(seconds(verdict.latest.reading.time), DIGITS),
+        "text": SEPARATOR.join(filter(None, (summarize(told), describe_cause(told)))),
+        "outage": round(seconds(verdict.outage), DIGITS),
+        "caught_up_after": None if caught_up_after is None else round(seconds(caught_up_after), DIGITS),
+        "behind": verdict.behind,
     }

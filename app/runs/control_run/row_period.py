@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from app.runs.control_run.faults import name_faults
-from app.runs.control_run.snapshot import RecoverySnapshot
 from engine.base.duration import NEVER, SECOND, format_moment
 from engine.base.viewdata.formatting import NO_FAULT, WITHOUT
 from engine.declarations.work import Work
+from engine.judge.faults import name_faults
+from engine.judge.verdict import Verdict
 from engine.runtime.observers.work_trail import (
     NO_WORK,
     HarmKind,
@@ -61,31 +61,29 @@ class RowPeriod(NamedTuple):
     columns: tuple[str, str]
     own: WorkTally
     other: WorkTally
-    compared: RecoverySnapshot | None = None
+    compared: Verdict | None = None
     is_window: bool = False
     """Whether the first column covers the recent window of the metrics."""
 
 
-def control_label(snapshot: RecoverySnapshot) -> str:
+def control_label(verdict: Verdict) -> str:
     """Return the name of the control run, which may include earlier faults."""
-    return NO_FAULT if snapshot.faults.is_first else f"{WITHOUT} it"
+    return NO_FAULT if verdict.faults.is_first else f"{WITHOUT} it"
 
 
-def period_of(sim: Simulation, work: Work, snapshot: RecoverySnapshot | None) -> RowPeriod:
+def period_of(sim: Simulation, work: Work, verdict: Verdict | None) -> RowPeriod:
     """Return the time since the fault while the runs are compared, and otherwise the recent window.
 
     Soon after a recovery, the window starts there, so that it shows whether the run is normal again.
     """
     start, step = sim.meters.window_start(sim.now), sim.meters.step
-    if snapshot is None:
+    if verdict is None:
         return _recent_period(sim, work, start)
-    recovery = snapshot.recovery
-    if snapshot.state != "recovered":
-        return _recent_period(sim, work, start) if recovery.is_final else _compared_period(snapshot)
-    fork = snapshot.resolved_fork
-    end = recovery.ended if recovery.ended != NEVER else max(recovery.disturbed, (fork and fork.end) or 0)
-    start = max(start, (end // step + 1) * step)
-    return _recent_period(sim, work, start) if sim.now - start >= step else _compared_period(snapshot)
+    chart = verdict.chart
+    if not (chart.is_final and verdict.has_recovered):
+        return _recent_period(sim, work, start) if chart.is_final else _compared_period(verdict)
+    start = max(start, (chart.disturbed // step + 1) * step)
+    return _recent_period(sim, work, start) if sim.now - start >= step else _compared_period(verdict)
 
 
 def _recent_period(sim: Simulation, work: Work, start: int) -> RowPeriod:
@@ -102,20 +100,20 @@ def _recent_period(sim: Simulation, work: Work, start: int) -> RowPeriod:
     return RowPeriod((), (title, SINCE_START), WorkTally(first, now, longest), whole, is_window=is_window)
 
 
-def _compared_period(snapshot: RecoverySnapshot) -> RowPeriod:
-    recovery = snapshot.recovery
-    start, end = format_moment(recovery.base.time), format_moment(snapshot.time)
+def _compared_period(verdict: Verdict) -> RowPeriod:
+    chart = verdict.chart
+    start, end = format_moment(chart.base.time), format_moment(verdict.time)
     labels: tuple[str, ...] = (f"since {start}",)
-    if not snapshot.is_present:
+    if not verdict.is_present:
         labels = f"from {start} to {end}", f"{start} to {end}", f"until {end}"
-    elif not recovery.base_index and len(snapshot.faults.commands) == 1:
-        fault = name_faults(snapshot.spans)
-        is_at_start = all(span.start.command for span in snapshot.spans)  # a crash point comes later
+    elif not chart.base_index and len(verdict.faults.commands) == 1:
+        fault = name_faults(verdict.spans)
+        is_at_start = all(span.start.command for span in verdict.spans)  # a crash point comes later
         labels = *([f"since {fault} at {start}"] if is_at_start else []), f"since {fault}", *labels
-    between = [state.reading for state in snapshot.states[recovery.base_index + 1 :]]
-    readings = [recovery.base, *[one for one in between if one.time < snapshot.time], recovery.reading]
+    between = [state.reading for state in verdict.states[chart.base_index + 1 :]]
+    readings = [chart.base, *[one for one in between if one.time < verdict.time], chart.reading]
     own, normal = _tally([one.own for one in readings]), _tally([one.normal for one in readings])
-    return RowPeriod(labels, (THIS_RUN, control_label(snapshot)), own, normal, snapshot)
+    return RowPeriod(labels, (THIS_RUN, control_label(verdict)), own, normal, verdict)
 
 
 def _tally(points: Sequence[WorkPoint]) -> WorkTally:
@@ -130,8 +128,8 @@ def _tally(points: Sequence[WorkPoint]) -> WorkTally:
     return WorkTally(first, points[-1], max([longest, *[point.longest_delay for point in points[2:]]]))
 
 
-def present_latency(snapshot: RecoverySnapshot) -> Latency | None:
+def present_latency(verdict: Verdict) -> Latency | None:
     """Return the run's mean latency in the last few steps of the comparison."""
-    recovery = snapshot.recovery
-    earlier = snapshot.states[max(recovery.base_index, len(snapshot.states) - 1 - LATEST_STEPS)]
-    return mean_latency(earlier.reading.own, recovery.reading.own)
+    chart = verdict.chart
+    earlier = verdict.states[max(chart.base_index, len(verdict.states) - 1 - LATEST_STEPS)]
+    return mean_latency(earlier.reading.own, chart.reading.own)

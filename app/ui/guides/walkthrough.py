@@ -36,7 +36,7 @@ from scenarios.registry import REAL_TIME_SCENARIOS
 SKIP_TO_EFFECT = "Skip to the effect"
 CHECK_EFFECT = "Check the effect"
 SKIP_TO_CRASH = "Wait for the crash"
-SKIP_TO_NORMAL = "Skip to the recovery"
+SKIP_TO_NORMAL = "Skip to the outcome"
 REPLAY = "Replay the next stop"
 COMPARISON_GOAL = "the recovery to be confirmed"  # as `LeadIn.goal`
 RECOVERY_TIMEOUT_S = 120  # on the screen, from the end of the faults
@@ -74,8 +74,8 @@ class Walkthrough:
     """The progress through the suggested faults in the runs of `driver`.
 
     If the run tells the story of a fault, that has the stops, and an effect that comes later has one more. Any other
-    fault has up to four: the fault, its effect, the repair, and the return to normal, which `controls` judge if there
-    are any. The next fault follows those.
+    fault has up to three: the fault, its effect and the repair. The last stop is the judge's verdict, which uses the
+    `controls` if there are any. The next fault follows those.
 
     It follows from the commands before the current position, so it is right after a rewind and on every branch.
     A command of the user's own ends the steps of the current fault. The story then continues with whatever is active.
@@ -152,17 +152,19 @@ class Walkthrough:
 
     @property
     def ending(self) -> Ending | None:
-        """The return to normal, if the story has come to that. A story that the run tells has its own ending."""
-        if self._stories.has_conclusion:
-            return None
+        """The judge's verdict, if that is the next stop. It follows a story, or else the last step of a fault."""
+        stories = self._stories
         periods = [sim.fault_log.periods[-1] if sim.fault_log.periods else None for sim in self._sims]
-        if not any(periods) or self.is_waiting or self._next_step_of_fault() or self._repair():
+        if not any(periods) or stories.next_stage or self.is_waiting or self._next_step_of_fault():
+            return None
+        told = stories.stops[-1].time if stories.has_conclusion else 0
+        if not told and self._repair():
             return None
         changes = [sim.fault_log.spans.changes for sim in self._sims]
-        key = self._driver.history.branch.number, *[period and period.events for period in periods], *changes
+        key = self._driver.history.branch.number, *[period and period.events for period in periods], *changes, told
         if key not in self._endings:
             timeout = virtual_duration(self._kind, RECOVERY_TIMEOUT_S)
-            self._endings[key] = Ending(self._sims, self._controls, timeout)
+            self._endings[key] = Ending(self._sims, self._controls, timeout, told)
         return self._endings[key]
 
     @property

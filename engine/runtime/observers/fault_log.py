@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from engine.base.commands import vocabulary as c
 from engine.base.duration import NEVER
-from engine.declarations.work import work_of
+from engine.declarations.work import Work, work_of
 from engine.runtime.events import KIND, NUMBER, TIME, Kind
 from engine.runtime.observers.active_faults import (
     NEVER_FAULTS,
@@ -23,8 +23,7 @@ from engine.runtime.observers.active_faults import (
     link_setting,
 )
 from engine.runtime.observers.fault_spans import FaultSpans
-from engine.runtime.observers.totals import RunTotals, totals_of
-from engine.runtime.observers.work_trail import WorkTrail
+from engine.runtime.observers.work_trail import UNMEASURED, WorkPoint, WorkTrail, point_of
 from engine.runtime.stories.log import StoryLog
 
 if TYPE_CHECKING:
@@ -53,18 +52,16 @@ class SharedCommand(NamedTuple):
     """Whether it is a scenario's own and has only changed state, as an erased disk does. New work starts an event."""
 
 
-class Assessment(NamedTuple):
-    """A moment at which the run is to be compared with its control, and the state of the run there."""
+class WorkAt(NamedTuple):
+    """The work of a run at `time` (µs), as its scenario measures it and as a reading of the trail."""
 
-    moment: SharedMoment
-    events: int
-    faults: int
-    """How many of the period's faults have been injected."""
-    totals: RunTotals
+    time: int
+    work: Work | None
+    point: WorkPoint
 
 
 class FaultPeriod(NamedTuple):
-    """The time from a fault, while no other is active, until the run has recovered from the last one."""
+    """The time from a fault, while no other is active, until work has followed the repair of the last one."""
 
     faults: tuple[str, ...]
     """The commands that the control leaves out, other than repairs."""
@@ -72,26 +69,19 @@ class FaultPeriod(NamedTuple):
     """The number of events before the first fault. It identifies the period on its branch."""
     start: SharedMoment
     """The moment just before the first fault."""
-    before: RunTotals
-    """The totals at `start`, which the control shares."""
-    assessments: tuple[Assessment, ...] = ()
-    """Taken a window after each disturbance, at each partial repair, `repair`, each later harm or recovery, and `end`.
-
-    A disturbance is a fault, or the first action of a Byzantine agent.
-    """
-    repair: Assessment | None = None
-    """The moment since which no fault has been active. Once it is set, another fault starts another period."""
-    end: SharedMoment | None = None
-    """The moment one window after work follows the repair, or just before the next period. None until then."""
-    has_brief_end: bool = False
-    """Whether `repair` only ends the window of a fault that is over at once, whose damage may continue."""
+    before: WorkAt
+    """The work at `start`, which the control shares."""
+    repair: WorkAt | None = None
+    """The work when the last fault ended. Once it is set, another fault starts another period."""
+    end: int | None = None
+    """The time (µs) one window after work follows the repair, or that of the next period. None until then."""
     fault_times: tuple[int, ...] = ()
     """The time (µs) of each of the `faults`."""
 
     @property
     def repaired(self) -> int:
         """The time of `repair` in µs; NEVER before it."""
-        return NEVER if self.repair is None else self.repair.moment.time
+        return NEVER if self.repair is None else self.repair.time
 
 
 class FaultPeriodLog:
@@ -116,13 +106,7 @@ class FaultPeriodLog:
         self._brief_until = NEVER
         """The time (µs) until which a fault that was over at once counts as active, so that it can have an effect."""
         self._due = NEVER
-        """The time (µs) of the next assessment while a fault is active, and afterwards that of the period's end."""
-        self._disturbed = 0
-        """The time (µs) of the latest disturbance."""
-        self._yet_to_act = 0
-        """The number of Byzantine agents that had not acted at the last update, or have turned Byzantine since."""
-        self._is_recovering = False
-        """Whether, at the last update, the repaired run was stalled, or had work and had completed none."""
+        """The time (µs) at which the repaired period ends."""
         self._last_command = 0, SharedMoment(0, 0, 0)
         """The event and the moment of the latest command."""
         self._has_started_fault = False  # during the command that is running
@@ -143,11 +127,6 @@ class FaultPeriodLog:
         upcoming = next(iter(sim.calendar), None)
         has_more = upcoming is not None and upcoming[TIME] == sim.now
         return SharedMoment(sim.now, rank_at(sim, sim.now) if has_more else NEVER, len(self.commands))
-
-    def assess(self, moment: SharedMoment) -> Assessment:
-        """Return the assessment of the latest period at `moment`, where the run stands."""
-        sim, period = self._sim, self.periods[-1]
-        return Assessment(moment, sim.events, len(period.faults), totals_of(sim, period.start.time))
 
     # Commands
 
@@ -174,31 +153,29 @@ class FaultPeriodLog:
         moment = self._moment_of_command()
         self.spans.record_modes()
         before, period = self.active_faults(), self.open_period
-        totals = totals_of(sim, period.start.time if period else sim.now) if sim.record else None
+        work = _work_at(sim) if sim.record else None
         self._has_started_fault, scheduled = False, sim.calendar.number
         yield
         self._last_command = sim.events, moment
         after = self.active_faults()
         repaired = before - after
-        self._yet_to_act = max(self._yet_to_act, len(sim.lifecycle.yet_to_act))
         if self._ends_hold_by_number(command):
             return
         if self._is_fault(command, has_added_fault=not after <= before):
-            if totals is None:
+            if work is None:
                 return
             if period is None or period.repair is not None or before <= self._part_of_setup:
-                self._end_period(moment, sim.events - 1, totals)
-                self.periods.append(FaultPeriod((), sim.events - 1, moment, totals))
-                self.trail.start(sim.now, sim.meters.step, totals.point)
+                self._end_period(work)
+                self.periods.append(FaultPeriod((), sim.events - 1, moment, work))
+                self.trail.start(sim.now, sim.meters.step, work.point)
                 self._part_of_setup = before
             period = self.periods[-1]
             self._change_period(faults=(*period.faults, str(command)), fault_times=(*period.fault_times, sim.now))
-            self._assess_after_window()
         elif isinstance(command, NEVER_FAULTS) or repaired <= self._part_of_setup:
             may_be_fault = isinstance(command, c.ScenarioCommand) and sim.calendar.number == scheduled
             self.commands.append(SharedCommand(moment, command, may_be_fault))
         else:
-            self._look_for_repair(moment.rank, is_partly_repaired=True)
+            self._look_for_repair()
             if repaired & self._part_of_setup or self._leaves_other_setting(command):
                 self.commands.append(SharedCommand(moment, command))
 
@@ -207,11 +184,6 @@ class FaultPeriodLog:
         sim, (event, last) = self._sim, self._last_command
         is_in_series = event == sim.events - 1 and last.time == sim.now
         return SharedMoment(sim.now, last.rank if is_in_series else rank_at(sim, sim.now), len(self.commands))
-
-    def _assess_after_window(self) -> None:
-        """Schedule an assessment one window after the disturbance that happens now. An earlier one remains due."""
-        sim = self._sim
-        self._disturbed, self._due = sim.now, min(self._due, sim.now + sim.meters.window)
 
     def _ends_hold_by_number(self, command: c.Command) -> bool:
         """Return whether `command` repairs a hold by number, which the control of the latest period does not have."""
@@ -253,62 +225,34 @@ class FaultPeriodLog:
             self.spans.record_modes()
         else:
             self.spans.record_byzantine_modes()
-        if has_expired := self.spans.next_due <= now:
+        if self.spans.next_due <= now:
             self.spans.end_due()
-        if has_brief_end := self._brief_until <= now:
+        if self._brief_until <= now:
             self._brief_until = NEVER
-        if period is None:
-            return
-        is_due = self._due <= now
-        if period.repair is not None:
-            if is_due or is_reading:  # nothing changes between two readings of the work
-                self._follow_recovery(period)
-            return
-        if is_due:
-            following = self._disturbed + self._sim.meters.window
-            self._due = following if following > now else NEVER
-        if (yet_to_act := len(self._sim.lifecycle.yet_to_act)) < self._yet_to_act:
-            self._yet_to_act = yet_to_act
-            self._assess_after_window()
-        self._look_for_repair(NEVER, is_partly_repaired=is_due or has_expired)
-        if has_brief_end and self.periods[-1].repair is not None:
-            self._change_period(has_brief_end=True)
+        if period is None or period.repair is None:
+            self._look_for_repair()
+        elif self._sim.series.work.waiting_since < NEVER and self._sim.series.work.completed_at <= period.repaired:
+            self._due = NEVER  # only an event can complete work, and a reading follows each
+        elif self._due == NEVER:
+            self._due = now + self._sim.meters.window
+        elif self._due <= now:
+            self._end_period(period.repair)
 
-    def _look_for_repair(self, rank: int, *, is_partly_repaired: bool) -> None:
-        """Assess the open period if no fault is left, or if it `is_partly_repaired`."""
+    def _look_for_repair(self) -> None:
+        """Record the repair of the open period if no fault is left."""
         sim, period = self._sim, self.open_period
-        if period is None or period.repair is not None:
+        if period is None or period.repair is not None or not self.active_faults() <= self._part_of_setup:
             return
-        is_repaired = self.active_faults() <= self._part_of_setup
-        if is_repaired and sim.now == period.start.time:
+        if sim.now == period.start.time:
             self._start_brief_window()
-        elif is_repaired or is_partly_repaired:
-            assessment = self.assess(SharedMoment(sim.now, rank, len(self.commands)))
-            self._change_period(assessments=(*period.assessments, assessment))
-            if is_repaired:
-                self._change_period(repair=assessment)
-                self._due, self._is_recovering = sim.now + sim.meters.window, False
-
-    def _follow_recovery(self, period: FaultPeriod) -> None:
-        """Assess any new harm after the repair, and end `period` one window after work has resumed."""
-        sim = self._sim
-        assessment = self.assess(SharedMoment(sim.now, NEVER, len(self.commands)))
-        totals, was_recovering = assessment.totals, self._is_recovering
-        has_work = sim.series.work.waiting_since < NEVER
-        self._is_recovering = totals.is_stalled or (has_work and totals.done_at <= period.repaired)
-        if totals.is_stalled:
-            self._due = NEVER  # only an event can end a stall, and a reading follows each
-        elif self._is_recovering or was_recovering or self._due == NEVER:
+        else:
+            self._change_period(repair=_work_at(sim))
             self._due = sim.now + sim.meters.window
-        if self._due <= sim.now:
-            self._end_period(assessment.moment, sim.events, totals)
-        elif _news_since_repair(period, totals) != _news_since_repair(period, period.assessments[-1].totals):
-            self._change_period(assessments=(*period.assessments, assessment))
 
-    def _end_period(self, moment: SharedMoment, events: int, totals: RunTotals) -> None:
+    def _end_period(self, work: WorkAt) -> None:
+        """End the open period, if there is one. Unless it has a repair, `work` stands for that."""
         if period := self.open_period:
-            last = Assessment(moment, events, len(period.faults), totals)
-            self._change_period(assessments=(*period.assessments, last), repair=period.repair or last, end=moment)
+            self._change_period(repair=period.repair or work, end=self._sim.now)
             self._due = NEVER
 
     def _change_period(self, **fields: Any) -> None:
@@ -337,15 +281,6 @@ def rank_at(sim: Simulation, time: int) -> int:
     return rank
 
 
-def _news_since_repair(period: FaultPeriod, totals: RunTotals) -> tuple[object, ...]:
-    """Return a value that changes when a kind of harm first follows the repair, and when a stall starts or ends."""
-    assert period.repair is not None
-    at_repair = period.repair.totals
-    grown = totals.count_harms(period.repaired) - at_repair.count_harms()
-    return (
-        totals.violated,
-        totals.exceptions > at_repair.exceptions,
-        len(totals.stalls),
-        totals.is_stalled,
-        set(grown),
-    )
+def _work_at(sim: Simulation) -> WorkAt:
+    work = work_of(sim)
+    return WorkAt(sim.now, work, point_of(sim, work or UNMEASURED))

@@ -66,7 +66,7 @@ def _count_connected(sim: Simulation, total: int) -> int:
 def _work_during_fault(sim: Simulation) -> int | None:
     """Return the work that a side has done from its latest fault to the repair, or None if it has had no repair."""
     period = next(reversed(sim.fault_log.periods), None)
-    before, after = (period.before.work, period.repair.totals.work) if period and period.repair else (None, None)
+    before, after = (period.before.work, period.repair.work) if period and period.repair else (None, None)
     return after.done - before.done if before and after else None
 
 

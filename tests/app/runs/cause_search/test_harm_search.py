@@ -31,7 +31,7 @@ def search_at(history, *, has_control=True):
         controls = ControlRuns(history)
         while not controls.catch_up(1):
             pass
-        verdict = verdict_headline(history.sim, controls.snapshot(controls.compared[-1]))
+        verdict = verdict_headline(history.sim, controls.verdict())
         line = headline(history.sim, is_playing=True, verdict=verdict)
     return line.texts[0], search_for_harm(history, line, controls)
 

@@ -3,9 +3,9 @@
 from app.runs.control_run.controls import ControlRuns
 from app.runs.control_run.lines import verdict_headline
 from app.runs.control_run.report import fault_costs
-from app.runs.control_run.sentences import summarize
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
+from engine.judge.sentences import summarize
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
@@ -37,7 +37,7 @@ class Run:
         self.history.go_to_time(round(seconds * SECOND))
         while self.controls.has_work:
             self.controls.work(1)
-        return self.controls.snapshot(self.controls.compared[-1])
+        return self.controls.verdict()
 
     def summary(self, seconds):
         return summary_of(self.sim, self.snapshot(seconds), self.controls)

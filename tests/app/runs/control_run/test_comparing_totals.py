@@ -2,8 +2,8 @@
 
 import pytest
 
+from app.runs.control_run.fault_list import MAX_LISTED_FAULTS, describe, list_faults
 from app.runs.control_run.verdicts import Pair, judge
-from app.runs.control_run.wording import MAX_LISTED_FAULTS, describe, list_faults
 from engine.base.duration import NEVER, SECOND
 from engine.declarations.work import Harm, Work
 from engine.runtime.liveness.stalls import StallSpan

@@ -7,11 +7,11 @@ from random import Random
 import pytest
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.sentences import describe_run
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import plural
 from engine.declarations.work import work_of
+from engine.judge.sentences import describe_run
 from scenarios.catalog import CATALOG
 from scenarios.launch import launch
 from scenarios.pow.screen.views import block_tree
@@ -98,14 +98,14 @@ def play(name, seed, steps=None):
     usual_loss = f"loss {demo.sim.params.loss:.0%}"
     steps = [step._replace(command=usual_loss) if step.command == "loss 0%" else step for step in steps]
     for _ in play_sequence(demo, steps, random):
-        if snapshot := demo.snapshot():
+        if snapshot := demo.verdict():
             seen[demo.sim.now] = snapshot
             summaries[demo.sim.now] = summary_of(demo.sim, snapshot, demo.controls)
         if name == "pow":
             check_tree(demo)
-    if is_random and not demo.snapshot().luck:  # a window of mining is too long
+    if is_random and not demo.verdict().luck:  # a window of mining is too long
         demo.go_to(max(demo.sim.seconds, steps[-1].seconds + LATE_WINDOWS * demo.sim.meters.window / SECOND))
-        check_late_warning(demo.snapshot())
+        check_late_warning(demo.verdict())
 
     times = {time for snapshot in seen.values() for time in (snapshot.recovery.base.time, snapshot.latest.reading.time)}
     own, normal = plain_works(name, seed, steps, times), {}
@@ -120,9 +120,9 @@ def play(name, seed, steps=None):
 
     time, snapshot = random.choice(list(seen.items()))
     demo.go_to(time / SECOND)
-    assert describe_run(demo.snapshot()) == describe_run(snapshot), "a rewind shows the same"
+    assert describe_run(demo.verdict()) == describe_run(snapshot), "a rewind shows the same"
     demo.controls = ControlRuns(demo.driver.history)
-    assert describe_run(demo.snapshot()) == describe_run(snapshot), "a jump shows the same"
+    assert describe_run(demo.verdict()) == describe_run(snapshot), "a jump shows the same"
 
 
 @pytest.mark.integration
@@ -164,6 +164,6 @@ def test_an_outage_of_a_chain_is_the_time_for_which_it_did_not_grow(seed, comman
         grown_at.setdefault(work_of(plain).done, plain.now)
     start, end = max(pairwise(grown_at.values()), key=lambda times: times[1] - times[0])
     demo.go_to(seconds)
-    outages = demo.snapshot().recovery.outages
-    fault = demo.snapshot().recovery.base.time
+    outages = demo.verdict().recovery.outages
+    fault = demo.verdict().recovery.base.time
     assert (outages.count, outages.longest) == (1, end - max(start, fault))

@@ -63,7 +63,7 @@ def test_a_healed_partition_marks_its_reorg_and_compares_every_row():
         controls.work(1)
     faults = controls.compared[-1]
     metrics = with_control(sim.scenario.metric_views(sim), controls.current, heading_of(faults))
-    summary = scoreboard_view(sim, metrics, controls.snapshot(faults), controls.current.history.sim)
+    summary = scoreboard_view(sim, metrics, controls.verdict(faults), controls.current.history.sim)
     (reorg,) = [row for row in summary.rows if row.labels[0].startswith("deepest reorg")]
     assert (reorg.own, reorg.other, reorg.is_worse) == ("4", "1", True)
     assert all(row.other for row in summary.rows)

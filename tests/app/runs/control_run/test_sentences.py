@@ -7,10 +7,10 @@ import pytest
 
 from app.runs.control_run.lines import closing_lines
 from app.runs.control_run.report import fault_costs
-from app.runs.control_run.sentences import describe_run, summarize
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.judge.harms import Measure, ReportedHarm
+from engine.judge.sentences import describe_run, summarize
 from engine.views.framing import Framer
 from scenarios.gossip.queries.propagation import latest_update
 from scenarios.presets import DEMO, with_preset

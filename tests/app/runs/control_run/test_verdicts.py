@@ -5,15 +5,15 @@ import re
 import pytest
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.faults import name_faults
+from app.runs.control_run.fault_list import describe, list_faults
 from app.runs.control_run.report import fault_costs
 from app.runs.control_run.verdicts import Setback, Verdict
-from app.runs.control_run.wording import describe, list_faults
 from app.runs.live.pacing.driver import Driver
 from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.declarations.work import work_of
+from engine.judge.faults import name_faults
 from swarmscope import Agent, Role, Scenario, command
 from tests.app.runs.control_run.support import history_of, verdicts_of
 

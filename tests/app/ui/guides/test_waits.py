@@ -2,10 +2,10 @@
 
 import pytest
 
-from app.runs.control_run.faults import name_faults
 from app.ui.guides.narration import StepNarrator
 from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import NEVER, SECOND
+from engine.judge.faults import name_faults
 from engine.views.commands import command_headline
 from scenarios.launch import read_script
 from scenarios.registry import find

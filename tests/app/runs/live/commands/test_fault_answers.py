@@ -34,7 +34,7 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
     demo.play(0.5)
     demo.give(f"slow {last} 1x")
     demo.play_with_checkpoint(0.5)
-    assert demo.snapshot() or demo.controls is None
+    assert demo.verdict() or demo.controls is None
     with_badge = [f"crash {first}", f"partition {first} | *", "loss 30%"]
     behaviours = demo.behaviour_commands()
     commands = [*demo.listed_commands(), *behaviours]

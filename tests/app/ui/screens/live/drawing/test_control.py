@@ -242,7 +242,7 @@ async def test_d_is_offered_after_the_chart_has_stopped_if_the_fault_is_active(r
     async with demo_screen("scaling", 5, WIDE, script=script(f"at 10s loss 10%\n{repair}")) as (screen, pilot):
         title = (await frame_at(screen, pilot, 70)).metrics[0]
         controls = screen.control.controls
-        assert controls.snapshot(controls.compared[-1]).recovery.is_final
+        assert controls.verdict().recovery.is_final
         assert ("d Compare" in title) == is_offered
         await press(pilot, "d")
         assert isinstance(pilot.app.screen, CompareScreen) == is_offered

@@ -1,4 +1,4 @@
-"""The sentence about the cost of a fault period, for `analyze`, and the list of its faults."""
+"""Lists the commands of the faults that a control run leaves out."""
 
 from __future__ import annotations
 
@@ -6,39 +6,13 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby
 
-from app.runs.control_run.verdicts import Kind, Verdict, format_rough_span
 from engine.base.commands.in_words import selectors_in_words
-from engine.base.duration import SECOND
-from engine.base.plural import join_with_and, plural
+from engine.base.plural import plural
 
 MAX_LISTED_FAULTS = 20
 
-_STARTS: dict[Kind, str] = {
-    "violation": "",
-    "fraud": "Failing: ",
-    "exception": "Failing: ",
-    "stall": "",
-    "failed work": "Failing: ",
-    "less work": "Slower: ",
-    "delay": "Slower: ",
-    "backlog": "Backlog: ",
-}
 _NAME_LIST = re.compile(r"[\w-]+(?:,[\w-]+){2,}")
 _NUMBERED_NAME = re.compile(r"(.*?)(\d{0,9})")
-
-
-def describe(verdict: Verdict) -> str:
-    """Return the worst effect in the forms of the status line, as a sentence without a full stop."""
-    effects = [effect for effect in verdict.effects if not (verdict.has_luck and effect.kind == "less work")]
-    if not effects:
-        start = f"Cost unknown, because {verdict.unknown}" if verdict.unknown else "No effect measured"
-        return "; ".join(filter(None, (start, verdict.remark)))
-    worst = effects[0]
-    if worst.kind == "stall" and verdict.resumed_after is not None:
-        failures = [effect.text for effect in effects if effect.kind == "failed work"]
-        cost = f", with {join_with_and(failures)}" if failures else ""
-        return f"Recovered after an outage of {format_rough_span(round(worst.amount * SECOND))}{cost}"
-    return _STARTS[worst.kind] + (worst.text[0].upper() + worst.text[1:] if worst.kind == "stall" else worst.text)
 
 
 def list_faults(faults: Sequence[str]) -> str:

@@ -1,4 +1,4 @@
-"""The signs by which a run is worse than its control. Each reads the recent readings, and none the total gap."""
+"""The paired readings of a run and its control, and the tests that tell a difference between them from chance."""
 
 from __future__ import annotations
 
@@ -6,16 +6,22 @@ import math
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from app.runs.control_run.verdicts import is_beyond_chance
 from engine.runtime.observers.meters import RATE_BUCKETS
 from engine.runtime.observers.work_trail import HarmKind, Latency, WorkPoint, mean_latency
 
 WINDOW = RATE_BUCKETS  # steps
 PACE_WINDOWS = (1, 2, 4, 8, 16)  # the smaller a loss of pace is, the longer it takes to exceed chance
 RECENT_STEPS = PACE_WINDOWS[-1] * WINDOW
-BACKLOG_STEPS = 3 * WINDOW  # for which a backlog must stay the same to show that the run keeps pace
 MIN_BACKLOG = 5  # units of work that wait in addition to the control's
-MIN_FORK = 6  # blocks; healthy demos reach 4
+NOTICEABLE = 3  # units of work; timing alone explains fewer
+MIN_DEVIATIONS = 2  # standard deviations by which a count must exceed that of the control
+WEAK_DEVIATIONS = 1.25  # enough to keep a warning, or together with a second sign
+STRICT_DEVIATIONS = 2.75  # where the runs have drifted apart by luck, since every step is another test
+
+
+def is_beyond_chance(own: int, normal: int, deviations: float = MIN_DEVIATIONS) -> bool:
+    """Return whether `own` exceeds `normal` by that many standard `deviations`, if both count random events."""
+    return own - normal > deviations * math.sqrt(max(0, own + normal))
 
 
 class PairedReading(NamedTuple):
@@ -60,6 +66,13 @@ class PairedReading(NamedTuple):
             self.normal.harms.get(kind, 0) - earlier.normal.harms.get(kind, 0),
         )
 
+    def repeats_since(self, earlier: PairedReading, noun: str) -> tuple[int, int]:
+        """Return how often the run and the control have had the `Pattern` with that `noun` since `earlier`."""
+        return (
+            self.own.repeats.get(noun, 0) - earlier.own.repeats.get(noun, 0),
+            self.normal.repeats.get(noun, 0) - earlier.normal.repeats.get(noun, 0),
+        )
+
     def has_more_harm(self, earlier: PairedReading, kind: HarmKind) -> bool:
         """Return whether the run's harm since `earlier` exceeds chance, or is of a `kind` that the control lacks."""
         own, normal = self.harms_since(earlier, kind)
@@ -86,16 +99,9 @@ def recent_failures(readings: Readings) -> frozenset[HarmKind]:
     )
 
 
-def has_backlog(readings: Readings, *, is_harmed: bool) -> bool:
-    """Return whether far more work waits than at the control's recent peak, unless that amount has stopped changing."""
-    recent = latest(readings, BACKLOG_STEPS)
-    own, normal = recent[-1].own.waiting, max([one.normal.waiting for one in latest(readings, 2 * WINDOW)])
-    if own < normal + MIN_BACKLOG or not (is_harmed or is_beyond_chance(own, normal)):
-        return False
-    backlogs = [one.backlog for one in recent]
-    change = max(backlogs) - min(backlogs) if is_harmed else backlogs[-1] - backlogs[0]
-    chance = math.sqrt(max(0, sum(recent[-1].done_since(recent[0]))))
-    return len(recent) <= BACKLOG_STEPS or change > max(MIN_BACKLOG, chance)
+def usual_peak(readings: Readings) -> int:
+    """Return the most units that have recently waited in the control."""
+    return max([0, *[one.normal.waiting for one in latest(readings, 2 * WINDOW)]])
 
 
 def is_slower(readings: Readings, deviations: float) -> bool:

@@ -1,4 +1,4 @@
-"""The faults that one control run leaves out, and their names."""
+"""The faults that the judge follows together, which one control run leaves out, and their names."""
 
 from __future__ import annotations
 

@@ -1,0 +1,159 @@
+"""The result of the judge at one moment. Every sentence, chart and figure about a fault is made from it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from engine.declarations.work import ChainFork, Harm, Work
+from engine.judge.faults import FORKING_KINDS, ComparedFaults
+from engine.judge.judgement import Condition, Judgement
+from engine.judge.readings import NOTICEABLE
+from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
+
+
+class Verdict(NamedTuple):
+    """The `states` of the judge after `faults`, with what is needed to put the last one into words."""
+
+    faults: ComparedFaults
+    states: Sequence[Judgement]
+    """All states of the comparison so far. They continue after a chart has stopped."""
+    work: Work
+    """The run's work at the present."""
+    violations: Mapping[str, int] = {}
+    """The time (µs) of each violation since the start of the chart that the control lacks, oldest first."""
+    down: tuple[str, ...] = ()
+    """The names of the agents that the faults keep down at the `latest` state."""
+    luck: str = ""
+    """A random process that exceeds most gaps; empty if there is none."""
+    has_later_violation: bool = False
+    """Whether an invariant was violated after the control had ended, so that the cause is unknown."""
+    is_late: bool = False
+    """Whether the run has continued since, and its control has yet to catch up."""
+
+    @property
+    def latest(self) -> Judgement:
+        """The last state of the comparison, which may follow the end of the chart."""
+        return self.states[-1]
+
+    @property
+    def chart(self) -> Judgement:
+        """The state at the end of the chart."""
+        return self.states[min(self.latest.stop_index, len(self.states) - 1) or -1]
+
+    @property
+    def condition(self) -> Condition:
+        return self.latest.condition
+
+    @property
+    def time(self) -> int:
+        """The virtual time (µs) at the end of the chart."""
+        return self.chart.reading.time
+
+    @property
+    def is_present(self) -> bool:
+        """Whether the chart ends at the run's present, so that its texts may say "now" or "so far"."""
+        return not (self.chart.is_final or self.is_late)
+
+    @property
+    def spans(self) -> list[FaultSpan]:
+        """The faults that were active during the chart."""
+        return self.faults.between(self.chart.base.time, self.time)
+
+    @property
+    def active(self) -> list[FaultSpan]:
+        """The faults that are active at the `latest` state."""
+        return self.faults.active_at(self.latest.reading.time)
+
+    @property
+    def follows_earlier_chart(self) -> bool:
+        """Whether the chart starts after the run's first fault, so that its counts need their start."""
+        return self.chart.base_index > 0 or not self.faults.is_first
+
+    @property
+    def is_outdated(self) -> bool:
+        """Whether the chart has stopped, and the run has fallen further behind or violated an invariant since."""
+        chart = self.chart
+        if self.has_later_violation:
+            return True
+        if not chart.is_final or self.luck or self.work.is_broadcast:  # where the gap changes without harm
+            return False
+        return any(later.gap - chart.gap >= NOTICEABLE for later in self.states[chart.stop_index :])
+
+    @property
+    def is_harmed(self) -> bool:
+        """Whether the run has a harm at present."""
+        return self.condition.is_harm
+
+    @property
+    def is_well(self) -> bool:
+        """Whether the run has recovered, or has had no harm."""
+        return self.condition.is_well and not (self.violations or self.has_later_violation)
+
+    @property
+    def has_recovered(self) -> bool:
+        return self.is_well and self.condition is Condition.RECOVERED
+
+    @property
+    def has_had_effect(self) -> bool:
+        """Whether the faults have made a difference during the chart that luck does not explain."""
+        return bool(self.chart.harms or self.chart.failures) or self.condition is Condition.RECOVERED
+
+    # The cost
+
+    @property
+    def outage(self) -> int:
+        """The longest outage (µs) of the whole comparison, which may still last; 0 if there was none."""
+        return max([state.longest_outage for state in self.states])
+
+    @property
+    def caught_up_after(self) -> int | None:
+        """The µs from the first fault until the run had made up for its latest harm; None if that is not known."""
+        state = next((one for one in reversed(self.states) if one.harms), self.latest)
+        return state.caught_up_at - self.faults.first.start.time if state.caught_up_at <= state.reading.time else None
+
+    @property
+    def behind(self) -> int | None:
+        """The units of work that the run lacks; None where luck exceeds the effect."""
+        return None if self.luck else self.latest.reading.gap
+
+    @property
+    def failures(self) -> list[Harm]:
+        """The frauds and the failed work during the chart that chance does not explain, the worst first."""
+        reading, base = self.chart.reading, self.chart.base
+        return [
+            Harm(harm.noun, harm.verb, reading.harms_since(base, (harm.noun, harm.verb))[0], harm.is_fraud)
+            for harm in self.work.harms
+            if (harm.noun, harm.verb) in self.chart.failures
+        ]
+
+    @property
+    def resolved_fork(self) -> ChainFork | None:
+        """The longest fork that has ended during the chart, of those that the faults explain; None if there is none."""
+        heals = [span.end_time for span in self.spans if span.kind is FaultKind.PARTITION]
+        forks = [
+            fork
+            for fork in self.work.forks
+            if fork.end is not None and self.chart.base.time <= fork.end <= self.time
+            if self.has_had_unusual_fork or any(fork.start <= heal <= fork.end for heal in heals)
+        ]
+        return max(forks, key=lambda fork: ((fork.end or 0) - fork.start, fork.reverted), default=None)
+
+    @property
+    def has_had_unusual_fork(self) -> bool:
+        """Whether the chart has had a fork that is worth reporting. The control has had none of that length."""
+        chart = self.chart
+        return Condition.FORKED in chart.harms and chart.longest_fork >= max(NOTICEABLE, chart.normal_fork + 1)
+
+    @property
+    def has_explained_gap(self) -> bool:
+        """Whether a gap has another cause than luck: an outage, a lag or a change of the hash power."""
+        has_lagged = any(harm.holds_back_work or harm is Condition.LESS_WORK for harm in self.chart.harms)
+        return has_lagged or self.chart.has_other_hash_power
+
+    @property
+    def differs_by_luck(self) -> bool:
+        """Whether luck decides the counts of both runs, because the faults explain neither a gap nor a fork."""
+        may_fork = Condition.FORKED in self.chart.harms or any(span.kind in FORKING_KINDS for span in self.spans)
+        return bool(self.luck) and not (self.has_explained_gap or (may_fork and self.work.fork_length is not None))
