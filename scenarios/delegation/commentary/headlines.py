@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.panes import Headline
@@ -84,10 +83,10 @@ def _compare_outages(runs: Sequence[Simulation]) -> tuple[str, ...]:
         Reading(*[max(0, after - before) for before, after in zip(*outage, strict=True)]) for outage in (first, second)
     )
     full = (
-        f"In the outage of {format_span(central.time)}, the central side finished {plural(central.finished, 'task')}, "
+        f"Until the restart, the central side finished {plural(central.finished, 'task')}, "
         f"and the hierarchy {hierarchy.finished:,}"
     )
-    brief = f"Tasks done in the outage: central {central.finished:,}, hierarchy {hierarchy.finished:,}"
+    brief = f"Tasks done until the restart: central {central.finished:,}, hierarchy {hierarchy.finished:,}"
     if not central.reassigned:  # The hierarchy also moves tasks without a fault, to share the work.
         return full, brief
     moved = f"; reassigned: {central.reassigned:,} and {hierarchy.reassigned:,}"

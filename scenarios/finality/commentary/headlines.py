@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import ceil
 
-from engine.base.duration import NEVER, SECOND, format_span
+from engine.base.duration import NEVER, SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
 from engine.declarations.stories import Effect, screen_time
@@ -81,9 +81,8 @@ def _outcome_headline(pow_sim: Simulation, pbft_sim: Simulation, hybrid_sim: Sim
         return
     reverted = queries.count_reverted_since(pow_sim, period.repaired)
     loss = f"reverted {plural(reverted, 'settled payment')}" if reverted else "reverted no settled payment"
-    length = format_span(period.repaired - period.start.time)
     has_waited = not settled and queries.was_payment_due(pbft_sim, period.start.time, period.repaired)
-    response = f"waited for {length}" if has_waited else f"settled {settled:,} in the {length} of the fault"
+    response = "waited" if has_waited else f"settled {settled:,} during the fault"
     voters = f"PBFT {response}. It and the hybrid reverted none"
     if has_waited and _work_during_fault(hybrid_sim) == 0:
         voters = f"PBFT and the hybrid need a quorum: they {response}, and reverted none"

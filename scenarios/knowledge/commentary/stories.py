@@ -29,8 +29,8 @@ from scenarios.knowledge.queries.run import KnowledgeRun
 MAX_CANDIDATES = 8  # of the agents of one fault, among which the story looks for a task's only provider
 MISSED_STATEMENTS = 3  # so that the outage lasts long enough for the graphs to differ visibly
 NEXT_ROUND = StoryStop(
-    "Gossip needs no retries: in each round, two agents compare versions, and send whatever is still missing.",
-    "A later gossip round sends whatever is still missing.",
+    "Gossip needs no retries: in each round, two agents compare versions, and send whatever is missing.",
+    "A later gossip round sends whatever is missing.",
 )
 
 

@@ -83,4 +83,4 @@ def test_rewinds_and_replays_tell_the_same_story():
 @pytest.mark.parametrize("fault", ["loss 40%", "latency 0.5s"])
 def test_loss_and_latency_conclude_with_the_rule_of_gossip(fault):
     *_, last = play_through(start_demo("knowledge", 1, f"at 3s {fault}"), 40)
-    assert last.told.is_last and "whatever is still missing" in last.told.stop.text
+    assert last.told.is_last and "whatever is missing" in last.told.stop.text
