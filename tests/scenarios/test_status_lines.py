@@ -5,6 +5,7 @@ import re
 import pytest
 
 from engine.base.duration import SECOND
+from engine.declarations.stories import obstacle_of
 from engine.declarations.work import work_of
 from engine.views.frame_inputs import FrameInputs
 from engine.views.framing import Framer
@@ -72,13 +73,13 @@ def test_a_tied_elimination_is_not_reported_as_a_tied_result():
 @pytest.mark.parametrize(
     ("name", "command", "text"),
     [
-        ("voting", "crash chair", "the chair is not running: no poll opens"),
-        ("interop", "crash tools", "tools is not running: its callers retry after every timeout"),
-        ("blackboard", "partition controller | *", "The controller is cut off from the board"),
+        ("voting", "crash chair", "No chair: no poll opens"),
+        ("interop", "crash tools", "No answer from tools: callers retry after every timeout"),
+        ("blackboard", "partition controller | *", "The controller can reach no source"),
         ("crdt", "crash r1", "2 of 3 replicas differ from r2; no update reaches r1"),
         ("market", "partition b-1,b-2 | *", "2 traders cannot reach the market maker"),
-        ("negotiation", "crash cpu", "cpu is not running: processes that need its resources wait"),
-        ("security", "crash broker", "The broker is not running: no request or response is relayed"),
+        ("negotiation", "crash cpu", "No grants from cpu"),
+        ("security", "crash broker", "No broker: no request or response is relayed"),
         ("knowledge", "partition a2 | *", "statements cannot cross the partition"),
     ],
 )
@@ -87,7 +88,9 @@ def test_the_status_line_says_why_nothing_happens(name, command, text):
     sim.run(until=3)
     sim.apply(command)
     sim.run(until=8)
-    assert text in max(sim.scenario.headlines(sim), key=lambda headline: headline.rank).texts[0]
+    obstacle = obstacle_of(sim)
+    texts = obstacle.texts() if obstacle else max(sim.scenario.headlines(sim), key=lambda one: one.rank).texts
+    assert text in texts[0]
 
 
 @pytest.mark.integration

@@ -46,9 +46,9 @@ def test_the_last_stop_compares_what_the_sides_did_in_the_outage(seed, monkeypat
     driver = start_demo("delegation", seed)
     driver.go_to_time(round(STARTS_S[seed % len(STARTS_S)] * SECOND))
     start, end, text = last_stop(driver, Walkthrough(driver))
-    told = read(r"^In the outage of ([\d.]+) s, the central side finished (\d+) tasks?, and the hierarchy (\d+)$", text)
+    told = read(r"^Until the restart, the central side finished (\d+) tasks?, and the hierarchy (\d+)$", text)
     counts = [sum([start < time <= end for time in side.values()]) for side in (central, hierarchy)]
-    assert list(map(float, told)) == [pytest.approx((end - start) / SECOND, abs=0.051), *counts]
+    assert list(map(int, told)) == counts
     assert counts[0] <= 9 and counts[1] >= 2 * counts[0]
 
 
@@ -66,9 +66,9 @@ def test_the_teams_are_at_work_when_the_status_line_says_so(seed):
 
 async def test_the_status_line_ends_each_fault_with_a_comparison():
     top, worker, lead = [stops[-1].status for stops in await stories("delegation", seed=1)]
-    central, hierarchy = map(int, read(r"^Tasks done in the outage: central (\d+), hierarchy (\d+)$", top))
+    central, hierarchy = map(int, read(r"^Tasks done until the restart: central (\d+), hierarchy (\d+)$", top))
     assert hierarchy > 2 * central
-    assert int(*read(r"^Tasks done in the outage: .*; reassigned: 1 and (\d+)$", worker)) > 1
+    assert int(*read(r"^Tasks done until the restart: .*; reassigned: 1 and (\d+)$", worker)) > 1
     assert lead.startswith("Tasks done: central ")  # Only the hierarchy had that outage.
 
 

@@ -28,7 +28,7 @@ async def test_the_last_stop_gives_the_reverted_payments_and_the_wait_of_pbft(se
     assert "PBFT waits for a quorum" in effect.status
     assert "PoW will keep the longest chain" in heal.status
     assert reverted and f"reverted {reverted} settled payment" in stops[-1].status
-    assert f" waited for {(heal.now - split.now) / 1e6:g} s, and reverted none" in stops[-1].status
+    assert " waited, and reverted none" in stops[-1].status
 
 
 @pytest.mark.parametrize(
@@ -87,13 +87,10 @@ def test_the_totals_include_the_payments_that_one_half_has_settled():
 @pytest.mark.integration
 def test_the_outcome_says_that_the_hybrid_waited_only_if_it_did():
     assert (
-        "PBFT and the hybrid need a quorum: they waited for 75 s"
+        "PBFT and the hybrid need a quorum: they waited"
         in run_sides("at 10s partition node-1,node-2 | *; at 85s heal", 123)[1]
     )
-    assert (
-        "PBFT waited for 75 s. It and the hybrid reverted none"
-        in run_sides("at 10s crash c-1; at 85s restart c-1", 95)[1]
-    )
+    assert "PBFT waited. It and the hybrid reverted none" in run_sides("at 10s crash c-1; at 85s restart c-1", 95)[1]
 
 
 @pytest.mark.integration
@@ -105,4 +102,4 @@ def test_nodes_that_are_connected_only_through_one_are_no_quorum():
 @pytest.mark.integration
 @pytest.mark.parametrize("script", ["at 10s crash node-4; at 11s restart node-4", "at 11s loss 1%; at 12s loss 0%"])
 def test_pbft_has_not_waited_in_a_fault_without_a_payment(script):
-    assert "PBFT settled 0 in the 1 s of the fault. It and the hybrid reverted none" in run_sides(script, 14)[1]
+    assert "PBFT settled 0 during the fault. It and the hybrid reverted none" in run_sides(script, 14)[1]
