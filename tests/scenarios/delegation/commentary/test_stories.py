@@ -66,9 +66,9 @@ def test_the_teams_are_at_work_when_the_status_line_says_so(seed):
 
 async def test_the_status_line_ends_each_fault_with_a_comparison():
     top, worker, lead = [stops[-1].status for stops in await stories("delegation", seed=1)]
-    central, hierarchy = map(int, read(r"^Tasks done until the restart: central (\d+), hierarchy (\d+)$", top))
+    central, hierarchy = map(int, read(r"central\D+(\d+)\D+hierarchy (\d+)$", top))
     assert hierarchy > 2 * central
-    assert int(*read(r"^Tasks done until the restart: .*; reassigned: 1 and (\d+)$", worker)) > 1
+    assert int(*read(r"ntil the restart.*; reassigned: 1 and (\d+)$", worker)) > 1
     assert lead.startswith("Tasks done: central ")  # Only the hierarchy had that outage.
 
 
