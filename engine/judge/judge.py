@@ -119,6 +119,8 @@ class Judge:
         if has_fault and last.is_final:
             last = self._new_chart(earlier, len(earlier) - 1)
         state = self._with_reading(last, reading)
+        if state.outages.count and last.reading.own.longest_open > last.reading.time - last.paced_from.time:
+            state = replace(state, paced_from=reading)  # a unit from before the outage's end has still waited
         if has_fault or has_repair:
             paced_from = reading if has_repair else state.paced_from
             state = replace(state, disturbed=now, paced_from=paced_from, has_relapsed=False)

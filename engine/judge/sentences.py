@@ -123,9 +123,9 @@ def describe_pattern(verdict: Verdict, patterns: Sequence[Pattern]) -> Texts:
     if pattern is None:
         return ()
     own, normal = verdict.latest.reading.repeats_since(verdict.chart.base, pattern.noun)
-    count, faults = plural(own, pattern.noun), name_faults(verdict.spans)
-    compared = f"{count}, against {f'{normal:,}' if normal else 'none'} without {faults}"
-    return f"{pattern.label}: {compared}", compared, f"{pattern.label}: {count}", count
+    count, usual = plural(own, pattern.noun), f"{normal:,}" if normal else "none"
+    compared, brief = f"{count}, against {usual} without {name_faults(verdict.spans)}", f"{pattern.label}: {count}"
+    return f"{pattern.label}: {compared}", f"{brief}, normally {usual}", brief, compared, count
 
 
 def describe_cause(verdict: Verdict) -> str:
