@@ -213,7 +213,7 @@ class Burst(SpikeStory):
     def scale_down(self, sim: ScalingRun) -> StoryStop | None:
         shrinks, sizer = self._scale_down(sim), cluster.coordinator(sim).sizer
         if shrinks is None:
-            is_awaited = sim.now < self.end or self._may_shrink(sim)
+            is_awaited = sim.now < self.end or cluster.coordinator(sim).sizing.degraded or self._may_shrink(sim)
             return None if is_awaited and not self.is_out_of_time(sim) else self.conclude(sim)
         sizes = f"{shrinks.data.before:,} to {shrinks.data.wanted:,}"
         if sizer.policy == "budget" and sizer.is_capped:
