@@ -40,8 +40,8 @@ def _period_data(controls: ControlRuns, faults: ComparedFaults) -> dict[str, Any
     Keys:
         faults: The commands that the control run leaves out, other than repairs.
         start, repaired: The times of the first fault and of the repair. `repaired` is null if a fault remains.
-        verdicts: The [verdict](control-run.md#the-cost-of-a-fault) at the repair, and at the end of each comparison;
-            the last one stands. It has its `time`, its `text`, and its `effects`, the worst first.
+        verdicts: The [verdicts](control-run.md#the-cost-of-a-fault) at the end of each comparison, and at a repair that
+            comes before it. The last one stands. Each has its `time`, its `text`, and its `effects`, the worst first.
             `unknown` is null, or the reason why there is no comparison.
             Only the JSON lists a verdict that is unknown because the scenario measures no work.
         recovery: The [recovery](#recovery-from-a-fault). It is null if the scenario measures no work, or if the control
