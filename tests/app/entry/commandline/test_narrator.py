@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -11,7 +13,8 @@ import pytest
 
 from app.entry.commandline.cli import main
 from app.entry.commandline.narrator import Narrator
-from engine.base.duration import SECOND, parse_duration
+from engine.base.duration import SECOND, format_span, parse_duration
+from tests.support.cli import command_output
 from tests.support.demos import recorded_demo
 from tests.support.paths import ROOT
 
@@ -118,3 +121,23 @@ def test_the_counts_of_repeated_lines_keep_the_order_of_time(capsys):
     times = [parse_duration(line.split()[0]) for line in lines]
     assert sum(line.endswith(" times).") for line in lines) > 1
     assert times == sorted(times)
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("name", "script", "until"),
+    [
+        ("pbft", "at 3s crash r0", "10"),
+        ("pbft", "at 2s crash r1,r2\nat 6s restart *", "12"),
+        ("raft", "at 0.6s crash 3 of server\nat 2s restart *", "4"),
+        ("scaling", "at 8s crash coordinator\nat 14s restart *", "30"),
+    ],
+)
+def test_an_outage_has_the_length_that_analyze_gives(capsys, tmp_path, name, script, until):
+    faults, file = tmp_path / "faults.txt", str(tmp_path / "run.swarm")
+    faults.write_text(script, "utf-8")
+    options = ["--preset", "demo", "--seed", "1", "--script", str(faults), "--until", until, "--record", file]
+    narration = command_output(capsys, "run", name, *options, "--narrate")
+    (period,) = json.loads(command_output(capsys, "analyze", file, "--json"))["fault_costs"]
+    outage = format_span(round(period["recovery"]["outage"] * SECOND))
+    assert re.findall(r"outage of ([\d.]+ s)", narration) == [outage]

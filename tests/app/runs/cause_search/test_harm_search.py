@@ -5,7 +5,6 @@ from statistics import median
 import pytest
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import verdict_headline
 from app.runs.questions.searches import search_for_harm
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
@@ -25,14 +24,13 @@ SAMPLED = {"mining": "sampled"}
 
 
 def search_at(history, *, has_control=True):
-    """Return the status line and its search. Without a control, the line is that of the scenario alone."""
+    """Return the status line and its search. Without a control, the line has only what the run itself shows."""
     line, controls = headline(history.sim, is_playing=True), None
     if has_control:
         controls = ControlRuns(history)
         while not controls.catch_up(1):
             pass
-        verdict = verdict_headline(history.sim, controls.verdict())
-        line = headline(history.sim, is_playing=True, verdict=verdict)
+        line = headline(history.sim, is_playing=True, verdict=controls.verdict())
     return line.texts[0], search_for_harm(history, line, controls)
 
 

@@ -1,11 +1,10 @@
 """Runs a script, and returns the verdicts on its faults."""
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.lines import verdict_headline
 from app.runs.control_run.report import fault_costs
 from app.runs.rewinding.history import History
 from engine.base.duration import SECOND
-from engine.judge.sentences import summarize
+from engine.judge.sentences import describe_run, summarize
 from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
@@ -33,19 +32,27 @@ class Run:
         self.history = history_of(name, seed, script, 0, params)
         self.sim, self.controls = self.history.sim, ControlRuns(self.history)
 
-    def snapshot(self, seconds):
+    def verdict(self, seconds):
         self.history.go_to_time(round(seconds * SECOND))
         while self.controls.has_work:
             self.controls.work(1)
         return self.controls.verdict()
 
     def summary(self, seconds):
-        return summary_of(self.sim, self.snapshot(seconds), self.controls)
+        return summary_of(self.sim, self.verdict(seconds), self.controls)
+
+    def condition(self, seconds):
+        return self.verdict(seconds).condition
+
+    def measure(self, seconds):
+        """Return the `Measure` of the harm that the judge reports, or None."""
+        sentence = describe_run(self.verdict(seconds))
+        return sentence and sentence.harm and sentence.harm.measure
 
     def sentence(self, seconds):
-        return summarize(self.snapshot(seconds))
+        return summarize(self.verdict(seconds))
 
     def line(self, seconds):
         """Return the status line of the playing run, as if it told no story and answered no command."""
-        snapshot = self.snapshot(seconds)
-        return headline(self.sim, is_playing=True, verdict=verdict_headline(self.sim, snapshot))
+        verdict = self.verdict(seconds)
+        return headline(self.sim, is_playing=True, verdict=verdict)

@@ -115,8 +115,8 @@ def test_a_live_metric_outside_the_table_keeps_its_row_in_a_small_pane_during_a_
     method = f"    @swarmscope.live_metric(in_table=False)\n    def {name}(self, sim):\n        return {value}\n"
     path = tmp_path / "mine.py"
     path.write_text(f"import swarmscope\n{BULLY.read_text('utf-8')}\n{method}", "utf-8")
-    summary, snapshot = summarize(start_demo(str(path), 7, "at 4s crash n5").history, 5.5)
-    assert snapshot and " ".join(texts(draw_scoreboard(summary, 22, 6).lines)[-1].split()) == line
+    summary, verdict = summarize(start_demo(str(path), 7, "at 4s crash n5").history, 5.5)
+    assert verdict and " ".join(texts(draw_scoreboard(summary, 22, 6).lines)[-1].split()) == line
 
 
 def test_an_exception_in_such_a_metric_is_reported_and_the_other_rows_stay():

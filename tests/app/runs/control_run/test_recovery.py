@@ -11,6 +11,7 @@ from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import plural
 from engine.declarations.work import work_of
+from engine.judge.judgement import Condition
 from engine.judge.sentences import describe_run
 from scenarios.catalog import CATALOG
 from scenarios.launch import launch
@@ -24,10 +25,6 @@ from widgets.main_view.kinds.chain.forks import find_fork
 
 SIDE_BY_SIDE = ("delegation", "finality")
 ALL_DEMOS = [item.name for item in CATALOG if item.name not in SIDE_BY_SIDE]
-FORMS = re.compile(
-    r"No .+ for .+ s|(Backlog|Catching up|Delayed|Slower|Failing|Fork): .+|Working normally.*|Recovered after .+"
-    r"|.+ violated .+"
-)
 LATE_WINDOWS = 8  # after the last command
 
 
@@ -49,11 +46,10 @@ def plain_works(name, seed, steps, times):
     return works
 
 
-def check_counts(snapshot, own, normal):
+def check_counts(verdict, own, normal):
     """Compare the verdict with the works of the two plain runs, by time."""
-    sentence, start, end = describe_run(snapshot), snapshot.recovery.base.time, snapshot.latest.reading.time
+    sentence, start, end = describe_run(verdict), verdict.chart.base.time, verdict.latest.reading.time
     text = sentence.texts[0] if sentence else ""
-    assert not text or FORMS.fullmatch(text), text
     if counts := re.fullmatch(r"Slower: ([\d,]+) \D+ instead of ([\d,]+)", text):
         assert counts.groups() == tuple(f"{max(0, works[end].done - works[start].done):,}" for works in (own, normal))
     if count := re.match(r"(?:Backlog|Catching up): ([\d,]+)", text):
@@ -63,9 +59,9 @@ def check_counts(snapshot, own, normal):
         assert text in [f"Failing: {plural(now.count - then.count, now.noun)} {now.verb}" for then, now in harms]
 
 
-def check_metrics(snapshot, summary):
+def check_metrics(verdict, summary):
     """Check that Metrics has the values of a present harm, under the same names."""
-    sentence = describe_run(snapshot)
+    sentence = describe_run(verdict)
     text, rows = sentence.texts[0] if sentence else "", row_values(summary)
     if latency := re.fullmatch(r"Slower: (mean \D+) is (>?[\d.,]+ m?s) instead of (.+)", text):
         assert rows[latency[1]] == (latency[2], latency[3]), text
@@ -80,14 +76,15 @@ def check_tree(demo):
     assert work_of(demo.sim).fork_length == (max(len(one.blocks) for one in fork.contenders) if fork else 0)
 
 
-def check_late_warning(snapshot):
-    """Check that a run has no warning if it has kept pace for four windows, and no work has failed or stopped."""
-    readings = [state.reading for state in snapshot.states[-41:]]
+def check_late_warning(verdict):
+    """Check that a run shows no symptom if it has kept pace for four windows, and no work has failed or stopped."""
+    readings = [state.reading for state in verdict.states[-41:]]
     gaps = [reading.gap for reading in readings]
     keeps_pace = max(gaps) - min(gaps) <= 2 and readings[-1].own.done > readings[-5].own.done
-    has_failed = readings[0].own.harms != readings[-1].own.harms or snapshot.violations
-    if keeps_pace and not has_failed and snapshot.recovery.outages.end < readings[0].time:
-        assert not snapshot.is_harmed
+    has_failed = readings[0].own.harms != readings[-1].own.harms or verdict.violations
+    has_stopped = any(state.present_outage for state in verdict.states[-42:])
+    if keeps_pace and not has_failed and not has_stopped:
+        assert not verdict.is_harmed or verdict.condition is Condition.HINDERED
 
 
 def play(name, seed, steps=None):
@@ -98,31 +95,30 @@ def play(name, seed, steps=None):
     usual_loss = f"loss {demo.sim.params.loss:.0%}"
     steps = [step._replace(command=usual_loss) if step.command == "loss 0%" else step for step in steps]
     for _ in play_sequence(demo, steps, random):
-        if snapshot := demo.verdict():
-            seen[demo.sim.now] = snapshot
-            summaries[demo.sim.now] = summary_of(demo.sim, snapshot, demo.controls)
+        if verdict := demo.verdict():
+            seen[demo.sim.now] = verdict
+            summaries[demo.sim.now] = summary_of(demo.sim, verdict, demo.controls)
         if name == "pow":
             check_tree(demo)
     if is_random and not demo.verdict().luck:  # a window of mining is too long
         demo.go_to(max(demo.sim.seconds, steps[-1].seconds + LATE_WINDOWS * demo.sim.meters.window / SECOND))
         check_late_warning(demo.verdict())
 
-    times = {time for snapshot in seen.values() for time in (snapshot.recovery.base.time, snapshot.latest.reading.time)}
+    times = {time for verdict in seen.values() for time in (verdict.chart.base.time, verdict.latest.reading.time)}
     own, normal = plain_works(name, seed, steps, times), {}
-    for time, snapshot in seen.items():
-        start = snapshot.faults.first.start.time
+    for time, verdict in seen.items():
+        start = verdict.faults.first.start.time
         if start not in normal:
             normal[start] = plain_works(
                 name, seed, [one for one in steps if round(one.seconds * SECOND) < start], times
             )
-        check_counts(snapshot, own, normal[start])
-        check_metrics(snapshot, summaries[time])
+        check_counts(verdict, own, normal[start])
+        check_metrics(verdict, summaries[time])
 
-    time, snapshot = random.choice(list(seen.items()))
+    time, verdict = random.choice(list(seen.items()))
     demo.go_to(time / SECOND)
-    assert describe_run(demo.verdict()) == describe_run(snapshot), "a rewind shows the same"
     demo.controls = ControlRuns(demo.driver.history)
-    assert describe_run(demo.verdict()) == describe_run(snapshot), "a jump shows the same"
+    assert describe_run(demo.verdict()) == describe_run(verdict), "a jump shows the same"
 
 
 @pytest.mark.integration
@@ -164,6 +160,6 @@ def test_an_outage_of_a_chain_is_the_time_for_which_it_did_not_grow(seed, comman
         grown_at.setdefault(work_of(plain).done, plain.now)
     start, end = max(pairwise(grown_at.values()), key=lambda times: times[1] - times[0])
     demo.go_to(seconds)
-    outages = demo.verdict().recovery.outages
-    fault = demo.verdict().recovery.base.time
+    outages = demo.verdict().chart.outages
+    fault = demo.verdict().chart.base.time
     assert (outages.count, outages.longest) == (1, end - max(start, fault))

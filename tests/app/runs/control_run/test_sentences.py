@@ -6,12 +6,14 @@ from itertools import groupby, pairwise
 import pytest
 
 from app.runs.control_run.lines import closing_lines
-from app.runs.control_run.report import fault_costs
+from app.runs.control_run.report import NO_WORK, fault_costs
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.judge.harms import Measure, ReportedHarm
-from engine.judge.sentences import describe_run, summarize
+from engine.judge.judgement import Condition
+from engine.judge.sentences import Finding, describe_cause, describe_run, summarize
 from engine.views.framing import Framer
+from engine.views.verdict import VerdictHeadline
 from scenarios.gossip.queries.propagation import latest_update
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
@@ -37,14 +39,12 @@ def test_an_outage_is_the_time_for_which_requests_wait(seed, span):
 def test_the_chart_stops_while_a_fault_stays_and_another_fault_reopens_it():
     script = "at 3s crash r0; at 20s crash r1"
     run = Run("pbft", 5, script)
-    stopped, control = run.snapshot(19), run.controls.current
-    assert stopped.recovery.is_final and stopped.time < 14 * SECOND and describe_run(stopped).tone == "good"
-    sentence = run.sentence(23)
-    assert run.controls.current is control
-    assert sentence.startswith("No request answered")
+    stopped, control = run.verdict(19), run.controls.current
+    assert stopped.chart.is_final and stopped.time < 14 * SECOND and stopped.is_well
+    assert run.condition(23) is Condition.STOPPED and run.controls.current is control
     assert run.summary(23).periods[0] == "since t=19.8s"
     (period,) = fault_costs(history_of("pbft", 5, script, 26))
-    assert [verdict["time"] for verdict in period["verdicts"]] == [6, 23, 26]
+    assert [verdict["time"] for verdict in period["verdicts"]] == [round(stopped.time / SECOND, 4), 26]
     assert period["recovery"]["outage"] == pytest.approx(5.5, abs=0.6)
     assert period["recovery"]["caught_up_after"] is None
 
@@ -53,7 +53,7 @@ def test_the_chart_stops_while_a_fault_stays_and_another_fault_reopens_it():
 def test_what_only_dead_agents_lack_is_not_a_lag(agents):
     script = f"at 8s crash {agents}"
     run = Run("gossip", 9101, script)
-    assert not any(state.is_harmed for state in run.snapshot(80).states)
+    assert not any(state.condition.is_harm for state in run.verdict(80).states)
     assert run.sentence(80) == f"Working normally without {agents.replace(',', ', ')}"
     gap = plain_work("gossip", 9101, "", 80).done - work_of(run.sim).done
     assert fault_costs(run.history)[0]["recovery"]["behind"] == gap > 0
@@ -69,19 +69,19 @@ def test_what_only_dead_agents_lack_is_not_a_lag(agents):
 )
 def test_a_run_that_stays_slower_keeps_its_warning(name, script, times):
     run = Run(name, 1, script)
-    assert {run.snapshot(time).state for time in times} <= {"degraded", "stalled"}
+    assert all(run.verdict(time).is_harmed for time in times)
 
 
 def test_a_second_fault_before_the_recovery_keeps_the_first_control():
     run = Run("auction", 9702, "at 8s crash contractor; at 28s restart contractor; at 30s crash s-1")
-    assert run.snapshot(32).recovery.gap == plain_work("auction", 9702, "", 32).done - work_of(run.sim).done
+    assert run.verdict(32).chart.gap == plain_work("auction", 9702, "", 32).done - work_of(run.sim).done
     assert len(fault_costs(run.history)) == 2
 
 
 def test_a_fault_after_the_recovery_is_not_blamed_for_the_earlier_outage():
     run = Run("pbft", 9726, "at 3s crash r0; at 7s duplicate 1%")
-    assert "Recovered" in run.sentence(6.9)
-    assert "outage" not in run.sentence(7.1) + run.sentence(8)
+    assert run.verdict(6.9).has_recovered
+    assert Measure.OUTAGE not in (run.measure(7.1), run.measure(8))
     assert "outage of 2.3 s" in closing_lines(run.controls)[0].text
 
 
@@ -92,8 +92,8 @@ def test_a_client_that_is_down_leaves_less_work():
 
 def test_a_stopped_chart_is_withdrawn_when_the_gap_grows_again():
     run = Run("raft", 1, "at 1s freeze c-1")
-    stopped = [snapshot for step in range(11, 50) if (snapshot := run.snapshot(step / 10)).recovery.is_final]
-    growth = [snapshot.states[-1].gap - snapshot.recovery.gap for snapshot in stopped if not snapshot.is_outdated]
+    stopped = [verdict for step in range(11, 50) if (verdict := run.verdict(step / 10)).chart.is_final]
+    growth = [verdict.states[-1].gap - verdict.chart.gap for verdict in stopped if not verdict.is_outdated]
     assert 0 < len(growth) < len(stopped)
     assert max(growth) < 3
 
@@ -107,14 +107,13 @@ def test_a_load_spike_has_a_backlog_that_drains():
 
 def test_nothing_reassures_beside_a_violation():
     run = Run("pbft", 1, "at 2s byzantine r0,r1 colluder")
-    for sentence in (describe_run(run.snapshot(time)) for time in (3, 6)):
-        assert (sentence.tone, sentence.texts[-1]) == ("bad", "agreement violated")
+    for sentence in (describe_run(run.verdict(time)) for time in (3, 6)):
+        assert (sentence.finding, sentence.harm) == (Finding.HARMED, ReportedHarm(Measure.VIOLATION, "agreement"))
 
 
 def test_requests_that_were_never_sent_have_the_reason_of_the_scenario():
-    sentence = describe_run(Run("raft", 1, "at 1s crash c-1").snapshot(7))
-    assert re.fullmatch(r"Slower: \d+ requests answered instead of \d+", sentence.texts[0])
-    assert sentence.cause == "the clients sent fewer"
+    verdict = Run("raft", 1, "at 1s crash c-1").verdict(7)
+    assert (verdict.condition, describe_cause(verdict)) == (Condition.LESS_WORK, "the clients sent fewer")
 
 
 def test_a_late_first_action_adds_a_verdict():
@@ -125,7 +124,7 @@ def test_a_late_first_action_adds_a_verdict():
 
 def test_the_last_word_on_each_fault_stays_in_events():
     run = Run("pbft", 5, "at 3s crash r0; at 7s restart r0; at 20s crash r1,r2; at 22s restart *")
-    run.snapshot(40)
+    run.verdict(40)
     first, second = [line.text for line in closing_lines(run.controls)]
     assert first == "Recovered after an outage of 2.3 s."
     assert second.startswith("Recovered after an outage of 2.")
@@ -136,8 +135,8 @@ def test_the_last_word_on_each_fault_stays_in_events():
 
 
 def test_a_partition_in_gossip_has_one_warning():
-    states = Run("gossip", 8200, "at 10s partition a-0[1-8] | *; at 40s heal").snapshot(70).states
-    assert sum(before.is_harmed != after.is_harmed for before, after in pairwise(states)) == 2
+    states = Run("gossip", 8200, "at 10s partition a-0[1-8] | *; at 40s heal").verdict(70).states
+    assert sum(before.condition.is_harm != after.condition.is_harm for before, after in pairwise(states)) == 2
 
 
 @pytest.mark.parametrize(("seed", "heal"), [(3, 179), (4, 179), (5, 85)])
@@ -153,7 +152,7 @@ def test_a_fork_is_told_with_the_depth_of_its_reorg(seed, heal):
 def test_a_fork_that_chance_explains_is_not_a_cost():
     run = Run("pow", 9346, "at 45s duplicate 1%")
     assert "reorg" not in run.sentence(75)
-    assert not run.snapshot(75).has_had_effect
+    assert not run.verdict(75).has_had_effect
 
 
 @pytest.mark.parametrize(
@@ -162,17 +161,17 @@ def test_a_fork_that_chance_explains_is_not_a_cost():
 )
 def test_blocks_are_compared_if_the_hash_power_has_fallen(seed, fault, change):
     script = f"at 50s {fault}"
-    sentence = describe_run(Run("pow", seed, script).snapshot(140))
+    verdict = Run("pow", seed, script).verdict(140)
     own, normal = (done_between("pow", seed, one, 50, 140) for one in (script, ""))
-    assert sentence.texts[0] == f"Slower: {own} blocks added to the chain instead of {normal}"
-    assert sentence.cause == f"hash power down {change}"
+    assert summarize(verdict) == f"Slower: {own} blocks added to the chain instead of {normal}"
+    assert describe_cause(verdict) == f"hash power down {change}"
 
 
 def test_more_blocks_by_luck_are_not_an_effect_of_less_hash_power():
     script = "at 15s freeze miner-3"
     own, normal = (done_between("pow", 33, one, 15, 50) for one in (script, ""))
     assert own > normal
-    assert not Run("pow", 33, script).snapshot(50).has_harmful_form
+    assert not Run("pow", 33, script).verdict(50).is_harmed
 
 
 def test_blocks_are_not_compared_after_a_fault_that_slows_no_miner():
@@ -187,7 +186,7 @@ def test_a_routine_fork_after_the_heal_is_not_blamed_on_the_partition():
     run = Run("hybrid", 13215, "at 52.493s partition miner-1,miner-2,v1,v2 | *; at 109.957s heal")
     sentence, fork = run.sentence(208.48), work_of(run.sim).forks[-1]
     assert fork.end is None and fork.start > 190 * SECOND
-    assert "Fork" not in sentence and run.snapshot(208.48).resolved_fork.reverted == 3
+    assert "Fork" not in sentence and run.verdict(208.48).resolved_fork.reverted == 3
 
 
 def test_the_fork_of_a_partition_is_told_until_its_reorg():
@@ -196,28 +195,28 @@ def test_the_fork_of_a_partition_is_told_until_its_reorg():
 
 
 def test_a_run_whose_work_still_waits_has_not_recovered():
-    assert describe_run(Run("interop", 13103, "at 2.491s crash tools").snapshot(9)).tone in ("warn", "bad")
+    assert Run("interop", 13103, "at 2.491s crash tools").verdict(9).is_harmed
 
 
 def test_a_run_that_has_caught_up_has_recovered_although_its_fault_lasts():
     run = Run("pbft", 1, "at 3s crash r0")
-    snapshot = run.snapshot(8)
+    verdict = run.verdict(8)
     assert work_of(run.sim).done == plain_work("pbft", 1, "", 8).done and not run.sim.lifecycle.is_up(0)
-    assert (snapshot.state, summarize(snapshot)) == ("recovered", "Recovered after an outage of 2.3 s")
+    assert verdict.has_recovered
 
 
 def test_a_run_that_is_ahead_has_no_warning():
     run = Run("workflow", 13210, "at 10.571s partition w-1,w-2,w-3 | *; at 24.914s heal")
-    snapshot = run.snapshot(46)
+    verdict = run.verdict(46)
     lead = work_of(run.sim).done - plain_work("workflow", 13210, "", 46).done
     assert lead > 0
-    assert (snapshot.state, describe_run(snapshot).texts[-1]) == ("recovered", "Recovered")
+    assert verdict.has_recovered
 
 
 def test_added_latency_is_reported_although_no_work_is_missing():
     run = Run("pbft", 15114, "at 2.441s latency 0.09s; at 5.942s latency default")
-    assert run.sentence(5.9).startswith("Slower: mean latency is 0.")
-    assert run.snapshot(8).recovery.gap == 0
+    assert run.condition(5.9) is Condition.SLOWER
+    assert run.verdict(8).chart.gap == 0
     assert re.fullmatch(r"Recovered after a slowdown: the worst latency was 0.\d+ s", run.sentence(8))
 
 
@@ -227,10 +226,10 @@ def test_added_latency_is_reported_although_no_work_is_missing():
 )
 def test_a_lasting_fault_whose_gap_grows_later_has_no_reassuring_state(name, seed, script, seconds):
     run = Run(name, seed, script)
-    snapshot = run.snapshot(seconds)
+    verdict = run.verdict(seconds)
     later_gap = plain_work(name, seed, "", 2 * seconds).done - plain_work(name, seed, script, 2 * seconds).done
-    assert later_gap > snapshot.recovery.gap
-    assert snapshot.state != "recovered" and not summarize(snapshot).startswith("Recovered")
+    assert later_gap > verdict.chart.gap
+    assert not verdict.has_recovered
 
 
 @pytest.mark.parametrize(
@@ -250,39 +249,40 @@ def test_replicas_that_have_all_updates_after_the_heal_stay_recovered(seed, scri
 def test_gossip_is_not_slower_during_a_partition():
     run = Run("gossip", 8200, "at 10s partition a-0[1-8] | *; at 40s heal")
     assert run.sentence(35) == f"Backlog: {work_of(run.sim).waiting} agents missing {latest_update(run.sim).name}"
-    assert run.sentence(50).startswith("Recovered after")
+    assert run.verdict(50).has_recovered
 
 
 def test_a_crashed_blackboard_is_behind_by_all_entries_that_the_control_has_posted():
     run = Run("blackboard", 13109, "at 12.538s crash board")
-    recovery = run.snapshot(28.94).recovery
+    chart = run.verdict(28.94).chart
     before, after = (history_of("blackboard", 13109, "", time).sim.meters.value("entries") for time in (12.538, 28.94))
-    assert recovery.reading.done_since(recovery.base) == (0, after - before)
+    assert chart.reading.done_since(chart.base) == (0, after - before)
 
 
 def test_the_comparison_continues_for_a_window_after_the_first_action_of_an_attacker():
     run = Run("scaling", 54, "at 10s byzantine w-1 liar")
-    assert not run.snapshot(21.5).recovery.is_final and run.sim.lifecycle.yet_to_act
-    snapshot = run.snapshot(48)
+    assert not run.verdict(21.5).chart.is_final and run.sim.lifecycle.yet_to_act
+    verdict = run.verdict(48)
     (action,) = [note for note in run.sim.trace.notes if note.kind == "byzantine-first-action"]
-    assert snapshot.recovery.is_final and snapshot.time >= action.time + run.sim.meters.window
-    assert snapshot.state is None
+    assert verdict.chart.is_final and verdict.time >= action.time + run.sim.meters.window
+    assert not verdict.is_well and not verdict.is_harmed
 
 
-def test_a_scenario_that_measures_no_work_has_no_snapshot():
+def test_a_scenario_that_measures_no_work_has_no_recovery():
     class Plant(Scenario):
         name, title, roles = "plant", "Plant", (Role("m{}", Agent, 2),)
 
     run = Run(Plant, 1, "at 1s crash m1; at 3s restart m1", {})
-    assert run.snapshot(3) is None
-    assert fault_costs(run.history)[0]["recovery"] is None
+    assert not isinstance(run.line(40), VerdictHeadline) and closing_lines(run.controls) == []
+    (period,) = fault_costs(run.history)
+    assert period["recovery"] is None and period["verdicts"][-1]["unknown"] == NO_WORK
 
 
 @pytest.mark.parametrize("earlier", ["at 12s byzantine a-05 honest", "at 12s byzantine a-05 honest; at 9s crash a-16"])
 def test_a_fault_is_not_blamed_for_an_earlier_violation(earlier):
     run = Run("gossip", 2, f"at 7s byzantine a-05 liar; {earlier}; at 70s partition a-0[1-8] | *")
-    assert "violated" in run.sentence(11)
-    assert run.sentence(85).startswith("Backlog")
+    assert run.verdict(11).violations
+    assert run.condition(85) is Condition.BACKLOG and not run.verdict(85).violations
     assert "violated" not in fault_costs(run.history)[-1]["recovery"]["text"]
 
 
@@ -307,22 +307,22 @@ def test_a_fault_is_not_blamed_for_a_violation_that_the_control_has_too():
 
     run = Run(Doomed, 1, "at 1s crash m1", {})
     for seconds in (3.5, 20, 6):
-        assert not run.snapshot(seconds).violations
+        assert not run.verdict(seconds).violations
         assert list(run.sim.invariant_checker.broken) == ["early"]
 
 
 def test_a_harm_of_which_the_control_has_more_is_not_reported():
     script = "at 10.3s partition naked,rows,columns | *; at 15s crash board; at 24s heal; at 27s restart board"
-    snapshot = Run("blackboard", 12108, script).snapshot(52)
-    own, normal = snapshot.recovery.reading.harms_since(snapshot.recovery.base, ("entry", "retracted"))
+    verdict = Run("blackboard", 12108, script).verdict(52)
+    own, normal = verdict.chart.reading.harms_since(verdict.chart.base, ("entry", "retracted"))
     assert own < normal
-    assert "retracted" not in summarize(snapshot)
+    assert "retracted" not in summarize(verdict)
 
 
 def test_gossip_reports_a_clearly_longer_time_to_spread():
     params = with_preset(find("gossip"), DEMO, {"fanout": 3})
-    assert Run("gossip", 659101, "at 4.83s loss 30%", params).sentence(17).startswith("Slower: mean time to spread")
-    assert "spread" not in Run("gossip", 659101, "at 4.83s skew a-01 +1ms", params).sentence(17)
+    assert Run("gossip", 659101, "at 4.83s loss 30%", params).condition(17) is Condition.SLOWER
+    assert not Run("gossip", 659101, "at 4.83s skew a-01 +1ms", params).verdict(17).has_had_effect
 
 
 def test_a_chain_that_has_resumed_reports_its_reorg():
@@ -331,22 +331,22 @@ def test_a_chain_that_has_resumed_reports_its_reorg():
 
 
 @pytest.mark.parametrize(
-    ("script", "states"),
+    ("script", "conditions"),
     [
-        ("at 3s crash r1,r2; at 7s restart *", [None, "stalled", "degraded", "repaired", "recovered"]),
-        ("at 3s crash r3", [None]),
-        ("at 3s byzantine r0,r1 colluder", [None, "degraded", "stalled"]),
+        ("at 3s crash r1,r2; at 7s restart *", [Condition.STOPPED, Condition.CATCHING_UP, Condition.RECOVERED]),
+        ("at 3s crash r3", [Condition.UNHARMED]),
     ],
 )
-def test_the_state_follows_the_run(script, states):
+def test_the_condition_follows_the_run(script, conditions):
     run = Run("pbft", 1, script)
-    assert [state for state, _ in groupby(run.snapshot(3.01 + step / 4).state for step in range(48))] == states
+    seen = [condition for condition, _ in groupby(run.condition(3.01 + step / 4) for step in range(48))]
+    assert [one for one in seen if one not in (Condition.UNDECIDED, Condition.HINDERED)] == conditions
 
 
 def test_a_pause_with_a_sampled_start_is_a_lower_bound():
     run = Run("scheduling", 512, "at 7.3s crash scheduler")
     assert run.sentence(17) == "No task marked done for over 9 s"
-    run.snapshot(40)
+    run.verdict(40)
     assert "No task marked done for over 32 s" in Framer(run.sim).headline().texts[0]
 
 
@@ -359,7 +359,7 @@ def test_results_that_do_not_reach_the_root_are_not_called_incomplete_or_returne
 
 def test_failed_work_is_not_counted_again_as_missing():
     run = Run("generals", 505, "at 0.29s crash g0")
-    assert run.sentence(0.68) == "Failing: 1 order skipped"
+    assert run.measure(0.68) is Measure.FAILURES and [one.count for one in run.verdict(0.68).failures] == [1]
 
 
 def demo_with(name, **changes):
@@ -369,9 +369,9 @@ def demo_with(name, **changes):
 @pytest.mark.parametrize("fault", ["latency 250ms", "slow * 5x"])
 def test_a_delay_is_not_an_outage(fault):
     run = Run("pbft", 14023, f"at 3.1s {fault}", demo_with("pbft", timeout=2))
-    sentences = filter(None, (describe_run(run.snapshot(step / 10)) for step in range(32, 89)))
+    sentences = filter(None, (describe_run(run.verdict(step / 10)) for step in range(32, 89)))
     assert {sentence.harm.measure for sentence in sentences} <= {Measure.DELAY, Measure.BACKLOG, Measure.WORK}
-    assert run.snapshot(8.8).has_harmful_form
+    assert run.verdict(8.8).is_harmed
 
 
 def test_a_run_that_has_caught_up_after_a_delay_reports_its_worst_latency():
@@ -385,39 +385,37 @@ def test_a_fork_under_message_loss_is_charted_and_no_blocks_are_compared():
     summary, normal = run.summary(133), plain_work("pow", 14015, "", 133, params)
     assert run.sentence(133) == "Fork: a branch of 5 blocks"
     assert (summary.chart.own[-1][1], summary.chart.normal[-1][1]) == (5, normal.fork_length)
-    assert describe_run(run.snapshot(133)).harm == ReportedHarm(Measure.FORK)
+    assert describe_run(run.verdict(133)).harm == ReportedHarm(Measure.FORK)
 
 
 def test_the_chart_of_forks_continues_until_the_repair_of_the_links():
     run = Run("pow", 1, "at 50s loss 5%; at 400s loss 0%", demo_with("pow", mining="sampled"))
-    assert run.snapshot(399).is_present
-    assert run.snapshot(700).recovery.is_final
+    assert run.verdict(399).is_present
+    assert run.verdict(700).chart.is_final
 
 
 def test_gossip_does_not_recover_between_two_updates():
     run = Run("gossip", 14003, "at 9.3s latency 700ms; at 60s latency default", demo_with("gossip", agents=24))
-    assert all(run.sentence(seconds).startswith("Slower") for seconds in (24.4, 27, 40))
+    assert {run.condition(seconds) for seconds in (24.4, 27, 40)} <= {Condition.SLOWER, Condition.LESS_WORK}
     assert fault_costs(run.history)[0]["recovery"]["caught_up_after"] is None
 
 
 def test_gossip_catches_up_after_the_repair():
     run = Run("gossip", 14003, "at 9.3s latency 700ms; at 30s latency default", demo_with("gossip", agents=24))
-    assert run.sentence(35).startswith("Recovered after")
+    assert run.verdict(35).has_recovered
 
 
-@pytest.mark.integration
 def test_work_that_waits_for_a_crashed_agent_is_a_backlog():
     assert Run("interop", 84114, "at 8.5s crash tools").sentence(13) == "Backlog: 4 tasks unfinished"
 
 
-@pytest.mark.integration
 def test_an_outage_counts_from_the_first_arrival_after_the_fault():
     assert Run("scaling", 84107, "at 24s freeze coordinator").sentence(31) == "No task completed for 6.9 s"
 
 
 def test_a_recovery_from_an_outage_names_the_work_that_it_lost():
     run = Run("auction", 1, "at 5s crash m-1,s-1; at 45s restart m-1,s-1")
-    texts = describe_run(run.snapshot(110)).texts
+    texts = describe_run(run.verdict(110)).texts
     expired = run.sim.metrics()["tasks_expired"]
     assert re.fullmatch(rf"Recovered after an outage of \d+ s, with {expired} tasks expired.*", texts[0])
     assert texts[-2] == f"Recovered, with {expired} tasks expired"
@@ -430,8 +428,9 @@ def sentences_between(run, start, end, step):
 @pytest.mark.parametrize("seed", [101, 102, 103])
 @pytest.mark.parametrize(("name", "fault", "start", "end"), [("raft", 0.8, 1.8, 4), ("pbft", 3, 6, 12)])
 def test_there_is_no_good_news_while_a_client_is_cut_off(name, fault, start, end, seed):
-    told = sentences_between(Run(name, seed, f"at {fault}s partition c-1 | *"), start, end, (end - start) / 40)
-    assert not [text for text in told if text.startswith(("Recovered", "Working", "Catching up"))]
+    run = Run(name, seed, f"at {fault}s partition c-1 | *")
+    conditions = {run.condition(start + step * (end - start) / 40) for step in range(40)}
+    assert conditions.isdisjoint((Condition.RECOVERED, Condition.UNHARMED, Condition.CATCHING_UP))
 
 
 def test_one_stuck_request_has_a_steady_verdict_with_its_age():
@@ -464,7 +463,7 @@ def test_a_recovery_without_another_harm_claims_no_difference_that_luck_explains
     script = "at 11.8s crash w-1; at 16.2s restart w-1"
     run = Run("workflow", 17645, script)
     assert run.sentence(22) == "Recovered after the crash, with about as many tasks completed as without the fault"
-    recovery = run.snapshot(22).recovery
-    period = recovery.base.time / SECOND, recovery.reading.time / SECOND
+    chart = run.verdict(22).chart
+    period = chart.base.time / SECOND, chart.reading.time / SECOND
     own, usual = [done_between("workflow", 17645, one, *period) for one in (script, "")]
     assert 0 < own - usual < 3

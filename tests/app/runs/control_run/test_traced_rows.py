@@ -67,10 +67,10 @@ def draw_faults(sim, kind, random):
     return [(start, fault), (start + window // 1000 * 1000, repair)]
 
 
-def limits_of(summary, snapshot, now, step):
+def limits_of(summary, verdict, now, step):
     """Return the times (µs) of the readings between which each column counts, as the heading names them."""
     if summary.periods:
-        start, end = snapshot.recovery.base.time, snapshot.time
+        start, end = verdict.chart.base.time, verdict.time
         named = [float(text.replace(",", "")) for text in re.findall(r"t=([\d.,]+)s", summary.periods[0])]
         assert named == pytest.approx([start / SECOND, end / SECOND][: 1 + (end != now or len(named) > 1)], abs=0.006)
         return (start, end), (start, end)
@@ -197,15 +197,15 @@ def sweep(name, seed, commands, shares=SHARES):
     moments = [start // 2 + 7, *[start + round(share * window) + 7 for share in shares]]
     runs = [traced_run(name, seed, lines, moments[-1]) for lines in (script, "")] if name in READERS else []
     for now in moments:
-        summary, snapshot = summarize(history, now / SECOND)
-        limits, chart = limits_of(summary, snapshot, now, step), summary.chart
+        summary, verdict = summarize(history, now / SECOND)
+        limits, chart = limits_of(summary, verdict, now, step), summary.chart
         if runs:
             check_rows(name, summary, history.sim, runs, limits)
             if runs[0](now).level is not None:
                 check_samples(name, chart, runs, step)
         if chart is not None:
             check_columns(chart, chart.own)
-            assert now < start or snapshot is None or chart.start < snapshot.recovery.base.time
+            assert now < start or verdict is None or chart.start < verdict.chart.base.time
             assert [first for first, _ in chart.faults][:1] == ([start] if start < now else [])
             assert now < repair or max(last for _, last in chart.faults) == repair
 

@@ -5,7 +5,7 @@ import pytest
 from engine.base.duration import NEVER, SECOND
 from engine.declarations.work import Work
 from engine.runtime.liveness import stalls
-from engine.runtime.liveness.stalls import StallSpan, next_reading_time, stall_of, take_reading
+from engine.runtime.liveness.stalls import next_reading_time, stall_of, take_reading
 from tests.support.engine import puppet_run
 
 
@@ -52,11 +52,13 @@ def test_a_stall_is_measured_from_the_first_waiting_work(read):
     assert stall_of(sim).duration == 15 * SECOND
 
 
-@pytest.mark.parametrize(("done", "waiting", "has_resumed"), [(2, 1, True), (1, 0, False)])
-def test_a_stall_ends_with_a_completion_or_when_the_work_goes_away(read, done, waiting, has_resumed):
+@pytest.mark.parametrize(("done", "waiting"), [(2, 1), (1, 0)])
+def test_a_stall_ends_with_a_completion_or_when_the_work_goes_away(read, done, waiting):
     sim = puppet_run()
-    read(sim, 2, 1, 1)
-    assert read(sim, 20, done, waiting).stalls == (StallSpan(2 * SECOND, 20 * SECOND, has_resumed),)
+    for second in (2, 19):
+        read(sim, second, 1, 1)
+    assert stall_of(sim) is not None
+    read(sim, 20, done, waiting)
     assert stall_of(sim) is None
 
 

@@ -27,7 +27,7 @@ def log_after(script, seconds, name="gossip", params=SMALL):
 
 def spans(log):
     """Return the start and the end of each period in seconds. Gossip's window is 10 s."""
-    return [(one.start.time / SECOND, one.end and one.end.time / SECOND) for one in log.periods]
+    return [(one.start.time / SECOND, one.end and one.end / SECOND) for one in log.periods]
 
 
 @pytest.mark.integration(everywhere=True)
@@ -82,15 +82,15 @@ def test_each_fault_is_charged_and_no_repair(faults, repairs):
 
 
 @pytest.mark.integration(everywhere=True)
-def test_a_remaining_fault_is_assessed_a_window_after_each_fault_and_at_each_partial_repair():
+def test_a_partial_repair_does_not_repair_the_period():
     (period,) = log_after("at 1s crash a-01,a-02; at 2s loss 5%; at 4s restart a-01; at 15s loss 0%", 40).periods
-    assert ([one.moment.time / SECOND for one in period.assessments], period.repair) == ([4, 11, 12, 15], None)
+    assert (period.fault_times, period.repair) == ((SECOND, 2 * SECOND), None)
 
 
 @pytest.mark.integration(everywhere=True)
 def test_a_period_lasts_for_as_long_as_the_run_is_stalled():
     (period,) = log_after("at 2s leave r1,r2", 100, "pbft", {"requests": 0}).periods
-    assert (period.repaired, period.end, period.assessments[-1].totals.is_stalled) == (5 * SECOND, None, True)
+    assert (period.repaired, period.end) == (5 * SECOND, None)
 
 
 @pytest.mark.integration(everywhere=True)

@@ -205,7 +205,7 @@ def test_a_dead_letter_has_the_failure_of_its_last_attempt():
 def test_the_load_gets_the_blame_for_a_queue_only_if_the_faults_have_made_less_than_half():
     small = moment_at(After(notes.Dead), "at 10s crash w-1", seed=16240)
     large = moment_at(After(notes.Dead, plus=4), "at 10s crash w-1,w-2,w-3", seed=16240)
-    gaps = [one.controls.verdict().recovery.gap for one in (small, large)]
+    gaps = [one.controls.verdict().chart.gap for one in (small, large)]
     assert 2 * gaps[0] < cluster.count_queued(small.sim) and 2 * gaps[1] > cluster.count_queued(large.sim)
     answers = [one.questions.about_status(next(headlines(one.sim))).points for one in (small, large)]
     assert answers[0][0].text.startswith(

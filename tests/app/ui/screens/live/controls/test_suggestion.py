@@ -60,7 +60,7 @@ def test_the_offer_is_the_repair_of_the_faults_of_a_script(name, script, repair,
     driver.go_to_time(3 * SECOND)
     assert walkthrough.offer == repair
     walkthrough.advance()
-    assert walkthrough.offer == "Skip to the recovery" and not list(built_in_faults(driver.sim))
+    assert walkthrough.offer == "Skip to the outcome" and not list(built_in_faults(driver.sim))
     walkthrough.advance()
     assert walkthrough.offer == first
     driver.go_to_time(3 * SECOND - 1)
@@ -90,7 +90,7 @@ async def test_a_fault_without_a_story_has_its_effect_the_repair_and_the_verdict
         assert effect.offer == "Skip to the effect" and effect.status.endswith("✓ a-01 of 16 lags. Others continue.")
         heard = [note.time for note in screen.sim.trace.notes if note.kind == "heard" and note.time > fault.now]
         assert 0 <= effect.now - heard[2] <= SECOND // 5
-        assert repair.offer == "Thaw a-01" and verdict.offer == "Skip to the recovery"
+        assert repair.offer == "Thaw a-01" and verdict.offer == "Skip to the outcome"
         assert re.search("Recovered|Working normally", verdict.status) and offer(screen) == "No more faults"
         assert all("c Crash" in stop.footer for stop in (fault, effect, repair, verdict))
         await go_to_time(screen, pilot, effect.now - 1)
@@ -109,7 +109,7 @@ async def test_a_repair_by_hand_leads_to_the_recovery_and_the_next_fault(suggest
     suggest(FaultToTry("Split", "partition", "It splits."), FREEZE)
     async with open_live_screen(find("gossip").presets["demo"]) as (screen, pilot):
         await press(pilot, "N", "h")
-        assert offer(screen) == "N Skip to the recovery"
+        assert offer(screen) == "N Skip to the outcome"
         await press(pilot, "N")
         assert offer(screen) == "N Freeze an agent"
 
@@ -132,7 +132,7 @@ async def test_a_scenario_without_a_guide_gets_the_default_faults_and_their_repa
             offers.append(offer(screen).removeprefix("N "))
             await press(pilot, "N")
         assert offers[1::3] == ["Restart a-02", "Heal", "Restore the links"]
-        assert offers[2::3] == 3 * ["Skip to the recovery"]
+        assert offers[2::3] == 3 * ["Skip to the outcome"]
         assert offer(screen) == "No more faults" and not screen.run.framer.status().faults
 
 

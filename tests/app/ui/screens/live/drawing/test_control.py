@@ -154,10 +154,10 @@ async def test_the_summary_gives_the_gap_between_the_two_runs(size):
 
 async def test_messages_has_no_mark_once_the_run_has_recovered_from_a_fault_that_stays():
     async with demo_screen("pbft", 1, (200, 55), script=script("at 3s crash r0")) as (screen, pilot):
-        for seconds, state in ((5.4, "degraded"), (6, "recovered")):
+        for seconds, has_recovered in ((5.4, False), (8, True)):
             await rewind(screen, pilot, round(seconds * SECOND), with_chart=True)
-            assert screen.control._snapshot.state == state
-            assert ("none from r0" in screen_text(pilot.app)) == (state == "degraded")
+            assert screen.control.verdict.has_recovered == has_recovered
+            assert ("none from r0" in screen_text(pilot.app)) != has_recovered
 
 
 async def test_the_summary_stays_with_the_focus_and_v_reaches_the_other_views():
@@ -242,7 +242,7 @@ async def test_d_is_offered_after_the_chart_has_stopped_if_the_fault_is_active(r
     async with demo_screen("scaling", 5, WIDE, script=script(f"at 10s loss 10%\n{repair}")) as (screen, pilot):
         title = (await frame_at(screen, pilot, 70)).metrics[0]
         controls = screen.control.controls
-        assert controls.verdict().recovery.is_final
+        assert controls.verdict().chart.is_final
         assert ("d Compare" in title) == is_offered
         await press(pilot, "d")
         assert isinstance(pilot.app.screen, CompareScreen) == is_offered
@@ -354,7 +354,7 @@ async def test_a_users_scenario_needs_no_declaration(tmp_path):
     async with counter(tmp_path) as (screen, pilot):
         assert (await frame_at(screen, pilot, 3)).rows["ticks"][:2] == ("10", "30")
         await frame_at(screen, pilot, 30)
-        assert screen.sim.fault_log.periods[0].assessments
+        assert screen.sim.fault_log.periods and screen.control.verdict is None
         assert "Cost" not in screen.panes.events._list.full_text + screen_text(screen.app)  # it measures no work
 
 

@@ -43,7 +43,7 @@ class Model:
         The recovery decides at which of the possible times the control starts, and for how long the column stays.
         """
         if not frame.has_control:
-            assert not self.repairs or controls.verdict().recovery.is_final
+            assert not self.repairs or controls.verdict().chart.is_final
             return None
         return "\n".join(self.without_faults[controls.current.period.start.time])
 

@@ -1,13 +1,11 @@
-"""The verdict on a fault: when it comes, what it charges, and in which order."""
+"""The verdicts of `analyze --json`: when they come, what they charge to a fault, and in which order."""
 
 import re
 
 import pytest
 
 from app.runs.control_run.controls import ControlRuns
-from app.runs.control_run.fault_list import describe, list_faults
 from app.runs.control_run.report import fault_costs
-from app.runs.control_run.verdicts import Setback, Verdict
 from app.runs.live.pacing.driver import Driver
 from app.ui.guides.walkthrough import Walkthrough
 from engine.base.duration import SECOND
@@ -22,6 +20,10 @@ def kinds(verdict):
     return [effect["kind"] for effect in verdict["effects"]]
 
 
+def amounts(verdict):
+    return {effect["kind"]: effect["amount"] for effect in verdict["effects"]}
+
+
 def done(name, seed, script, seconds):
     return work_of(history_of(name, seed, script, seconds).sim).done
 
@@ -30,11 +32,12 @@ def done(name, seed, script, seconds):
 def test_an_outage_costs_its_stall_and_the_work_up_to_the_repair():
     outage = "at 2s crash r1,r2; at 6s restart *"
     missing = done("pbft", 1, "", 6) - done("pbft", 1, outage, 6)
-    so_far, at_repair, resumed = verdicts_of("pbft", 1, outage, 16)
-    assert (so_far["time"], so_far["text"]) == (5, "Slower: 9 fewer requests answered")
-    assert (at_repair["time"], at_repair["text"]) == (6, "No request answered for 4 s")
-    assert at_repair["effects"][1]["text"] == f"{missing} fewer requests answered"
-    assert resumed["text"] == "Recovered after an outage of 4 s"
+    at_repair, recovered = verdicts_of("pbft", 1, outage, 16)
+    assert (at_repair["time"], kinds(at_repair)) == (6, ["stall", "less work", "delay"])
+    assert amounts(at_repair)["stall"] == pytest.approx(4, abs=0.2)
+    assert amounts(at_repair)["stall"] < amounts(recovered)["stall"] < 4.5
+    assert amounts(at_repair)["less work"] == amounts(recovered)["less work"] == missing
+    assert recovered["text"].startswith("Recovered after an outage of 4")
 
 
 @pytest.mark.integration(everywhere=True)
@@ -46,9 +49,8 @@ def test_a_violation_comes_first_and_falsified_updates_are_not_work():
 @pytest.mark.integration(everywhere=True)
 def test_a_violation_that_the_control_has_too_is_not_charged():
     script = "at 1s byzantine a-05 liar; at 8s byzantine a-05 honest; at 20s slow a-01 1.1x; at 20.1s slow a-01 1x"
-    assert verdicts_of("gossip", 2, script, 21)[-1]["text"] == (
-        "No effect measured; one-text-per-version is violated without this fault too"
-    )
+    first, second = fault_costs(history_of("gossip", 2, script, 21))
+    assert kinds(first["verdicts"][-1])[0] == "violation" and kinds(second["verdicts"][-1]) == []
 
 
 @pytest.mark.integration
@@ -67,53 +69,48 @@ def test_more_work_than_the_control_is_not_a_cost():
 @pytest.mark.integration
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_later_luck_in_mining_is_not_charged_to_a_brief_crash(seed):
-    (verdict,) = verdicts_of("pow", seed, "at 34s crash miner-3; at 35s restart miner-3", 200)
-    assert (verdict["time"], verdict["text"]) == (
-        35,
-        "No effect measured",
-    )
+    verdicts = verdicts_of("pow", seed, "at 34s crash miner-3; at 35s restart miner-3", 200)
+    assert not any(map(kinds, verdicts)) and verdicts[-1]["text"] == "Working normally"
 
 
 @pytest.mark.integration
 def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
     script = "at 50s partition miner-[1-4] | *; at 179s heal"
     *_, at_repair, later = verdicts_of("pow", 3, script, 204)
-    assert (at_repair["time"], kinds(at_repair)) == (179, ["less work", "delay"])  # blocks wait for the other side
+    assert round(at_repair["time"]) == 179
+    assert kinds(at_repair) == ["less work", "delay"]  # blocks wait for the other side
     assert kinds(later) == ["failed work", "less work", "delay"]
     depth = history_of("pow", 3, script, 204).sim.metrics()["max_reorg_depth"]
-    assert later["effects"][0]["text"] == f"{depth} blocks reverted afterwards in total"
+    assert amounts(later)["failed work"] == depth
     assert later["effects"][1] == at_repair["effects"][0]
 
 
 @pytest.mark.integration(everywhere=True)
 def test_a_lease_that_expires_after_the_repair_replaces_the_verdict():
     verdicts = verdicts_of("auction", 4, "at 14s crash c-03; at 15s restart c-03", 28)
-    assert [one["text"] for one in verdicts] == [
-        "No effect measured",
-        "Failing: 1 lease lost so far",
-    ]
+    assert [amounts(one) for one in verdicts] == [{}, {"failed work": 1}]
+    assert "1 lease lost" in verdicts[-1]["text"]
 
 
 @pytest.mark.integration(everywhere=True)
 def test_a_lasting_stall_is_measured_to_the_end_of_the_run():
-    assert re.fullmatch(
-        r"No request answered for 12 s so far",
-        verdicts_of("pbft", 3, "at 2s leave r1,r2", 14)[-1]["text"],
-    )
+    verdict = verdicts_of("pbft", 3, "at 2s leave r1,r2", 14)[-1]
+    assert verdict["time"] == 14 and amounts(verdict)["stall"] == pytest.approx(12, abs=0.3)
 
 
 @pytest.mark.integration(everywhere=True)
 def test_a_fault_that_is_over_at_once_is_compared_for_a_window():
     fault = "at 5s leave 5 of worker"
     missing = done("workflow", 1, "", 15) - done("workflow", 1, fault, 15)
-    assert f"{missing} fewer tasks" in verdicts_of("workflow", 1, fault, 20)[0]["text"]
+    assert amounts(verdicts_of("workflow", 1, fault, 20)[0])["less work"] == missing
 
 
 @pytest.mark.integration(everywhere=True)
 def test_an_overload_costs_its_backlog():
     spike = "at 10s spike 5x for 10s"
     own, normal = (work_of(history_of("scaling", 1, script, 20).sim).waiting for script in (spike, ""))
-    assert verdicts_of("scaling", 1, spike, 21)[0]["text"] == f"Backlog: {own} tasks unfinished instead of {normal}"
+    verdict = verdicts_of("scaling", 1, spike, 21)[0]
+    assert verdict["text"] == f"Backlog: {own} tasks unfinished" and amounts(verdict) == {"backlog": own - normal}
 
 
 @pytest.mark.integration(everywhere=True)
@@ -139,7 +136,7 @@ def test_the_control_omits_every_edited_message():
 def test_work_that_a_hold_prevents_is_not_charged_to_a_fault():
     script = "at 2s slow r3 1.01x; at 2.1s hold request; at 4s fire c-1; at 8s slow r3 1x"
     assert done("pbft", 1, script, 8) < done("pbft", 1, "", 8) - 10
-    assert verdicts_of("pbft", 1, script, 8)[-1]["text"] == "No effect measured"
+    assert kinds(verdicts_of("pbft", 1, script, 8)[-1]) == []
 
 
 @pytest.mark.integration(everywhere=True)
@@ -151,29 +148,6 @@ def test_the_control_is_shown_until_the_run_has_recovered(script, seconds, is_sh
     controls = ControlRuns(history_of("pbft", 3, script, seconds))
     assert controls.catch_up(1)
     assert (controls.current is not None) == is_shown
-
-
-def test_the_text_has_only_the_worst_effect_that_luck_does_not_explain():
-    effects = (
-        Setback("less work", "", "11 fewer blocks mined"),
-        Setback("delay", "", "mean latency 2 s instead of 1 s"),
-    )
-    verdict = Verdict(0, 0, ("crash r1", "loss 5%", "crash r1"), True, effects)
-    assert describe(verdict) == "Slower: 11 fewer blocks mined"
-    assert describe(verdict._replace(has_luck=True)) == "Slower: mean latency 2 s instead of 1 s"
-    assert list_faults(verdict.faults) == "“crash r1” (2 times) and “loss 5%”"
-
-
-@pytest.mark.parametrize(
-    ("fault", "name"),
-    [
-        ("partition a-01,a-02,a-03,a-04 | a-05,a-06,a-09,a-10,a-11", "“partition a-01…a-04 | a-05,a-06,a-09…a-11”"),
-        ("crash r1,r2,c-3,r3", "“crash r1,r2,c-3,r3”"),
-        ("crash 1,2,3", "“crash 1,2,3”"),
-    ],
-)
-def test_consecutive_agents_are_named_as_a_range(fault, name):
-    assert list_faults([fault]) == name
 
 
 @pytest.mark.parametrize(
@@ -204,7 +178,7 @@ def test_gossip_is_charged_the_updates_that_were_not_received():
 def test_reverted_blocks_within_chance_are_not_charged():
     verdicts = verdicts_of("pow", 815, "at 50s loss 2%; at 150s loss 0%", 150)
     assert verdicts
-    assert not any("reverted" in verdict["text"] for verdict in verdicts)
+    assert not any("failed work" in kinds(verdict) or "reorg" in verdict["text"] for verdict in verdicts)
 
 
 @pytest.mark.integration
