@@ -218,4 +218,5 @@ def _has_moved_on(sim: Simulation, candidates: Sequence[Headline], speed: float)
     if _age_s(sim, latest, speed) <= DISPLAY_TIME_S or end_reason(sim):
         return False
     has_later_fault = latest < last_command_time(sim) and any(map(is_warning, candidates))
-    return has_later_fault or any(is_stall(one) or isinstance(one, CommandHeadline) for one in candidates)
+    has_news = any(isinstance(one, CommandHeadline | StallHeadline) for one in candidates)
+    return has_later_fault or has_news or stall_of(sim) is not None

@@ -20,9 +20,9 @@ def test_a_presenter_steers_a_story(window, site):
         tab.press("N", until=rf" {stop}/6 ")
         moments.append(moment(tab))
 
-    tab.press("[", until=" 2/6 ")
+    tab.press("[", until=" 2/… ")
     assert moment(tab) == moments[1]
-    tab.press("]", until=" 3/6 ")
+    tab.press("]", until=" 3/… ")
     assert moment(tab) == moments[2]
 
     tab.press("1", "z")
