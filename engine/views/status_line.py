@@ -23,7 +23,7 @@ from engine.base.viewdata.status_text import (
 )
 from engine.base.viewdata.story_lines import StoryHeadline
 from engine.declarations.authoring.members import is_built_in
-from engine.judge.sentences import Finding
+from engine.judge.sentences import SEPARATOR, Finding
 from engine.runtime.liveness.stalls import stall_of, stuck_invariant, unmet_invariants
 from engine.views.fault_notes import fault_index
 from engine.views.frame_inputs import FrameInputs
@@ -75,7 +75,7 @@ def compose_status_line(
         is_stop_bold = False
     if inputs.guide_stop and live.rank <= COMMANDED:
         stop, is_stop_bold = inputs.guide_stop, True
-        live = highest_ranking([one for one in candidates if not isinstance(one, CommandHeadline)] or candidates)
+        live = highest_ranking([one for one in candidates if not isinstance(one, CommandHeadline)])
     own = inputs.screen_headline
     if own and not (isinstance(own, DivergenceHeadline) and live.rank >= STALLED):
         live, is_stop_bold = own, False
@@ -202,13 +202,14 @@ def _with_explanation(sim: Simulation, verdict: VerdictHeadline, candidates: Seq
     is_own_harm = verdict.finding is Finding.HARMED and not is_built_in(type(sim.scenario).headlines.__module__)
     if not (is_stall(verdict) or is_own_harm):
         return verdict
-    causes = [] if verdict.has_obstacle else causes_among([one for one in candidates if not is_stall(one)])
+    has_cause = verdict.has_obstacle or SEPARATOR in verdict.texts[0]
+    causes = [] if has_cause else causes_among([one for one in candidates if not is_stall(one)])
     if is_stall(verdict) and stall_of(sim):
         stuck = stuck_invariant(sim)
         if invariant := stuck.invariant if stuck else next(iter(unmet_invariants(sim)), ""):
             index = stuck.event if stuck else sim.events
             verdict = replace(verdict, answer=verdict.answer or "cause", index=index, invariant=invariant)
-            causes = causes or ([] if verdict.has_obstacle else [f"{invariant} is pending"])
+            causes = causes or ([] if has_cause else [f"{invariant} is pending"])
     return replace(verdict, texts=with_cause(verdict.texts, causes))
 
 

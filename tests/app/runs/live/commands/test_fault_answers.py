@@ -42,14 +42,17 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
 
     for command in dict.fromkeys((*with_badge, *commands)):
         before, periods = demo.events(), list(demo.sim.fault_log.periods)
+        given_at = demo.sim.now
         demo.give(command)
         assert demo.events() != before, f"{command} has no line in Events"
         demo.play(0.2)
-        headline = demo.headline()
+        text = demo.status_text()
+        headline = text.live
+        is_told = text.stop is not None and demo.sim.fault_log.stories.change.time == given_at
         if command in with_badge or command.startswith(f"partition {first} | *"):
             assert demo.framer.status(demo.inputs).faults, command
         else:
-            assert headline.rank >= COMMANDED, f"{command}: {headline.texts}"
+            assert is_told or headline.rank >= COMMANDED, f"{command}: {headline.texts}"
             assert "normal speed" not in headline.texts[0], command
         if command in behaviours and headline.rank == COMMANDED and len(demo.sims) == 1 and "curious" not in command:
             assert headline.texts[0].startswith(f"{command.split()[1]} will ")
@@ -127,7 +130,7 @@ def test_a_command_is_answered_after_an_old_violation_but_not_instead_of_a_new_o
     assert "violated" in demo.status()
     demo.play(5)
     demo.give("freeze a-02")
-    assert demo.status().startswith("1/2 a-02 is frozen. ")
+    assert demo.status().startswith("1/… a-02 froze")
 
 
 def test_work_that_comes_with_a_fault_does_not_hide_it(monkeypatch):

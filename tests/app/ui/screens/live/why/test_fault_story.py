@@ -255,9 +255,15 @@ async def test_a_failed_replay_is_named_below_the_reason(monkeypatch):
         assert not screen.app.errors.reports
 
 
+async def return_to_stop(screen, pilot):
+    await press(pilot, "[")
+    await until(pilot, lambda: not screen.driver.is_seeking and screen.renderer.status_text.is_stop_bold)
+
+
 @pytest.mark.parametrize("seconds", [3.2, 4.6, 5.15, 5.3, 5.6])
 async def test_w_stays_with_the_stop_of_a_story(seconds):
     async with demo_at("pbft", 1, "at 3s crash r0", seconds) as (screen, pilot):
+        await return_to_stop(screen, pilot)
         stop = screen.renderer.headline
         assert isinstance(stop, StoryHeadline)
         await press(pilot, "W")
@@ -266,9 +272,17 @@ async def test_w_stays_with_the_stop_of_a_story(seconds):
         assert dialog.events[-1].index == stop.index if stop.index else dialog.reason.points
 
 
+async def test_between_two_stops_w_explains_the_obstacle_in_the_live_state():
+    async with demo_at("raft", 1, "at 0.6s crash leader", 0.7) as (screen, pilot):
+        text = screen.renderer.status_text
+        assert text.stop is not None and text.bold.has_obstacle
+        await press(pilot, "W")
+        assert f"Why: {text.live.texts[0]}" in dialog_text(pilot) and "starts an election" in dialog_text(pilot)
+
+
 async def test_in_the_story_of_a_repair_w_explains_the_repaired_agent_instead_of_the_earlier_outage():
     async with demo_at("pbft", 1, "at 3s crash r0; at 6s restart r0", 6) as (screen, pilot):
-        assert screen.renderer.headline.texts[0].startswith("1/3 r0 restarted")
+        assert screen.renderer.headline.texts[0].startswith("1/… r0 restarted")
         await press(pilot, "W")
         text = dialog_text(pilot)
         assert "The NEW-VIEW from r1 to r0 for view 1 was lost because r0 was down." in text
@@ -285,6 +299,7 @@ async def test_in_the_story_of_a_repair_w_explains_the_repaired_agent_instead_of
 )
 async def test_w_names_the_fault_behind_a_stop_that_reports_no_event(name, script, seconds, fault):
     async with demo_at(name, 1, script, seconds) as (screen, pilot):
+        await return_to_stop(screen, pilot)
         stop = screen.renderer.headline
         assert isinstance(stop, StoryHeadline) and not stop.index
         await press(pilot, "W")
