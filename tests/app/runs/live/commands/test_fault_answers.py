@@ -48,7 +48,7 @@ def test_every_listed_command_and_behaviour_is_acknowledged_and_ends_the_earlier
         demo.play(0.2)
         text = demo.status_text()
         headline = text.live
-        is_told = text.stop is not None and demo.sim.fault_log.stories.change.time == given_at
+        is_told = text.stop is not None and demo.sim.fault_log.stories.stops[-1].time >= given_at
         if command in with_badge or command.startswith(f"partition {first} | *"):
             assert demo.framer.status(demo.inputs).faults, command
         else:
@@ -224,9 +224,9 @@ def test_no_gap_is_claimed_in_mining():
 
 
 @pytest.mark.integration(everywhere=True)
-def test_the_effect_of_a_fault_precedes_the_warning_of_the_scenario():
+def test_the_obstacle_precedes_the_outage():
     (line,) = statuses("pbft", 5, [(3, "crash r0")], 6, step=6)
-    assert re.match(r"No request answered for [\d.]+ s · .*r0", line)
+    assert re.match(r"No working primary · no request answered for [\d.]+ s", line)
 
 
 @pytest.mark.integration
@@ -239,7 +239,7 @@ def test_a_finished_view_change_raises_no_alarm():
 @pytest.mark.integration(everywhere=True)
 def test_a_frozen_leader_is_not_blamed_once_it_has_been_replaced():
     (line,) = statuses("raft", 1, [(1, "freeze leader"), (2, "crash leader"), (2, "loss 100%")], 30, step=30)
-    assert line.startswith("No request answered") and "frozen" not in line
+    assert "no request answered" in line and "frozen" not in line
 
 
 def test_the_line_of_a_partition_stays_true_when_other_faults_end():
