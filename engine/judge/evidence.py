@@ -45,6 +45,7 @@ MIN_DELAY_RATIO = 1.25  # a smaller difference between two mean latencies is usu
 SLOWER_RATIO = 2  # of the mean latencies, unless a fault delays messages
 VISIBLE_SHARE = 0.4  # of the excess latency that starts a warning, below which the warning is false
 NORMAL_RATIO = 1.5  # from which a latency is not called normal
+NORMAL_PACE = 0.8  # the share of the control's work below which a run is not called normal
 NORMAL_HASH_POWER_CHANGE = 0.2
 
 
@@ -408,6 +409,9 @@ class Evidence:
         now, state = self._now, self._state
         if not self._scale.has_queue:
             return self._work.is_broadcast and now.backlog > 0 and not self._has_reached_all
+        own, normal = now.done_since(self._paced_from)
+        if self._kinds and own + 1 < NORMAL_PACE * normal:  # as when one of the clients is down
+            return True
         change = now.gap - self._earlier(WINDOW, self._paced_from).gap
         return change >= NOTICEABLE or (state.gap > 0 and change <= -NOTICEABLE) or now.backlog >= NOTICEABLE
 

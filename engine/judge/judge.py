@@ -105,7 +105,8 @@ class Judge:
             state = _with_condition(state, Condition.UNDECIDED)
         elif not state.condition.is_well:
             state = _with_condition(state, Condition.RECOVERED if has_cost else Condition.UNHARMED)
-        if evidence.may_stop_chart and (state.condition is Condition.RECOVERED or evidence.is_calm_for(WINDOW)):
+        is_done = state.condition is Condition.RECOVERED if has_cost else evidence.is_calm_for(WINDOW)
+        if is_done and evidence.may_stop_chart:
             return replace(state, stop_index=len(earlier), is_over=faults.are_repaired_at(now))
         return state
 
