@@ -129,9 +129,10 @@ class Replay(AttackStory):
         if (case := self.case or self.find_denial(sim, "replayed", "replay_protection")) is None:
             return _ending_without_work(sim, "No copy reached a worker's replay check.")
         reason = case.decision.reason
+        fact = f"A copy of “{self.action}” from {self.client} passed the signature check, but {self.worker} rejected it"
         return fitting_stop(
-            f"A copy of “{self.action}” from {self.client} passed the signature check, but {self.worker} rejected it: "
-            f"{reason}. A nonce is a single-use number.",
+            f"{fact}: {reason}. A nonce is a single-use number.",
+            f"{fact}: {reason}.",
             f"{self.worker} rejected a copy of “{self.action}”: {reason}.",
             f"{self.worker} rejected a copy: {reason}.",
         )
