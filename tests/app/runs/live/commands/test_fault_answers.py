@@ -196,8 +196,7 @@ def test_a_double_spend_ends_with_its_outcome(seed, outcome):
 
 
 @pytest.mark.integration
-def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks(monkeypatch):
-    set_stories(monkeypatch, find("pow"), None)
+def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks():
     demo = Demo("pow", 11)
     demo.go_to(31.5)
     demo.give("eclipse miner-1 miner-2")
