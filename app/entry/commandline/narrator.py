@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from app.base.reports.plaintext import print_text
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
+from engine.base.viewdata.countdown_text import ELAPSED, HALF_CELL, REMAINING
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.panes import NarrationLine
 from engine.declarations.exceptions import SCENARIO_ERRORS
@@ -69,7 +70,8 @@ class Narrator:
         said = headline.finding, headline.harm, headline.has_obstacle
         if said != self._verdict:
             self._print_repeats()
-            self._print(self.sim.now, f"{headline.texts[0]}.")
+            readable = [text for text in headline.texts if {REMAINING, HALF_CELL, ELAPSED}.isdisjoint(text)]
+            self._print(self.sim.now, f"{(readable or headline.texts)[0]}.")  # a screen reader cannot say a bar
         self._verdict = said
 
     def _print_new_notes(self) -> None:

@@ -141,3 +141,12 @@ def test_an_outage_has_the_length_that_analyze_gives(capsys, tmp_path, name, scr
     (period,) = json.loads(command_output(capsys, "analyze", file, "--json"))["fault_costs"]
     outage = format_span(round(period["recovery"]["outage"] * SECOND))
     assert re.findall(r"outage of ([\d.]+ s)", narration) == [outage]
+    assert "━" not in narration, "a countdown has no bar"
+
+
+@pytest.mark.integration
+def test_the_final_metrics_cover_the_whole_run(capsys, tmp_path):
+    (tmp_path / "faults.txt").write_text("at 1s crash r0", "utf-8")
+    run = ["run", "pbft", "--preset", "demo", "--script", str(tmp_path / "faults.txt"), "--until", "9"]
+    p95 = re.search(r"commit latency p95: ([\d.]+) s", command_output(capsys, *run, "--narrate"))
+    assert float(p95[1]) > 1, "the outage lies before the latest window"
