@@ -3,7 +3,7 @@
 import pytest
 
 from app.ui.guides.narration import StepNarrator
-from app.ui.guides.walkthrough import Walkthrough
+from app.ui.guides.walkthrough import SKIP_TO_NORMAL, Walkthrough
 from engine.base.duration import NEVER, SECOND
 from engine.judge.faults import name_faults
 from engine.views.commands import command_headline
@@ -27,6 +27,13 @@ def before_crash(seed, command=CRASH):
     return driver
 
 
+def offer_after_outcome(walkthrough):
+    """Skip to the outcome, unless the run has reached it, and return the next offer."""
+    if walkthrough.offer == SKIP_TO_NORMAL:
+        walkthrough.advance()
+    return walkthrough.offer
+
+
 @pytest.mark.parametrize("is_typed", [False, True])
 @pytest.mark.parametrize("seed", [1, 2, 3])
 def test_each_press_reaches_the_next_stop_and_the_repair_follows_the_last(seed, is_typed):
@@ -41,7 +48,7 @@ def test_each_press_reaches_the_next_stop_and_the_repair_follows_the_last(seed, 
     if not is_typed:  # the story ends when one database is blocked, and the guide promises that all are
         assert walkthrough.offer == "Skip to the effect"
         walkthrough.advance()
-    assert walkthrough.offer == "Restart coordinator"
+    assert offer_after_outcome(walkthrough) == "Restart coordinator"
     crash = next(note for note in driver.sim.trace.notes if note.kind == "crash")
     assert 0 <= log.stops[0].time - crash.time <= log.interval
 
@@ -108,11 +115,11 @@ def test_an_effect_that_follows_the_story_gets_a_stop_of_its_own(condition, sent
     sim, walkthrough = after_the_story(FaultToTry("Crash", "crash leader", "n4 serves.", **condition))
     assert walkthrough.offer.endswith("the effect")
     walkthrough.advance()
-    assert (sentence_on_effect(sim, walkthrough), walkthrough.offer) == (sentence, "Restart n5")
+    assert (sentence_on_effect(sim, walkthrough), offer_after_outcome(walkthrough)) == (sentence, "Restart n5")
 
 
 @pytest.mark.parametrize("causes", ["", "n4 won", "switched"])
 @pytest.mark.parametrize("seed", [1, 2, 7])
 def test_an_effect_that_the_story_has_reached_gets_no_further_stop(causes, seed):
     sim, walkthrough = after_the_story(FaultToTry("Crash", "crash leader", "n4 serves.", causes=causes), seed)
-    assert (sentence_on_effect(sim, walkthrough), walkthrough.offer) == (None, "Restart n5")
+    assert (sentence_on_effect(sim, walkthrough), offer_after_outcome(walkthrough)) == (None, "Restart n5")
