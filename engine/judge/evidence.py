@@ -417,7 +417,8 @@ class Evidence:
 
     def may_be_called_well(self, *, has_cost: bool) -> bool:
         """Return whether no active fault can start or renew a harm. One that has done none yet may be intermittent."""
-        may_renew = self._state.has_relapsed or (self._is_intermittent and has_cost)
+        stays_behind = bool(self._kinds) and Condition.LESS_WORK in self._state.harms and self._state.gap > 0
+        may_renew = self._state.has_relapsed or stays_behind or (self._is_intermittent and has_cost)
         return not may_renew and self._kinds.isdisjoint(LATENT_KINDS)
 
     @property

@@ -89,14 +89,14 @@ class Judge:
                 state.condition is Condition.RECOVERED and state.disturbed < state.since
             )
             state = replace(self._with_reading(self._new_chart(earlier, first), reading), has_relapsed=has_relapsed)
+        if harm is None and state.harms and state.caught_up_at == NEVER and evidence.has_caught_up:
+            state = replace(state, caught_up_at=now)
         if state.is_final:
             return replace(state, is_over=faults.are_repaired_at(now) and evidence.is_calm_for(WINDOW))
         failures = evidence.failures(state)
         state = replace(state, failures=failures, pattern=evidence.pattern)
         if harm is not None:
             return self._with_harm(state, harm)
-        if state.harms and state.caught_up_at == NEVER and evidence.has_caught_up:
-            state = replace(state, caught_up_at=now)
         if not evidence.is_normal(is_end=is_end):
             return _with_condition(state, Condition.UNDECIDED)
         state = replace(state, has_longer_latency=evidence.has_longer_latency)

@@ -164,7 +164,7 @@ def _cost(harm: ReportedHarm, *texts: str) -> Sentence:
 def _describe_recovery(verdict: Verdict) -> Sentence:
     """Return the worst harm that has ended, and the failed work."""
     text, harm = _past_harm(verdict)
-    is_about_lasting_fault = verdict.active and harm.measure in (Measure.FAILURES, Measure.WORK)
+    is_about_lasting_fault = verdict.faults.active_at(verdict.time) and harm.measure in (Measure.FAILURES, Measure.WORK)
     full = f"Recovered {'despite' if is_about_lasting_fault else 'after'} {text}"
     failures = verdict.failures
     texts = _with_failures(full, failures)[: -1 if failures else None] + _with_failures("Recovered", failures[:1])

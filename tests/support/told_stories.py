@@ -103,9 +103,8 @@ def _story_of(sim):
     """Return all that the story shows. A refused command is a note, so the notes' serial numbers may differ."""
     log = sim.fault_log.stories
     story = log.current
-    present = story and story.restate(sim)
     stops = [told._replace(stop=told.stop._replace(note=told.stop.note and told.stop.note.index)) for told in log.stops]
-    return stops, type(story), present and present.text, log.offer
+    return stops, type(story), log.offer
 
 
 def _main():

@@ -130,11 +130,6 @@ class FaultPeriodLog:
 
     # Commands
 
-    def harm_since_fault(self) -> int:
-        """Return how often the last of the work's `harms` has occurred since the latest period began."""
-        work, before = work_of(self._sim), self.periods[-1].before.work if self.periods else None
-        return work.harms[-1].count - before.harms[-1].count if work and before else 0
-
     def start_fault(self, name: str, duration: int | None) -> None:
         """Make the running command a fault. See `Simulation.start_fault`."""
         self.spans.start_named(name, duration)

@@ -2,12 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from operator import attrgetter
 from typing import TYPE_CHECKING
 
-from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.story_lines import ObstacleHeadline
 from engine.declarations.obstacles import Reach
 from engine.declarations.stories import Stories, StoryStop, obstacle_of
 from engine.runtime.liveness.stalls import stall_of
@@ -16,17 +12,10 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 
-def worst_obstacle(headlines: Iterable[Headline]) -> ObstacleHeadline | None:
-    """Return the obstacle with the highest rank among the `headlines`, or None."""
-    return max([one for one in headlines if isinstance(one, ObstacleHeadline)], key=attrgetter("rank"), default=None)
-
-
 def has_obstacle(sim: Simulation) -> bool:
-    """Return whether the scenario reports work that cannot be done until a repair."""
+    """Return whether the scenario reports work that cannot be completed."""
     obstacle = obstacle_of(sim)
-    if obstacle is not None:
-        return obstacle.reach > Reach.SLOWS
-    return worst_obstacle(sim.scenario.headlines(sim) or ()) is not None
+    return obstacle is not None and obstacle.reach > Reach.SLOWS
 
 
 def has_stopped_work(sim: Simulation) -> bool:
