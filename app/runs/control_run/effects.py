@@ -12,8 +12,9 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.work import Work
 from engine.judge.evidence import MIN_DELAY_RATIO
+from engine.judge.judgement import Condition
 from engine.judge.readings import MIN_BACKLOG, PairedReading, is_beyond_chance
-from engine.judge.sentences import format_latency
+from engine.judge.sentences import format_latency, format_pause
 from engine.judge.verdict import Verdict
 from engine.simulation import Simulation
 
@@ -36,9 +37,10 @@ def effects_of(sim: Simulation, verdict: Verdict) -> list[Setback]:
     if count := sum([first.time <= failure.time <= end for failure in sim.failures]):
         effects.append(Setback("exception", count, f"{plural(count, 'exception')} in the scenario's code"))
     if outage := verdict.outage:
-        effects.append(Setback("stall", outage / SECOND, f"no {work.noun} {work.verb} for {format_span(outage)}"))
+        length = format_pause(work, outage) if outage == verdict.latest.present_outage else format_span(outage)
+        effects.append(Setback("stall", outage / SECOND, f"no {work.noun} {work.verb} for {length}"))
     effects += _failures(verdict, are_frauds=False)
-    if (fork := verdict.resolved_fork) and fork.reverted:
+    if verdict.condition is not Condition.FORKED and (fork := verdict.resolved_fork) and fork.reverted:
         effects.append(Setback("failed work", fork.reverted, f"{plural(fork.reverted, 'block')} reverted"))
     if at_repair.gap > 0:
         effects.append(

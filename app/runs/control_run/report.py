@@ -40,8 +40,9 @@ def _period_data(controls: ControlRuns, faults: ComparedFaults) -> dict[str, Any
     Keys:
         faults: The commands that the control run leaves out, other than repairs.
         start, repaired: The times of the first fault and of the repair. `repaired` is null if a fault remains.
-        verdicts: The [verdicts](control-run.md#the-cost-of-a-fault) at the end of each comparison, and at a repair that
-            comes before it. The last one stands. Each has its `time`, its `text`, and its `effects`, the worst first.
+        verdicts: The [verdicts](control-run.md#the-cost-of-a-fault) at the end of each comparison, and at the last
+            reading of the work before the repair, or else at the end of the run. The last one stands.
+            Each has its `time`, its `text`, and its `effects`, the worst first.
             `unknown` is null, or the reason why there is no comparison.
             Only the JSON lists a verdict that is unknown because the scenario measures no work.
         recovery: The [recovery](#recovery-from-a-fault). It is null if the scenario measures no work, or if the control
@@ -51,10 +52,9 @@ def _period_data(controls: ControlRuns, faults: ComparedFaults) -> dict[str, Any
     `failed work`, `less work`, `delay` or `backlog`.
     """
     period, last = faults.first, controls.verdict(faults)
-    verdicts = {verdict.time: verdict for verdict in controls.milestones(faults)}
+    verdicts = {verdict.latest.reading.time: verdict for verdict in controls.milestones(faults)}
     if last is not None and len(states := [one for one in last.states if one.reading.time <= period.repaired]) > 1:
-        at_repair = controls.verdict_at(faults, states)
-        verdicts.setdefault(at_repair.time, at_repair)
+        verdicts.setdefault(states[-1].reading.time, controls.verdict_at(faults, states))
     ordered = [verdicts[time] for time in sorted(verdicts)]
     entries = [_verdict_data(verdict, effects_of(controls.sim, verdict)) for verdict in ordered]
     if problem := controls.problem(faults):
