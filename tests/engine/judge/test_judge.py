@@ -108,6 +108,16 @@ def test_a_single_failure_is_a_cost_and_never_a_present_harm():
     assert runs.verdict.has_recovered and [failure.count for failure in runs.verdict.failures] == [1]
 
 
+@pytest.mark.parametrize(("is_repaired", "word"), [(False, "despite"), (True, "after")])
+def test_a_recovery_is_not_said_to_follow_a_fault_that_lasts(is_repaired, word):
+    runs = MadeRuns()
+    runs.play(1, Step(expired=1))
+    if is_repaired:
+        runs.repair()
+    runs.play(LONG)
+    assert summarize(runs.verdict).startswith(f"Recovered {word} the crash")
+
+
 def test_a_run_is_failing_only_while_work_keeps_failing():
     runs = MadeRuns()
     assert runs.play(5, Step(expired=1))[-1] is Condition.FAILING

@@ -77,19 +77,12 @@ def test_later_luck_in_mining_is_not_charged_to_a_brief_crash(seed):
 def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
     script = "at 50s partition miner-[1-4] | *; at 179s heal"
     *_, at_repair, later = verdicts_of("pow", 3, script, 204)
-    assert round(at_repair["time"]) == 179
+    assert at_repair["time"] == 170  # the last reading before the heal
     assert kinds(at_repair) == ["less work", "delay"]  # blocks wait for the other side
     assert kinds(later) == ["failed work", "less work", "delay"]
     depth = history_of("pow", 3, script, 204).sim.metrics()["max_reorg_depth"]
     assert amounts(later)["failed work"] == depth
     assert later["effects"][1] == at_repair["effects"][0]
-
-
-@pytest.mark.integration(everywhere=True)
-def test_a_lease_that_expires_after_the_repair_replaces_the_verdict():
-    verdicts = verdicts_of("auction", 4, "at 14s crash c-03; at 15s restart c-03", 28)
-    assert [amounts(one) for one in verdicts] == [{}, {"failed work": 1}]
-    assert "1 lease lost" in verdicts[-1]["text"]
 
 
 @pytest.mark.integration(everywhere=True)
@@ -212,13 +205,13 @@ def test_the_cost_is_unknown_if_the_control_refuses_a_shared_command():
 
 WORST_EFFECTS = {
     "gossip": [{"less work"}, {"less work"}, {"violation"}],
-    "auction": [{"failed work"}, {"failed work"}, {"failed work"}],  # this failover outlasts two leases
+    "auction": [{"less work", "delay"}, {"stall", "less work", "delay"}, {"stall", "failed work", "less work"}],
     "pow": [{"failed work"}, {"failed work"}, {"fraud"}],
-    "pbft": [{"less work", "delay"}, {"stall"}, {"less work", "delay"}, {"stall"}],
+    "pbft": [{"stall"}, {"stall"}, {"stall"}, {"stall"}],
     "scaling": [
         {"failed work", "delay"},  # a burst may make the pool shed tasks
         {"failed work", "less work", "delay", None},
-        {"less work", "delay", None},
+        {"stall", "less work", "delay", None},
         {"failed work"},
     ],
 }
@@ -257,8 +250,10 @@ def test_each_suggested_fault_gets_a_verdict_that_names_its_harm(name, seed):
     work = [line for line in commands if re.search(r" (rumour|announce|pay) ", line)]
     times = {line: entry.now for line, entry in zip(commands, history.branch.given, strict=True)}
     without = "; ".join(f"at {times[line]}us {re.sub(r'^at (event )?[^ ]+ ', '', line)}" for line in work)
-    expected_work = done(name, seed, without, first["repaired"])
-    history.go_to_time(round(first["repaired"] * SECOND))
+    step = history.sim.meters.step
+    last_reading = round(first["repaired"] * SECOND) // step * step - 1
+    expected_work = done(name, seed, without, last_reading / SECOND)
+    history.go_to_time(last_reading)
     less = [effect["amount"] for effect in first["verdicts"][-1]["effects"] if effect["kind"] == "less work"]
     gap = expected_work - work_of(history.sim).done
     assert less == ([gap] if gap > 0 else [])

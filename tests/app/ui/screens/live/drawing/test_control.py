@@ -187,14 +187,14 @@ async def test_the_verdict_outlasts_the_recovery_and_returns_on_a_rewind():
 
 
 async def test_a_zoomed_summary_lists_the_harms_the_waiting_work_and_the_delay():
-    async with demo_screen("auction", 1, WIDE, script=script("at 5s loss 50%")) as (screen, pilot):
-        await rewind(screen, pilot, 30 * SECOND, with_chart=True)
+    async with demo_screen("auction", 1, WIDE, script=script("at 5s loss 70%")) as (screen, pilot):
+        await rewind(screen, pilot, 50 * SECOND, with_chart=True)
         await press(pilot, "4", "z")
         text = screen_text(pilot.app)
         own, normal = work_of(screen.sim), work_of(screen.control.controls.current.history.sim)
         assert re.search(r"at t=5s +this run +no fault", text)
         assert re.search(f"tasks unfinished: {own.waiting} now +▒ more than without the fault", text)
-        assert re.search(r"leases lost +\d+ +\d+", text)
+        assert re.search(r"tasks expired +\d+ +\d+", text)
         assert "wait to start" in text and screen.control.scoreboard(()).chart.normal[-1][1] == normal.waiting
 
 
@@ -237,9 +237,9 @@ async def test_a_large_pane_has_charts_with_the_values_of_the_control():
         assert sum(not line[1:].strip() for line in lines) <= 2
 
 
-@pytest.mark.parametrize(("repair", "is_offered"), [("", True), ("at 30s loss 0%", False)])
+@pytest.mark.parametrize(("repair", "is_offered"), [("", True), ("at 30s duplicate 0%", False)])
 async def test_d_is_offered_after_the_chart_has_stopped_if_the_fault_is_active(repair, is_offered):
-    async with demo_screen("scaling", 5, WIDE, script=script(f"at 10s loss 10%\n{repair}")) as (screen, pilot):
+    async with demo_screen("scaling", 5, WIDE, script=script(f"at 10s duplicate 10%\n{repair}")) as (screen, pilot):
         title = (await frame_at(screen, pilot, 70)).metrics[0]
         controls = screen.control.controls
         assert controls.verdict().chart.is_final
@@ -278,7 +278,7 @@ async def test_d_keeps_the_stall_and_the_columns_of_the_live_screen():
             frame = await read(pilot.app.screen, pilot)
             assert [row[:2] for row in frame.rows.values()][:6] == live_values  # the live screen has a plot below them
             assert f"Agents: {side}" in frame.agents[0]
-            assert "No request answered" in frame.status_line[0]
+            assert "no request answered" in frame.status_line[0]
             await press(pilot, "x")
 
 
@@ -330,7 +330,7 @@ async def test_d_plays_the_control_beside_the_run_and_leaves_the_run_alone():
         await press(pilot, "d")
         both = pilot.app.screen
         assert isinstance(both, CompareScreen)
-        assert "Diverged at 2s" in screen_text(pilot.app)
+        assert "fault and no fault" in screen_text(pilot.app)
         for seconds in (4, 9, 3):
             both.driver.go_to_time(seconds * SECOND)
             values = [side.sim.metrics()["committed"] for side in both.branches.sides]

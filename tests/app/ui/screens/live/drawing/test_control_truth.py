@@ -77,8 +77,8 @@ class Model:
 
 
 def plain(label):
-    """Remove the key that gossip adds to `coverage` while its main view follows another update."""
-    return re.sub(r"^f\d+ ", "", label)
+    """Remove the name of the update that gossip adds to `coverage`."""
+    return re.sub(r"^\S+ (?=cov)", "", label)
 
 
 def compare_with_independent_runs(run, frame, script):
