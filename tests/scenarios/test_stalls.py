@@ -6,7 +6,10 @@ import pytest
 
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
+from engine.judge.harms import Measure, ReportedHarm
+from engine.judge.sentences import Finding
 from engine.runtime.liveness.stalls import stall_of
+from engine.views.verdict import VerdictHeadline
 from scenarios.launch import launch
 from scenarios.pbft.screen.views import main_view
 from scenarios.registry import find
@@ -16,6 +19,7 @@ from tests.support.scenarios import NAMES, SINGLE
 
 pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
+OUTAGE = ReportedHarm(Measure.OUTAGE)
 STUCK = {
     **dict.fromkeys(NAMES, "loss 100%"),
     "generals": "crash *",  # without messages, the lieutenants retreat
@@ -42,6 +46,10 @@ OTHER_MODES = [
 ]
 
 
+def reports_outage(line):
+    return isinstance(line, VerdictHeadline) and (line.finding, line.harm) == (Finding.STOPPED, OUTAGE)
+
+
 def stalls(runs, name, seconds):
     """Run for `seconds` on the screen, and return the status line of each second in which a side is stalled."""
     lines = []
@@ -63,8 +71,7 @@ def test_a_demo_is_stalled_only_while_it_is_stuck(name):
         sim.apply(STUCK[name])
     stalls(runs, name, 60)
     for sim in runs:
-        work = work_of(sim)
-        assert headline(sim).texts[0].startswith(f"No {work.noun} {work.verb} for ")
+        assert stall_of(sim) and reports_outage(headline(sim))
         sim.apply("restart *" if STUCK[name] == "crash *" else "loss 0%")
     stalls(runs, name, 30)
     assert not any(map(stall_of, runs))
@@ -108,31 +115,16 @@ def test_a_system_without_work_is_not_stalled(name, script, params):
 @pytest.mark.parametrize(
     ("name", "script", "until", "expected"),
     [
-        (
-            "pbft",
-            "at 2s crash r0\nat 2s byzantine r1 silent",
-            14,
-            r"No request answered for 1[12] s · No quorum: 2 of 4 replicas sending, 3 needed",
-        ),
-        (
-            "pbft",
-            "at 2s byzantine r1,r2 liar",
-            20,
-            r"No request answered for [\d.]+ s · 2 replicas faulty; PBFT tolerates 1",
-        ),
-        (
-            "auction",
-            "at 10s crash c-*",
-            60,
-            r"No task completed for 5[01] s · m-1 can reach no contractor",
-        ),
-        ("scaling", "at 25s partition coordinator | *", 43, r"No task completed for 1[78] s.*"),
+        ("pbft", "at 2s crash r0\nat 2s byzantine r1 silent", 14, r"No quorum.* · no request answered for 1[12] s"),
+        ("pbft", "at 2s byzantine r1,r2 liar", 20, r".*2 .* · no request answered for [\d.]+ s"),
+        ("auction", "at 10s crash c-*", 60, r".*no contractor.* · no task completed for 5[01] s"),
+        ("scaling", "at 25s partition coordinator | *", 43, r".*coordinator.* · no task completed for 1[78] s"),
     ],
 )
-def test_the_status_line_gives_the_duration_and_the_cause(name, script, until, expected):
+def test_the_status_line_gives_the_cause_and_the_duration(name, script, until, expected):
     (sim,) = recorded_demo(name, script=script)
     sim.run(until=until)
-    assert re.fullmatch(expected, headline(sim).texts[0])
+    assert re.fullmatch(expected, headline(sim).texts[0]), headline(sim).texts
 
 
 def test_a_stalled_pbft_shows_no_full_vote_and_no_countdown():

@@ -5,6 +5,7 @@ from typing import NamedTuple
 from app.ui.guides.effects import virtual_duration
 from app.ui.guides.repairs import Repair
 from engine.base.viewdata.guide import FaultToTry
+from engine.judge.judgement import Condition
 from engine.runtime.liveness.stalls import stall_of
 from scenarios.registry import find
 from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, until
@@ -20,7 +21,7 @@ class Stop(NamedTuple):
     now: int
     status: str
     footer: str
-    state: str | None
+    condition: Condition | None
     is_stalled: bool
     is_told: bool  # whether the run tells a story of its own
 
@@ -52,14 +53,14 @@ async def press_next(screen, pilot):
     screen.draw(everything=True)
     await settle(pilot)
     lines, controls = screen_text(screen.app).splitlines(), screen.control.controls
-    snapshot = controls.verdict() if controls and sim.fault_log.periods else None
+    verdict = controls.verdict() if controls and sim.fault_log.periods else None
     return Stop(
         kind,
         offer,
         sim.now,
         status_line(screen),
         lines[-1].strip(),
-        snapshot and snapshot.condition,
+        verdict and verdict.condition,
         any(stall_of(history.sim) for history in screen.driver.runs.histories),
         sim.fault_log.stories.current is not None,
     )

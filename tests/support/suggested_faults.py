@@ -71,15 +71,15 @@ class Demo:
             self.apply(fault if "%" in fault else INNOCENT[0])
 
     def status_line(self):
-        """Return the status line while the run plays, and the snapshot of the latest faults."""
+        """Return the status line while the run plays, and the verdict of the latest faults."""
         controls = self.controls
         controls.catch_up(1)
-        snapshot = controls.verdict()
-        return headline(self.sim, is_playing=True, verdict=snapshot), snapshot
+        verdict = controls.verdict()
+        return headline(self.sim, is_playing=True, verdict=verdict), verdict
 
     def ask(self, score):
         """Add the answer of `W` to `score`, and return the status line. A violation has a dialog of its own."""
-        line, snapshot = self.status_line()
+        line, verdict = self.status_line()
         search = None if line.rank == BROKEN or line.invariant else search_for_harm(self.history, line, self.controls)
         if line.index:
             is_long = (work_of(self.sim).fork_length or 0) >= LONG_FORK
@@ -87,7 +87,7 @@ class Demo:
             if search is None and line.rank < STALLED:
                 search = search_for_line(self.history, line.index, 0)
         else:
-            has_harm = line.rank == STALLED or (snapshot is not None and snapshot.has_had_effect)
+            has_harm = line.rank == STALLED or (verdict is not None and verdict.has_had_effect)
         if search is None:
             score.log.append(f"{self._describe(line)}\n  no search")
             return line

@@ -205,6 +205,8 @@ def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks():
     assert demo.status() == f"miner-1 gets no blocks, and is {behind} blocks behind the chain"
     demo.give("release miner-1")
     demo.play(3.5)
+    assert demo.status().startswith(f"{behind} blocks missed")
+    demo.play(10)
     assert demo.status().startswith(f"Recovered after “eclipse”, with {behind} blocks missed")
 
 
