@@ -27,6 +27,13 @@ def test_a_fault_without_an_effect_is_called_harmless_only_after_a_calm_time():
     assert (conditions[0], conditions[-1]) == (Condition.UNDECIDED, Condition.UNHARMED)
 
 
+def test_a_byzantine_fault_without_an_effect_is_called_harmless_after_its_repair():
+    runs = MadeRuns(FaultKind.BYZANTINE)
+    assert set(runs.play(LONG)) == {Condition.UNDECIDED}
+    runs.repair()
+    assert runs.play(LONG)[-1] is Condition.UNHARMED
+
+
 def test_an_outage_counts_from_the_fault_until_the_first_completion():
     runs = after_outage()
     outages = [state.longest_outage for state in runs.judge.states]

@@ -205,7 +205,7 @@ def test_the_cost_is_unknown_if_the_control_refuses_a_shared_command():
 
 WORST_EFFECTS = {
     "gossip": [{"less work"}, {"less work"}, {"violation"}],
-    "auction": [{"less work", "delay"}, {"stall", "less work", "delay"}, {"stall", "failed work", "less work"}],
+    "auction": [{"less work", "delay"}, {"stall", "less work", "delay"}, {"less work", "delay"}],
     "pow": [{"failed work"}, {"failed work"}, {"fraud"}],
     "pbft": [{"stall"}, {"stall"}, {"stall"}, {"stall"}],
     "scaling": [

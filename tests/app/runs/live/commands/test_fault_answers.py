@@ -207,7 +207,7 @@ def test_an_eclipse_is_reported_with_the_blocks_that_its_victim_lacks():
     demo.play(3.5)
     assert demo.status().startswith(f"{behind} blocks missed")
     demo.play(10)
-    assert demo.status().startswith(f"Recovered after “eclipse”, with {behind} blocks missed")
+    assert demo.verdict().has_recovered and [one.count for one in demo.verdict().failures] == [behind]
 
 
 @pytest.mark.integration(everywhere=True)
