@@ -40,6 +40,7 @@ HOLD_STEPS = 3  # for which a symptom stays while it is true; at least two secon
 CALM_STEPS = WINDOW // 2  # without a harm, before the run is called well
 LONG_LOOK_STEPS = 3 * WINDOW  # over which an intermittent fault is judged, and after which no doubt remains
 MIN_MISSED_IDLE = 10  # units that the control completes before a pause without waiting work is an outage
+OVERDUE_RATIO = 2  # of the age of a unit to the longest that the control has needed
 MIN_FORK = 6  # blocks; healthy demos reach 4
 MIN_DELAY_RATIO = 1.25  # a smaller difference between two mean latencies is usually luck
 SLOWER_RATIO = 2  # of the mean latencies, unless a fault delays messages
@@ -91,7 +92,7 @@ class Evidence:
         return Condition.HINDERED if self._now.own.obstacle or self.pattern else None
 
     def _symptom(self) -> Condition | None:
-        if self._now.own.waiting < MIN_BACKLOG and self._is_stuck_for(WINDOW):
+        if self._is_stuck_for(WINDOW) and not (self._now.own.waiting >= MIN_BACKLOG and self._has_backlog):
             return Condition.DELAYED
         if self._has_backlog:
             return Condition.CATCHING_UP if self._is_draining else Condition.BACKLOG
@@ -114,8 +115,7 @@ class Evidence:
             case Condition.DELAYED:
                 return self._is_stuck_for(WINDOW)
             case Condition.CATCHING_UP:
-                is_shrinking = now.own.waiting < self._peak or self._is_draining
-                return now.own.waiting > 1 and is_shrinking and self._can_drain
+                return now.own.waiting > 1 and self._is_draining
             case Condition.BACKLOG:
                 return now.own.waiting > 1 and not self._is_draining
             case Condition.SLOWER:
@@ -154,7 +154,7 @@ class Evidence:
         if not scale.has_control or pause < usual or (self._is_split and self._work.is_broadcast):
             return False
         if not now.own.waiting:  # as when the clients are down
-            return pause >= scale.window and missed >= MIN_MISSED_IDLE
+            return pause >= scale.longest_pause and missed >= MIN_MISSED_IDLE
         if self._active and all(map(is_intermittent, self._active)) and pause < scale.window:
             return False
         return missed >= (1 if 2 * pause >= scale.window else NOTICEABLE) and not self._has_only_overtaken_unit(pause)
@@ -212,7 +212,9 @@ class Evidence:
     @property
     def _is_overdue(self) -> bool:
         """Whether a unit of a queue has waited far longer than any in the control, and not by bad luck on a link."""
-        return self._scale.has_queue and not self._is_intermittent and self._state.has_overdue_unit
+        ratio = 1 if self._last is Condition.DELAYED else OVERDUE_RATIO
+        is_old = self._now.own.longest_open > ratio * self._state.normal_delay > 0
+        return self._scale.has_queue and not self._is_intermittent and is_old
 
     def _is_stuck_for(self, steps: int) -> bool:
         """Return whether an active fault has kept the same overdue unit waiting for the last `steps`."""
@@ -242,24 +244,19 @@ class Evidence:
         return are_several and now.latency_ratio(state.base) > SLOWER_RATIO and self._is_only_waiting
 
     @property
-    def _peak(self) -> int:
-        """The most units that have waited in the last window."""
-        return max([0, *[one.own.waiting for one in readings.latest(self._recent, WINDOW)[:-1]]])
-
-    @property
-    def _can_drain(self) -> bool:
-        is_held_up = self._now.own.obstacle or self._is_stuck_for(WINDOW // 2)
-        return not (self._is_intermittent or self._is_split or is_held_up)
-
-    @property
     def _is_draining(self) -> bool:
-        """Whether the backlog has shrunk by more than chance. After an outage or a repair, any fall counts."""
-        if not self._can_drain:
+        """Whether the backlog has shrunk by more than chance. After an outage, it need only stop growing."""
+        now, last = self._now, self._last
+        if self._is_intermittent or self._is_split or now.own.obstacle or self._is_stuck_for(WINDOW // 2):
             return False
         if self._work.is_broadcast:  # each new update raises the count for a while
             return not self._kinds
-        is_expected = self._last in (Condition.STOPPED, Condition.CATCHING_UP) or not self._kinds
-        return self._peak - self._now.own.waiting >= (1 if is_expected else max(NOTICEABLE, math.sqrt(self._peak)))
+        peak = max([0, *[one.own.waiting for one in readings.latest(self._recent, WINDOW)[:-1]]])
+        if last is Condition.CATCHING_UP:
+            is_recent = now.time - self._state.since < self._scale.window
+            return now.own.waiting < peak + (NOTICEABLE if is_recent else 0)
+        fall = max(NOTICEABLE, math.sqrt(peak)) if self._kinds else 1
+        return last is Condition.STOPPED or peak - now.own.waiting >= fall
 
     # Latency and pace
 
@@ -405,12 +402,12 @@ class Evidence:
 
     @property
     def _may_yet_change(self) -> bool:
-        """Whether the run is falling behind or catching up, although too little for a harm."""
+        """Whether the run is falling behind, is catching up or keeps a unit waiting, although too little for a harm."""
         now, state = self._now, self._state
         if not self._scale.has_queue:
             return self._work.is_broadcast and now.backlog > 0 and not self._has_reached_all
         own, normal = now.done_since(self._paced_from)
-        if self._kinds and own + 1 < NORMAL_PACE * normal:  # as when one of the clients is down
+        if self._kinds and (own + 1 < NORMAL_PACE * normal or now.own.longest_open > state.normal_delay > 0):
             return True
         change = now.gap - self._earlier(WINDOW, self._paced_from).gap
         return change >= NOTICEABLE or (state.gap > 0 and change <= -NOTICEABLE) or now.backlog >= NOTICEABLE

@@ -16,7 +16,6 @@ from engine.runtime.observers.work_trail import HarmKind
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
-OVERDUE_RATIO = 2  # of the age of a unit to the longest that the control has needed
 MIN_OUTAGE_STEPS = 2  # the messages in flight can complete work for a while after a fault
 
 
@@ -176,11 +175,6 @@ class Judgement(Struct, frozen=True):
     def is_level(self) -> bool:
         """Whether the run has done as much as the control since `base`, and has no more to do."""
         return self.gap <= 0 and self.reading.backlog <= max(0, self.base.backlog)
-
-    @property
-    def has_overdue_unit(self) -> bool:
-        """Whether a unit has waited far longer than any in the control."""
-        return self.reading.own.longest_open > OVERDUE_RATIO * self.normal_delay > 0
 
     @property
     def present_outage(self) -> int:

@@ -151,7 +151,7 @@ def _describe_cost(verdict: Verdict) -> Sentence | None:
     if failures:
         count = _count(failures[0])
         return _cost(_reported(failures[0]), f"{count} since {format_moment(chart.base.time)}", count)
-    if not chart.reading.own.fork and (fork := verdict.resolved_fork):
+    if fork := verdict.resolved_fork:
         text = f"The fork ended with a reorg of {plural(fork.reverted, 'block')}"
         return _cost(ReportedHarm(Measure.FORK), text, "The fork ended")
     return None
@@ -180,12 +180,14 @@ def _with_failures(text: str, failures: Sequence[Harm]) -> Texts:
 
 def _past_harm(verdict: Verdict) -> tuple[str, ReportedHarm]:
     chart, work, faults = verdict.chart, verdict.work, name_faults(verdict.spans)
+    fork = verdict.resolved_fork
+    reorg = f", with a reorg of {plural(fork.reverted, 'block')}" if fork else ""
     if chart.outages.count:
-        return _name_outages(verdict), ReportedHarm(Measure.OUTAGE)
+        return _name_outages(verdict) + ("" if verdict.failures else reorg), ReportedHarm(Measure.OUTAGE)
     if failures := verdict.failures:
         return faults, _reported(failures[0])
-    if (fork := verdict.resolved_fork) is not None:
-        return f"a fork, with a reorg of {plural(fork.reverted, 'block')}", ReportedHarm(Measure.FORK)
+    if fork:
+        return f"a fork{reorg}", ReportedHarm(Measure.FORK)
     if verdict.has_had_unusual_fork:
         return f"a fork of {plural(chart.longest_fork, 'block')}", ReportedHarm(Measure.FORK)
     if chart.has_longer_latency and chart.longest_delay and not chart.has_extra_load:

@@ -38,7 +38,7 @@ class VerdictHeadline(Headline, frozen=True):
 
     Attributes:
         finding: What it says.
-        since: The virtual time (µs) since which the run has been in that condition.
+        since: The virtual time (µs) from which it ages. While a fault lasts, only a recovery ages.
         harm: The harm that it measures, if any.
         has_obstacle: Whether it names the run's present obstacle.
     """
@@ -72,7 +72,7 @@ def verdict_headline(sim: Simulation, verdict: Verdict | None = None) -> Verdict
         _rank(sim, finding, harm),
         obstacle.answer if obstacle else "heal" if finding is Finding.STOPPED and sim.network.cuts else "",
         finding=finding,
-        since=verdict.latest.since if verdict else 0,
+        since=verdict.latest.since if verdict and (finding is Finding.RECOVERED or not verdict.active) else sim.now,
         harm=harm,
         has_obstacle=obstacle is not None,
     )

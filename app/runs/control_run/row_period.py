@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from engine.base.duration import NEVER, SECOND, format_moment
 from engine.base.viewdata.formatting import NO_FAULT, WITHOUT
+from engine.declarations.stories import screen_time
 from engine.declarations.work import Work
 from engine.judge.faults import name_faults
 from engine.judge.verdict import Verdict
@@ -20,6 +21,7 @@ from engine.runtime.observers.work_trail import (
     point_of,
 )
 from engine.simulation import Simulation
+from engine.views.verdict import VERDICT_DISPLAY_TIME_S
 
 LATEST_STEPS = 3  # that show the present latency
 THIS_RUN, SINCE_START = "this run", "whole run"
@@ -54,7 +56,8 @@ class WorkTally(NamedTuple):
 class RowPeriod(NamedTuple):
     """The `labels` of the time that the rows cover, the titles of the two `columns`, and the tally of each.
 
-    The `other` column has the control run if the period is `compared`, and otherwise the whole run.
+    The `other` column has the control run if the period is `compared`, and otherwise the whole run, beside the recent
+    window of the metrics.
     """
 
     labels: tuple[str, ...]
@@ -62,8 +65,6 @@ class RowPeriod(NamedTuple):
     own: WorkTally
     other: WorkTally
     compared: Verdict | None = None
-    is_window: bool = False
-    """Whether the first column covers the recent window of the metrics."""
 
 
 def control_label(verdict: Verdict) -> str:
@@ -74,30 +75,27 @@ def control_label(verdict: Verdict) -> str:
 def period_of(sim: Simulation, work: Work, verdict: Verdict | None) -> RowPeriod:
     """Return the time since the fault while the runs are compared, and otherwise the recent window.
 
-    Soon after a recovery, the window starts there, so that it shows whether the run is normal again.
+    A comparison stays for as long as the status line reports its recovery.
     """
-    start, step = sim.meters.window_start(sim.now), sim.meters.step
-    if verdict is None:
-        return _recent_period(sim, work, start)
-    chart = verdict.chart
-    if not (chart.is_final and verdict.has_recovered):
-        return _recent_period(sim, work, start) if chart.is_final else _compared_period(verdict)
-    start = max(start, (chart.disturbed // step + 1) * step)
-    return _recent_period(sim, work, start) if sim.now - start >= step else _compared_period(verdict)
+    if verdict is not None:
+        is_reported = verdict.has_recovered and sim.now - verdict.time <= screen_time(sim, VERDICT_DISPLAY_TIME_S)
+        if is_reported or not verdict.chart.is_final:
+            return _compared_period(verdict)
+    return _recent_period(sim, work)
 
 
-def _recent_period(sim: Simulation, work: Work, start: int) -> RowPeriod:
-    """Return the period of the run alone from `start` (µs), at which a step starts."""
+def _recent_period(sim: Simulation, work: Work) -> RowPeriod:
+    """Return the recent window of the run alone."""
     meters, trail, now = sim.meters, sim.fault_log.trail, point_of(sim, work)
+    start = meters.window_start(sim.now)
     first = (trail.at(start - 1) if start else None) or NO_WORK
     longest = max(
         [now.longest_delay, *[delay for time, delay in trail.column("longest_delay", start) if time >= start]]
     )
     delays = meters.distributions.get(work.spread_time or work.delay)
     whole = WorkTally(NO_WORK, now, round(min(delays.highest * SECOND, NEVER)) if delays else 0)
-    is_window = start == meters.window_start(sim.now)
-    title = f"last {meters.window / SECOND:,.6g} s" if is_window else f"since {format_moment(start).removeprefix('t=')}"
-    return RowPeriod((), (title, SINCE_START), WorkTally(first, now, longest), whole, is_window=is_window)
+    title = f"last {meters.window / SECOND:,.6g} s"
+    return RowPeriod((), (title, SINCE_START), WorkTally(first, now, longest), whole)
 
 
 def _compared_period(verdict: Verdict) -> RowPeriod:

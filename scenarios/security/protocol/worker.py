@@ -49,11 +49,6 @@ class Worker(Principal):
         self._replay_cache: dict[tuple[int, int], tuple[int, m.Result]] = {}  # client and nonce → expiry and answer
         self._latest_time = 0  # a clock that is set back must not revive a task that the cache has forgotten
 
-    @property
-    def remembered_nonces(self) -> int:
-        """The number of tasks that the worker remembers, to detect their replays."""
-        return len(self._replay_cache)
-
     def on_start(self) -> None:
         self.schedule_disposals()
 
