@@ -139,6 +139,11 @@ class Evidence:
         """The reading from which pace and latency count. Under an intermittent fault, outages are part of both."""
         return self._state.base if self._is_intermittent else self._state.paced_from
 
+    @property
+    def _has_drifted(self) -> bool:
+        """Whether the run has been without harm for so long that it differs from the control by luck."""
+        return self._state.is_final or self.is_calm_for(LONG_LOOK_STEPS)
+
     # Outages
 
     @property
@@ -154,7 +159,7 @@ class Evidence:
         if not scale.has_control or pause < usual or (self._is_split and self._work.is_broadcast):
             return False
         if not now.own.waiting:  # as when the clients are down
-            return pause >= scale.longest_pause and missed >= MIN_MISSED_IDLE
+            return scale.has_queue and pause >= scale.window and missed >= MIN_MISSED_IDLE
         if self._active and all(map(is_intermittent, self._active)) and pause < scale.window:
             return False
         return missed >= (1 if 2 * pause >= scale.window else NOTICEABLE) and not self._has_only_overtaken_unit(pause)
@@ -197,7 +202,7 @@ class Evidence:
             return is_unusual and now.backlog >= (1 if self._state.gap > 0 and not self._kinds else NOTICEABLE)
         if self._last.is_harm:
             return now.backlog >= MIN_BACKLOG
-        usual = readings.usual_peak(self._recent) if self._state.is_final else max(0, now.normal.waiting)
+        usual = readings.usual_peak(self._recent) if self._has_drifted else max(0, now.normal.waiting)
         return now.own.waiting >= usual + MIN_BACKLOG and is_beyond_chance(now.own.waiting, usual)
 
     @property
@@ -308,7 +313,7 @@ class Evidence:
         paced = [one for one in self._recent if one.time >= self._paced_from.time]
         if self._work.is_broadcast and (len(paced) <= WINDOW or self._faults.absent_at(now.time)):
             return False  # the counts differ by the timing of one update, or by what dead agents lack
-        deviations = STRICT_DEVIATIONS if self._scale.has_luck or state.is_final else MIN_DEVIATIONS
+        deviations = STRICT_DEVIATIONS if self._scale.has_luck or self._has_drifted else MIN_DEVIATIONS
         if now.own.obstacle or readings.is_never_idle(self._recent):
             deviations = WEAK_DEVIATIONS
         return state.gap >= NOTICEABLE and len(paced) > 1 and readings.is_slower(paced, deviations)
@@ -338,7 +343,7 @@ class Evidence:
 
     @property
     def has_late_failure(self) -> bool:
-        """Whether work has just failed under a fault that had seemed harmless, or may still be an attack."""
+        """Whether work has just failed under a fault that had seemed harmless."""
         is_open = bool(self._kinds) and self._last is not Condition.RECOVERED
         return is_open and bool(readings.recent_failures(self._recent))
 
@@ -420,6 +425,5 @@ class Evidence:
 
     @property
     def may_stop_chart(self) -> bool:
-        """Whether the chart of a normal run can stop. It continues for a window after an attacker's first action."""
-        window = readings.latest(self._recent, WINDOW)
-        return not self._is_intermittent and all(one.own.yet_to_act <= one.normal.yet_to_act for one in window)
+        """Whether the chart of a run that is well can stop. An intermittent fault may do its harm at any time."""
+        return not self._is_intermittent

@@ -102,11 +102,10 @@ class Judge:
         state = replace(state, has_longer_latency=evidence.has_longer_latency)
         has_cost = bool(state.harms or state.outages.count or failures) or state.has_longer_latency
         if not evidence.may_be_called_well(has_cost=has_cost):
-            state = _with_condition(state, Condition.UNDECIDED)
-        elif not state.condition.is_well:
+            return _with_condition(state, Condition.UNDECIDED)
+        if not state.condition.is_well:
             state = _with_condition(state, Condition.RECOVERED if has_cost else Condition.UNHARMED)
-        is_done = state.condition is Condition.RECOVERED if has_cost else evidence.is_calm_for(WINDOW)
-        if is_done and evidence.may_stop_chart:
+        if evidence.may_stop_chart and (state.condition is Condition.RECOVERED or evidence.is_calm_for(WINDOW)):
             return replace(state, stop_index=len(earlier), is_over=faults.are_repaired_at(now))
         return state
 

@@ -53,7 +53,7 @@ class Ending:
         if verdict is None:
             has_ended = self._is_lasting or all(map(_has_resumed, self._sims))
         else:
-            is_decided = verdict.is_well or verdict.chart.is_final or bool(verdict.violations)
+            is_decided = verdict.condition.is_well or bool(verdict.violations)
             has_ended = is_decided or (self._is_lasting and _needs_repair(verdict))
         if has_ended or all(map(end_reason, self._sims)):
             self._time = sim.now
