@@ -16,9 +16,14 @@ from engine.runtime.observers.work_trail import point_of
 if TYPE_CHECKING:
     from engine.simulation import Simulation
 
+MAX_READINGS_AT_ONCE = 200  # a few milliseconds; after a long jump, the next calls continue
+
 
 def verdict_without_control(sim: Simulation) -> Verdict | None:
-    """Return the verdict on the open fault period of `sim`, or None without one or while the user holds a message."""
+    """Return the verdict on the open fault period of `sim`.
+
+    Return None without one, while the user holds a message, and while the judge is far behind the run.
+    """
     log = sim.fault_log
     period = log.open_period
     if period is None or sim.holds.held or (work := work_of(sim)) is None:
@@ -29,8 +34,9 @@ def verdict_without_control(sim: Simulation) -> Verdict | None:
         sim.view_cache[Judge] = key, Judge(period.start.time, period.before.point, scale)
     judge: Judge = sim.view_cache[Judge][1]
     (faults,) = with_spans([[period]], log.spans.between(period.start.time, NEVER))
+    limit = len(judge.states) + MAX_READINGS_AT_ONCE
     while (time := judge.next_time) < sim.now:
-        if judge.is_full:
+        if judge.is_full or len(judge.states) >= limit:
             return None
         point = log.trail.at(time) or judge.first
         judge.add(PairedReading(time, point, point), faults)
