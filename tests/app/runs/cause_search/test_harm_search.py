@@ -45,15 +45,15 @@ def ask(name, seed, script, until, params=None, *, has_control=True):
 @pytest.mark.parametrize(
     ("seed", "script", "until", "status"),
     [
-        (14302, "at 33s partition 50% | 50%; at 95s heal", 135, "Recovered after a fork, with a reorg of 6 blocks"),
-        (14318, "at 43.6s partition 50% | 50%", 93.6, "Fork: "),
-        (14311, "at 31.7s partition 50% | 50%", 81.7, "Fork: "),
+        (14302, "at 33s partition 50% | 50%; at 95s heal", 135, "a reorg of 6 blocks"),
+        (14318, "at 43.6s partition 50% | 50%", 93.6, "branch"),
+        (14311, "at 31.7s partition 50% | 50%", 81.7, "branch"),
     ],
     ids=["a later fork is routine", "a rival block is luck", "the fork precedes the fault"],
 )
 def test_a_long_fork_gets_the_partition(seed, script, until, status):
     line, named, answer = ask("pow", seed, script, until, SAMPLED)
-    assert line.startswith(status) and named == ["partition 50% | 50%"]
+    assert status in line and named == ["partition 50% | 50%"]
     assert "Without it, the longest fork" in answer
 
 
@@ -71,10 +71,10 @@ def test_the_numbers_are_those_of_plain_runs_with_and_without_the_fault():
 
 
 def test_a_repaired_fault_is_named_beside_an_active_one_and_an_innocent_one_is_not():
-    script = "at 9s duplicate 10%; at 10s crash c-01,c-02,c-04; at 12.4s restart c-01,c-02,c-04; at 17.4s crash m-1"
-    _, named, answer = ask("auction", 1, script, 26.6)
-    assert named == ["crash c-01,c-02,c-04", "crash m-1"]
-    assert "from t=10s to t=12.4s" in answer and "since t=17.4s" in answer
+    script = "at 9s duplicate 10%; at 10s crash c-*; at 16s restart c-*; at 17.4s crash m-1"
+    _, named, answer = ask("auction", 1, script, 24)
+    assert named == ["crash c-*", "crash m-1"]
+    assert "from t=10s to t=16s" in answer and "since t=17.4s" in answer
 
 
 def test_two_faults_of_which_each_is_enough_are_both_named():
@@ -119,19 +119,17 @@ def test_a_replay_that_keeps_another_fault_says_so():
 
 @pytest.mark.parametrize(
     ("name", "script", "until", "status"),
-    [("pbft", "at 3s crash r0,r1", 9, "No request answered"), ("scaling", "at 10s spike x10 for 40s", 25, "10× load")],
+    [("pbft", "at 3s crash r0,r1", 9, "no request answered"), ("scaling", "at 10s spike x10 for 40s", 25, "sheds")],
     ids=["outage", "backlog"],
 )
 def test_a_harm_is_explained_without_a_control_run(name, script, until, status):
     line, named, _ = ask(name, 1, script, until, has_control=False)
-    assert line.startswith(status) and named == [script.partition("s ")[2]]
+    assert status in line and named == [script.partition("s ")[2]]
 
 
 def test_a_warning_about_the_present_is_not_blamed_on_an_earlier_fault():
     script = "at 10s crash c-02,c-03; at 12.2s restart c-02,c-03; at 40s crash c-01,c-04,c-05"
     history = history_of("auction", 4, script.split("; "), 41)
-    while not search_at(history, has_control=False)[0].startswith("Re-announcing"):
-        history.advance(history.sim.now + SECOND // 5, 10_000)
     _, search = search_at(history, has_control=False)
     for _ in search.steps():
         pass

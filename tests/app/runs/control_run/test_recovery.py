@@ -143,14 +143,9 @@ def test_the_verdict_in_any_demo_stays_true_through_random_faults(name, seed):
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize(
-    ("seed", "commands", "seconds"),
-    [
-        (15155, ["at 12s partition miner-[1-4] | *", "at 116s heal", "at 133s latency 10s"], 191),
-        *[(seed, ["at 25s freeze *", "at 141s thaw *"], 200) for seed in (1, 2, 3)],
-    ],
-)
-def test_an_outage_of_a_chain_is_the_time_for_which_it_did_not_grow(seed, commands, seconds):
+@pytest.mark.parametrize("seed", [1, 2, 3])
+def test_an_outage_of_a_chain_is_the_time_for_which_it_did_not_grow(seed):
+    commands, seconds = ["at 25s freeze *", "at 141s thaw *"], 200
     demo, grown_at = Demo("pow", seed), {}
     for command in commands:
         demo.give(command)

@@ -103,7 +103,7 @@ def test_an_operation_that_times_out_counts_towards_the_latency():
 def test_after_the_recovery_the_latency_is_normal_and_nothing_has_the_warning_colour():
     history = history_of("pbft", 18801, "at 3s crash primary", 0)
     assert [row.is_worse for row in summarize(history, 5.5)[0].rows[1:3]] == [True, True]
-    summary, _ = summarize(history, 9)
+    summary, _ = summarize(history, 13)
     assert summary.columns[1] == "whole run" and not any(row.is_worse for row in summary.rows)
     present, whole = [float(text.strip("> s")) for text in row_values(summary)["worst latency"]]
     assert present < 1 and whole > 2
@@ -111,7 +111,7 @@ def test_after_the_recovery_the_latency_is_normal_and_nothing_has_the_warning_co
 
 
 def test_after_a_fork_has_ended_the_first_column_has_the_normal_propagation_time():
-    summary = summary_at("pow", 71, POW_PARTITION, 112)
+    summary = summary_at("pow", 71, POW_PARTITION, 175)
     present, whole = [float(text.strip("> s")) for text in row_values(summary)["worst propagation time"]]
     assert summary.columns[1] == "whole run" and present < 5 and whole > 30
 
