@@ -196,3 +196,13 @@ def test_a_survived_crash_ends_in_one_recovery(name, steps, seed):
     findings = [finding for finding, _ in groupby(one.finding for one in looks)]
     assert Finding.STOPPED in findings and findings.count(Finding.RECOVERED) == 1
     assert not [one for find in CHECKS for one in find(looks)]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("seed", [1, 7])
+@pytest.mark.parametrize("fault", ["partition c-1 | *", "partition * > s2", "loss 45%", "latency 400ms"])
+def test_raft_is_never_well_while_a_fault_renews_its_harm(fault, seed):
+    looks = watch(Demo("raft", seed), [Step(0.6, fault)], late_windows=8)
+    harmed_from = next(number for number, one in enumerate(looks) if one.finding in WARNINGS)
+    assert not [one for one in looks[harmed_from:] if one.line and one.finding.is_good]
+    assert not [one for find in CHECKS for one in find(looks)]
