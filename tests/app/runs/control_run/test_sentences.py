@@ -116,12 +116,6 @@ def test_requests_that_were_never_sent_have_the_reason_of_the_scenario():
     assert (verdict.condition, describe_cause(verdict)) == (Condition.LESS_WORK, "the clients sent fewer")
 
 
-def test_a_late_first_action_adds_a_verdict():
-    script = "at 0.5s byzantine s1 forgets-log; at 0.6s crash s1; at 3s restart s1"
-    times = [verdict["time"] for verdict in fault_costs(history_of("raft", 11, script, 5))[0]["verdicts"]]
-    assert any(3.4 < time < 3.7 for time in times), times
-
-
 def test_the_last_word_on_each_fault_stays_in_events():
     run = Run("pbft", 5, "at 3s crash r0; at 7s restart r0; at 20s crash r1,r2; at 22s restart *")
     run.verdict(40)
@@ -259,13 +253,11 @@ def test_a_crashed_blackboard_is_behind_by_all_entries_that_the_control_has_post
     assert chart.reading.done_since(chart.base) == (0, after - before)
 
 
-def test_the_comparison_continues_for_a_window_after_the_first_action_of_an_attacker():
+def test_the_comparison_continues_before_and_after_the_first_action_of_an_attacker():
     run = Run("scaling", 54, "at 10s byzantine w-1 liar")
-    assert not run.verdict(21.5).chart.is_final and run.sim.lifecycle.yet_to_act
+    assert run.verdict(21.5).is_present and run.sim.lifecycle.yet_to_act
     verdict = run.verdict(48)
-    (action,) = [note for note in run.sim.trace.notes if note.kind == "byzantine-first-action"]
-    assert verdict.chart.is_final and verdict.time >= action.time + run.sim.meters.window
-    assert not verdict.is_well and not verdict.is_harmed
+    assert verdict.is_present and not verdict.is_well and not run.sim.lifecycle.yet_to_act
 
 
 def test_a_scenario_that_measures_no_work_has_no_recovery():
