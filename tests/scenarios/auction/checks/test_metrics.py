@@ -13,6 +13,7 @@ from engine.base.errors import ParameterError
 from engine.declarations.messages import Message
 from engine.simulation import Simulation
 from scenarios.auction.checks import theory
+from scenarios.auction.checks.invariants import measure_work
 from scenarios.auction.protocol import messages, workload
 from scenarios.auction.protocol.params import AuctionParams
 from scenarios.auction.queries import cluster
@@ -286,6 +287,20 @@ def test_the_recent_wait_covers_the_tasks_that_started_in_the_window_and_those_t
 @pytest.mark.integration
 @pytest.mark.parametrize("mode", ["contract-net", "single-item", "neighbours"])
 def test_a_task_has_the_same_wait_at_its_start_as_at_its_end(mode: str) -> None:
-    waits = simulate("auction", {"mode": mode}, seed=1).meters.distributions
-    assert waits["wait at start"].count == waits["wait"].count > 0
-    assert waits["wait at start"].total == pytest.approx(waits["wait"].total)
+    sim = simulate("auction", {"mode": mode}, seed=1)
+    waits = [note.data.waited / SECOND for note in sim.trace.notes if note.kind == "delivered"]
+    at_start = sim.meters.distributions["wait at start"]
+    assert at_start.count == len(waits) > 0
+    assert at_start.total == pytest.approx(math.fsum(waits))
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("mode", ["contract-net", "single-item", "neighbours"])
+def test_the_interval_of_the_work_gets_a_value_at_each_completion(mode: str) -> None:
+    sim = launch("auction", {"mode": mode, "tasks": 6}, 1, "at 0s loss 30%", record=True)
+    while sim.seconds < 20 and not sim.over:
+        sim.step()
+        work = measure_work(sim)
+        values = sim.meters.distributions.get(work.interval)
+        assert (values.count if values else 0) == work.done
+    assert work.done
