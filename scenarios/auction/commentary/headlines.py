@@ -38,11 +38,11 @@ def explained_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
 def _attack_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
     """Yield what each attack has achieved so far, unless a violation or a failed award shows that."""
     for agent in active_attackers(sim):
-        if texts := attack_texts(sim, agent):
+        if texts := _attack_texts(sim, agent):
             yield ExplainedHeadline(Headline(texts, "warn", ATTACK), partial(attacks.attack, agent=agent))
 
 
-def attack_texts(sim: AuctionRun, agent: Agent) -> tuple[str, str] | None:
+def _attack_texts(sim: AuctionRun, agent: Agent) -> tuple[str, str] | None:
     """Say what the mode of `agent` has achieved so far, in full and briefly. None if it has no count of its own."""
     count = partial(count_during_attack, sim, agent)
     if agent.mode == "shill":

@@ -15,13 +15,12 @@ from scenarios.auction.protocol.leases import MAJORITY, VOTERS
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.queries import cluster, counters, waiting
 from scenarios.auction.queries.run import AuctionRun
-from scenarios.common.link_delay import typical_delay
-from scenarios.common.silence import can_exchange, is_silent
+from scenarios.common.silence import is_silent
 
 PATTERNS = (
     Pattern("Leaders keep falling", "takeover", counters.TAKEOVERS.value),
     Pattern("Leases keep expiring", "lost lease", counters.LOST_LEASES.value),
-    Pattern("Tasks keep being announced again", "repeated round", counters.REPEATED_ROUNDS.value),
+    Pattern("Rounds keep failing", "repeated round", counters.REPEATED_ROUNDS.value),
 )
 
 
@@ -66,14 +65,11 @@ def _market_obstacles(sim: AuctionRun, managers: list[Manager]) -> Iterator[Obst
 @memoize(lambda sim: (sim.restores, sim.fault_log.spans.changes, len(sim.commands), len(sim.agents)))
 def _round_trips(sim: AuctionRun) -> dict[int, dict[int, int]]:
     """Return the typical µs in which each manager gets a reply from each contractor, or NEVER if it gets none."""
-
-    def round_trip(manager: int, contractor: int) -> int:
-        if not can_exchange(sim, manager, contractor):
-            return NEVER
-        return typical_delay(sim, manager, contractor) + typical_delay(sim, contractor, manager)
-
     contractors = [one.id for one in cluster.workers(sim) if one.id not in sim.lifecycle.left]
-    return {manager.id: {one: round_trip(manager.id, one) for one in contractors} for manager in cluster.managers(sim)}
+    return {
+        manager.id: {one: waiting.round_trip(sim, manager.id, one) for one in contractors}
+        for manager in cluster.managers(sim)
+    }
 
 
 def _no_leader_texts(sim: AuctionRun, managers: list[Manager]) -> tuple[str, ...]:

@@ -4,7 +4,14 @@ from engine.declarations.stories import Effect, Stories
 from scenarios.auction.commentary.obstacles import PATTERNS, obstacles
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.cheat import Cheat
-from scenarios.auction.commentary.stories.contractors import ContractorReturn, HolderRestart, LostTask, MissingReply
+from scenarios.auction.commentary.stories.contractors import (
+    Bar,
+    ContractorReturn,
+    HolderRestart,
+    LostTask,
+    MissingReply,
+)
+from scenarios.auction.commentary.stories.late_bids import LateBids
 from scenarios.auction.commentary.stories.managers import Failover, Outage, VoterLoss, VoterReturn
 from scenarios.auction.commentary.stories.rules import absorbing_rule
 from scenarios.auction.commentary.why.hooks import REASONS
@@ -13,9 +20,9 @@ RESPONSE_LEASES = 3  # in which a contractor can win a task, and lose it
 
 _REPAIRS = (VoterReturn, HolderRestart, ContractorReturn)
 STORIES = Stories(
-    responses=(Outage, Failover, *_REPAIRS, Cheat, LostTask, MissingReply, VoterLoss),
+    responses=(Outage, Failover, *_REPAIRS, Cheat, Bar, LostTask, LateBids, MissingReply, VoterLoss),
     rules=dict.fromkeys(Effect, absorbing_rule),
-    guarantee=sentences.ONE_HOLDER,
+    guarantee="No task had two holders, because its leases never overlap.",
     role=sentences.role_of,
     response_time=lambda sim: RESPONSE_LEASES * sim.params.task_lease.first_length(),
     obstacles=obstacles,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.base.plural import abbreviate_list, plural
+from engine.base.plural import abbreviate_list
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Effect, Story, StoryStop, screen_time, stage
 from engine.runtime.stories.change import FaultOrRepair
@@ -45,15 +45,11 @@ class Cheat(TaskStory):
         return cls(sim, bidders) if bidders else None
 
     def open(self, sim: AuctionRun) -> StoryStop:
-        who = (
-            f"{self.name} is now a cheat. It"
-            if len(self.cheats) == 1
-            else f"{len(self.cheats)} contractors cheat. Each"
-        )
-        bids = f"{who} bids {UNDERCUT_RATIO:.0%} of its cost"
+        who = self.name if len(self.cheats) == 1 else f"{len(self.cheats)} contractors"
         return StoryStop(
-            f"{bids}, reports progress and never delivers. The manager cannot see costs, so it cannot tell.",
-            f"{bids}, and never delivers.",
+            f"{who} began to cheat. A cheat bids {UNDERCUT_RATIO:.0%} of its hidden cost, fakes progress "
+            "and never delivers.",
+            f"{who} began to underbid, and to fake the work.",
         )
 
     def follow(self, sim: AuctionRun) -> None:
@@ -78,11 +74,14 @@ class Cheat(TaskStory):
         bid = record.bids.get(self.cheat)
         award = self.first(notes.Awarded, lambda note: note.data.task == self.task)
         if award is None or bid is None or bid.amount >= cost:
-            brief = f"{self.name} holds {self.task}, and will not finish it."
-            return StoryStop(f"{brief} Its award is a lease, which each progress report renews.", brief)
+            return StoryStop(
+                f"{self.name} already held {self.task}. Progress reports renew a lease, and no manager can check them.",
+                f"{self.name} already held {self.task}, and false reports renew a lease.",
+            )
+        win = sentences.describe_win(sim, record)
         return StoryStop(
-            f"{self.task} would cost {self.name} {cost:.2f}. {sentences.how_won(sim, record)}",
-            f"{self.task} would cost {self.name} {cost:.2f}, but it bids {bid.amount:.2f} and wins.",
+            sentences.extended(win, after=f"The work would have cost it {cost:.2f}."),
+            f"{self.name} won {self.task} with a bid of {bid.amount:.2f}, below its cost of {cost:.2f}.",
             award,
         )
 
@@ -91,16 +90,12 @@ class Cheat(TaskStory):
         record, manager = self.subject.record(sim), self.subject.manager(sim)
         if record is None or not record.overdue:
             return self.pass_on(sim) if self.subject.first(notes.TrustLowered) else None
-        age, lease = (
-            format_span(sim.now - self.subject.leases[0].start),
-            format_span(manager.contract_net.leases.length),
-        )
         promised = self.subject.promised
         limit = f"{OVERDUE_FACTOR} × the promised {format_span(promised)}" if promised else "the longest time allowed"
         return StoryStop(
-            f"{self.name}'s false reports renew the lease. But {self.task} has no result after {age}, "
-            f"more than {limit} plus a lease of {lease}. So {manager.name} stops renewing it.",
-            f"{self.task} exceeds {limit} + {lease}: no more renewals.",
+            f"{manager.name} stopped accepting {self.name}'s reports, because {self.task} took over {limit}, "
+            "plus one lease.",
+            f"{manager.name} stopped renewing {self.task}, because the work was overdue.",
         )
 
     @stage("Let the lease expire", "The lease of {name} on {task} did not expire")
@@ -117,20 +112,13 @@ class Cheat(TaskStory):
 
     @stage("Check the payment", "{task} did not end")
     def outcome(self, sim: AuctionRun) -> StoryStop | None:
-        subject = self.subject
-        if not sentences.is_settled(sim, subject):
-            return None
-        won = {self.task} | {note.data.task for note in self.notes(notes.Awarded) if note.data.to == self.cheat}
-        if paid := [task for task in sorted(won) if self.name in sentences.payees(sim, task)]:
-            return StoryStop(f"{self.name} was paid for {paid[0]}.", tone="bad")
-        unpaid = f"{self.name} won {plural(len(won), 'task')}, and was paid nothing"
-        if failure := sentences.failed_task(sim, subject):
-            return failure._replace(text=f"{unpaid}. But {failure.text}", brief=f"{unpaid}. {self.task} is not done.")
-        delay = format_span(subject.leases[-1].start - subject.leases[0].start)
+        paid = self.subject.first(notes.Paid)
+        if (failure := sentences.failed_task(sim, self.subject)) or paid is None:
+            return failure
+        unpaid = f"{self.name} got nothing for {self.task}"
         return StoryStop(
-            f"{unpaid}, because a manager pays only for a result. {sentences.payees(sim, self.task)[0]} completed "
-            f"the first one, {self.task}, but could start only {delay} after the cheat.",
-            f"{unpaid}. {self.task} started {delay} late.",
+            f"{unpaid}, because a manager pays only for a result. {sim.names[paid.data.to]} did the work instead.",
+            f"{unpaid}: a manager pays only for a result.",
             tone="good",
         )
 
@@ -150,33 +138,33 @@ class Cheat(TaskStory):
         bid, reasons = record.bids.get(self.cheat), RoundReasons(record, sim.params, sim.name_of)
         ranking = sim.params.ranking
         if award.data.to == self.cheat and manager.market != self.subject.market and not record.trust.get(self.cheat):
-            brief = f"{self.name} wins {record.task.id} from {manager.name}, which still trusts it fully."
+            win = f"{self.name} won {record.task.id} from {manager.name}"
             return StoryStop(
-                f"{brief} Managers do not share their trust, so each must see the cheat fail.", brief, award
+                f"{win}, because managers do not share their trust: each must see the cheat fail.",
+                f"{win}, because managers share no trust.",
+                award,
             )
         if bid is None or not reasons.has_winner or record.winner == self.cheat:
             return None
         if ranking.prefers(award.data.best, bid.amount):
             return None
-        task, winner = record.task.id, sim.names[record.winner]
-        best = f"{self.name} bids {ranking.best} for {task}, {bid.amount:.2f}"
-        win = f"{winner} wins with {reasons.amount(record.winner):.2f}."
+        loss = f"{self.name} lost {record.task.id}"
+        full_loss = f"{loss} to {sim.names[record.winner]}'s {reasons.amount(record.winner):.2f}"
         if self.cheat in manager.reputation.barred and reasons.is_ignored(self.cheat):
             trust = format_trust(manager.reputation.trust[self.cheat])
             return StoryStop(
-                f"{best}. But failed awards have cut its trust to {trust}, and below {MIN_TRUST:.0%} "
-                f"{manager.name} ignores its bids. {win}",
-                f"{self.name} bids {ranking.best} for {task}, but is barred at {trust} trust. {winner} wins.",
+                f"{full_loss} despite the {ranking.best} bid, because it was barred: {trust} trust is below "
+                f"{MIN_TRUST:.0%}.",
+                f"{loss}, because it was barred at {trust} trust.",
                 award,
             )
         if self.cheat not in record.trust:
             return None
-        trust = format_trust(record.trust[self.cheat])
-        counted = f"{ranking.weighted(bid.amount, record.trust[self.cheat]):.2f}"
+        trust = record.trust[self.cheat]
+        weighting = f"{bid.amount:.2f} {ranking.weight_sign} {format_trust(trust)} trust"
+        counted = f"{ranking.weighted(bid.amount, trust):.2f}"
         return StoryStop(
-            f"{best}. But {manager.name} {ranking.weight_verb} the bid by its trust in {self.name}, {trust}, "
-            f"so it counts as {counted}. {win}",
-            f"{self.name} bids {ranking.best}, but {bid.amount:.2f} {ranking.weight_sign} {trust} trust = {counted}. "
-            f"{winner} wins {task}.",
+            f"{full_loss} despite the {ranking.best} bid, because {weighting} counts as {counted}.",
+            f"{loss}, because {weighting} counts as {counted}.",
             award,
         )

@@ -4,25 +4,23 @@ from __future__ import annotations
 
 from typing import ClassVar
 
-from engine.base.duration import format_span
-from engine.base.plural import plural
+from engine.base.duration import NEVER, format_span
 from engine.declarations.notes import Note
-from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, screen_time, stage
+from engine.declarations.stories import Story, StoryStop, fitting_brief, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory, unfinished_award
+from scenarios.auction.commentary.stories.late_bids import LateBids
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.reputation import MIN_TRUST
 from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
-from scenarios.common.silence import can_exchange, describe_absence
-
-BAR_WAIT_S = 20  # on the screen, from the first failed award
-MIN_BACKLOG = 4  # tasks without a contractor, from which a conclusion warns of them
+from scenarios.common.silence import can_exchange
 
 
 def _separated(sim: AuctionRun, change: FaultOrRepair) -> list[tuple[int, Manager]]:
@@ -31,19 +29,11 @@ def _separated(sim: AuctionRun, change: FaultOrRepair) -> list[tuple[int, Manage
     return [(contractor, leader) for contractor, leader in pairs if change.separates(contractor, leader.id)]
 
 
-def _describe_loss(sim: AuctionRun, change: FaultOrRepair, contractor: int, manager: int, holding: str) -> str:
-    """Say what `change` has done, and that `contractor` holds `holding`."""
-    if len(lost := [one for one, leader in _separated(sim, change) if leader.id == manager]) > 1:
-        return f"{describe_absence(sim, lost, manager)}. {sim.names[contractor]} holds {holding}"
-    return f"{sentences.absence(sim, contractor, manager)} while it holds {holding}"
-
-
 class LostTask(TaskStory):
-    """A contractor loses its lease, and another completes its task. If awards keep failing, a contractor is barred."""
+    """A contractor loses its lease, and another completes its task. If a faulty link is the cause, it can repeat."""
 
     cues: ClassVar[tuple[type[Note], ...]] = (notes.TrustLowered, notes.Awarded)
-    hears = (notes.TrustLowered, notes.Barred)
-    usual_plan = ("lease_ends", "new_award", "result")
+    usual_plan = ("lease_ends", "new_award", "result", "later_rounds")
 
     def __init__(self, sim: AuctionRun, followed: FollowedTask) -> None:
         super().__init__(sim, followed)
@@ -63,34 +53,38 @@ class LostTask(TaskStory):
         is_failure = isinstance(cue.data, notes.TrustLowered) or sim.agents[holder].mode == "silent"
         if not (is_failure and change.concerns(holder, cue.agent)) or sim.agents[cue.agent] not in waiting.leaders(sim):
             return None
+        if isinstance(told := sim.fault_log.stories.latest, LateBids) and not told.is_over:
+            return None  # it must first tell how the manager adapts to the same fault
         followed = FollowedTask.from_award(sim, cue.data.task, holder, before=cue.index)
         story = cls(sim, followed) if followed else None
-        if story and can_exchange(sim, holder, cue.agent) and not change.is_repair:
-            story.plan.append("bar")
+        if story and sim.agents[holder].mode == "honest" and story._describe_repetition(sim):
+            story.plan = ["lease_ends", "repetition"]
         return story
 
     def open(self, sim: AuctionRun) -> StoryStop:
-        manager = self.subject.manager(sim)
-        lease = format_span(manager.contract_net.leases.length)
-        absence = sentences.absence(sim, self.contractor, manager.id)
+        absence = sentences.absence(sim, self.contractor, self.subject.manager(sim).id)
         return StoryStop(
-            f"{_describe_loss(sim, self.change, self.contractor, manager.id, self.task)}, and {manager.name} is not "
-            f"told. But an award is only a lease, which each progress report renews for {lease}.",
-            fitting_brief(f"{absence}. It holds {self.task} under a lease that reports must renew.", f"{absence}."),
+            f"{absence} while it held {self.task}. An award is a lease that only reports can renew.",
+            fitting_brief(
+                f"{absence}, and only reports renew its lease on {self.task}.", f"{absence}, and a lease needs reports."
+            ),
         )
 
     @stage("Watch the lease", "The lease of {name} on {task} did not end")
     def lease_ends(self, sim: AuctionRun) -> StoryStop | None:
-        return sentences.failed_award(sim, self.subject) or self._early_ending(sim, "within its lease")
+        return sentences.failed_award(sim, self.subject) or self._early_ending(sim, "within the lease")
 
     def _early_ending(self, sim: AuctionRun, when: str) -> StoryStop | None:
         """Return the ending for a task that has ended without a new award. Its holder's result may have come `when`."""
         paid, failure = self.subject.first(notes.Paid), sentences.failed_task(sim, self.subject)
         if failure or paid is None:
             return failure
-        result = f"The result of {self.name} for {self.task} arrives {when}"
-        text = f"{result}, so {sim.names[paid.agent]} accepts it. No work is repeated."
-        return StoryStop(text, f"{result}.", paid, is_ending=True)
+        return StoryStop(
+            f"{sim.names[paid.agent]} paid {self.name} for {self.task}, because its result came {when}.",
+            f"{self.name} was paid: its result came {when}.",
+            paid,
+            is_ending=True,
+        )
 
     @stage("Wait for the new auction", "No contractor won {task}")
     def new_award(self, sim: AuctionRun) -> StoryStop | None:
@@ -99,14 +93,10 @@ class LostTask(TaskStory):
             return self._early_ending(sim, "late, but before a new award") or self._tell_wait(sim)
         if record.state not in ("awarded", "done") or self.subject.is_award_pending(sim):
             return sentences.failed_task(sim, self.subject)
-        manager, winner = sim.names[award.agent], sim.names[record.winner]
-        has_begun = bool(self.subject.leases[0].renewals) or self.name in sentences.doers(sim, self.task)
-        again = f"{manager} auctions {self.task} again"
-        return StoryStop(
-            f"{again}{', and the work starts over' * has_begun}. {sentences.how_won(sim, record)}",
-            f"{again}. {winner} wins{', and starts it over' * has_begun}.",
-            award,
-        )
+        win, reasons = sentences.describe_win(sim, record), RoundReasons(record, sim.params, sim.name_of)
+        source = reasons.price_source() if reasons.has_winner else f"{record.price:.2f}"
+        article = "the " if source.startswith(sim.params.ranking.limit_name) else ""
+        return StoryStop(sentences.extended(win, after=f"The price was {article}{source}."), win, award)
 
     def _tell_wait(self, sim: AuctionRun) -> StoryStop | None:
         """Return an extra stop, once, if a new round has ended without a bid because the contractors are busy."""
@@ -117,65 +107,110 @@ class LostTask(TaskStory):
             return None
         self.plan.insert(self.stops, "new_award")
         return StoryStop(
-            f"Nobody bid for {self.task}: each contractor that replied was working, or had bid for another task. "
-            f"{self.subject.manager(sim).name} repeats the call after a pause, so newer tasks may go first.",
-            f"Nobody was free to bid for {self.task}, so it waits for a later round.",
+            f"Nobody bid for {self.task}, because each contractor that replied was working, "
+            "or had bid for another task.",
+            f"Nobody bid for {self.task}, because all that replied were busy.",
         )
 
     @stage("Let the winner finish", "No contractor completed {task}")
     def result(self, sim: AuctionRun) -> StoryStop | None:
-        subject = self.subject
-        paid, delivered = subject.first(notes.Paid), subject.latest(notes.Delivered)
-        if (failure := sentences.failed_task(sim, subject)) or paid is None or delivered is None:
-            return failure and failure._replace(is_ending="bar" not in self.plan)
-        winner = sim.names[paid.data.to]
-        done = f"{winner} completes {self.task}"
-        delay = format_span(subject.leases[-1].start - subject.leases[0].start)
-        cost = f"The successful attempt began {delay} after the lost one."
-        if sentences.is_broken(sim, "one-award"):
-            broken = "Two contractors have held one task at once."
-            return StoryStop(f"{done}. {broken} {cost}", f"{done}. {broken}", delivered, "bad", is_ending=True)
+        paid = self.subject.first(notes.Paid)
+        if (failure := sentences.failed_task(sim, self.subject)) or paid is None:
+            return failure
+        if violation := violation_stop(sim):
+            return violation
+        if can_exchange(sim, self.contractor, paid.agent) or not cluster.has_tasks_left(sim):
+            self.omit("later_rounds")
+        winner, delivered = sim.names[paid.data.to], self.subject.latest(notes.Delivered)
+        done = f"{winner} {'redid' if self.subject.leases[0].renewals else 'completed'} {self.task}"
         if unpaid := [name for name in sentences.doers(sim, self.task) if name != winner]:
-            cost = f"{unpaid[0]} did the same work unpaid, because its result did not arrive in time."
-        text = f"{done}, and is paid {paid.data.amount:.2f}."
-        if "bar" in self.plan:
-            return StoryStop(f"{text} {cost}", f"{done}, started {delay} late.", delivered)
-        backlog = subject.manager(sim).contract_net.count("waiting")
-        if backlog >= MIN_BACKLOG:
-            queue = f"But {backlog} tasks wait for a contractor."
-            return StoryStop(f"{text} {cost} {queue}", f"{done}. {queue}", delivered, "warn")
-        brief = f"{done}, started {delay} late. {self.task} never had two holders."
-        return StoryStop(f"{text} {sentences.ONE_HOLDER} {cost}", brief, delivered, "good")
+            return StoryStop(
+                f"{unpaid[0]} did {self.task} unpaid, because its result did not arrive in time. {winner} redid it "
+                f"for {paid.data.amount:.2f}.",
+                f"{winner} redid {self.task}, because {unpaid[0]}'s result was not in time.",
+                delivered,
+            )
+        return StoryStop(
+            f"{done} for {paid.data.amount:.2f}. The task never had two holders, because the old lease ended first.",
+            f"{done}. Leases gave it one holder at a time.",
+            delivered,
+            "good",
+        )
 
-    @stage("See if a contractor is barred", "No contractor was barred")
-    def bar(self, sim: AuctionRun) -> StoryStop | None:
-        barred, failures = self.first(notes.Barred), self.notes(notes.TrustLowered)
-        cost = f"{plural(len(failures), 'award')} failed in {format_span(sim.now - self.start)}"
-        held = "" if sentences.is_broken(sim, "one-award") else f" {sentences.ONE_HOLDER}"
-        if barred is None:
-            rule = f"A bar needs a trust below {MIN_TRUST:.0%}, and each result raises the trust again."
-            brief = f"{cost}, but no contractor was barred."
-            is_due = sim.now - self.start >= screen_time(sim, BAR_WAIT_S)
-            return StoryStop(f"{brief} {rule}{held}", brief) if is_due else None
-        agent = sim.agents[barred.data.contractor]
-        task = next(one.data.task for one in failures if (one.index, one.data.contractor) == (barred.index, agent.id))
-        self.adopt(FollowedTask.from_award(sim, task, agent.id, before=barred.index) or self.subject)
-        bar = f"{sim.names[barred.agent]} has barred {agent.name} for {format_span(barred.data.lasts)}"
-        brief = f"{bar}: its trust fell to {format_trust(barred.data.trust)}, below {MIN_TRUST:.0%}."
-        harm = f"{agent.name} is honest, but a manager sees only that awards fail" if agent.mode == "honest" else cost
-        return StoryStop(f"{brief} {harm}.{held}", brief, barred, "warn")
+    @stage("See what remains", "{name} was not asked for a bid")
+    def later_rounds(self, sim: AuctionRun) -> StoryStop:
+        kept = f"{self.subject.manager(sim).name} kept waiting for {self.name}"
+        article, state = ("a", "crashed") if sim.lifecycle.is_down(self.contractor) else ("an", "absent")
+        return StoryStop(
+            f"{kept} in each round, because it cannot tell {article} {state} contractor from a slow one.",
+            f"{kept}: it cannot tell {state} from slow.",
+            tone="warn",
+        )
+
+    @stage("See why it can repeat", "The link of {name} was repaired")
+    def repetition(self, sim: AuctionRun) -> StoryStop | None:
+        return violation_stop(sim) or self._describe_repetition(sim)
+
+    def _describe_repetition(self, sim: AuctionRun) -> StoryStop | None:
+        """Return the rule by which an open but faulty link ends further leases, or None if it has no such fault."""
+        manager, lease = self.subject.manager(sim), format_span(sim.params.task_lease.length)
+        round_trip = waiting.round_trip(sim, self.contractor, manager.id)
+        if round_trip == NEVER:
+            return None
+        if loss := sentences.loss_between(sim, self.contractor, manager.id):
+            return StoryStop(
+                f"More leases can expire at {loss} loss, because a renewal needs a report and its reply "
+                f"within {lease}.",
+                "More leases can expire: lost reports look like a crash.",
+                tone="warn",
+            )
+        if round_trip <= sim.params.reply_timeout:
+            return None
+        trip = format_span(round_trip)
+        return StoryStop(
+            f"More leases can expire, because a renewal's round trip of {trip} counts against the lease of {lease}.",
+            f"More leases can expire, because each renewal takes {trip}.",
+            tone="warn",
+        )
+
+
+class Bar(TaskStory):
+    """The awards to a contractor that can still bid keep failing, until the manager bars it."""
+
+    cues = (notes.Barred,)
+    hears = (notes.TrustLowered, notes.Barred)
+
+    @classmethod
+    def at_cue(cls, sim: AuctionRun, change: FaultOrRepair, cue: Noted[notes.Barred]) -> Story | None:
+        pair = cue.data.contractor, cue.agent
+        is_response = not change.is_repair and change.concerns(*pair) and can_exchange(sim, *pair)
+        return cls(sim) if is_response and waiting.work_markets(sim) else None
+
+    @stage("Wait for the bar", "No contractor was barred")
+    def bar(self, sim: AuctionRun) -> StoryStop:
+        barred = self.notes(notes.Barred)[0]
+        agent, trust = sim.agents[barred.data.contractor], format_trust(barred.data.trust)
+        failure = self.first(notes.TrustLowered, lambda note: note.data.contractor == agent.id)
+        if failure and (followed := FollowedTask.from_award(sim, failure.data.task, agent.id, before=barred.index)):
+            self.adopt(followed)
+        bar = f"{sim.names[barred.agent]} barred {'the honest ' if agent.mode == 'honest' else ''}{agent.name}"
+        return StoryStop(
+            f"{bar} for {format_span(barred.data.lasts)}, because failed awards had cut its trust to {trust}, "
+            f"below {MIN_TRUST:.0%}.",
+            f"{bar}: too many of its awards failed.",
+            barred,
+            "warn",
+        )
 
 
 class HolderRestart(LostTask):
-    """The contractor of a `LostTask` restarts. If that is early, its task has yet to go to another."""
+    """The contractor of a `LostTask` restarts before another has completed its task."""
 
     cues = ()
-    usual_plan = ("lease_ends", "new_award", "outcome")
 
     def __init__(self, sim: AuctionRun, loss: LostTask) -> None:
         super().__init__(sim, loss.subject)
         self.follow(sim)
-        self._crash_time = loss.start
         if self.subject.first(notes.TrustLowered):
             self.omit("lease_ends")
         if self.subject.first(notes.Awarded):
@@ -185,35 +220,18 @@ class HolderRestart(LostTask):
     def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         """A contractor that returns without a restart still has its work, so an unfinished `LostTask` continues."""
         loss = change.previous
-        if type(loss) is not LostTask or loss.start != loss.change.time or not loss.subject.record(sim):
+        if type(loss) is not LostTask or loss.start != loss.change.time or not change.is_repair:
             return None
-        if change.has_restarted(sim, loss.contractor):
-            return cls(sim, loss)
-        return loss if change.is_repair and not loss.is_over else None
+        if loss.is_over or loss.subject.first(notes.Paid):
+            return None
+        return cls(sim, loss) if change.has_restarted(sim, loss.contractor) else loss
 
     def open(self, sim: AuctionRun) -> StoryStop:
-        forgets = f"{self.name} restarts with no memory of {self.task}"
-        if "lease_ends" in self.plan:
-            return StoryStop(
-                f"{forgets}. It sends no report, so the restart does not save its lease.",
-                f"{forgets}, so it cannot renew the lease.",
-            )
-        text, brief = sentences.trust_effect(sim, self.subject.manager(sim), self.contractor)
-        return StoryStop(f"{forgets}. {text}", f"{self.name} restarts. {brief}")
-
-    @stage("Wait for the recovery", "No contractor was paid for {task}")
-    def outcome(self, sim: AuctionRun) -> StoryStop | None:
-        if (failure := sentences.failed_task(sim, self.subject)) or not sentences.is_settled(sim, self.subject):
-            return failure
-        if (backlog := sentences.describe_backlog(sim, self.subject.manager(sim), self._crash_time, "crash")) is None:
-            return None
-        done, paid = len(sentences.doers(sim, self.task)), len(sentences.payees(sim, self.task))
-        counts = f"{self.task} was done {sentences.count_times(done)}, and paid {sentences.count_times(paid)}."
-        lost, (text, tone) = format_span(self._crash_time - self.subject.leases[0].start), backlog
+        if "lease_ends" not in self.plan:
+            return sentences.tell_trust(sim, self.subject.manager(sim), self.contractor, f"{self.name} restarted.")
         return StoryStop(
-            f"{text} {counts} {self.name} was paid nothing for the {lost} that it had held the task.",
-            f"{counts} The crash wasted {lost} of work.",
-            tone=tone if done == paid == 1 else "warn",
+            f"{self.name} restarted with no memory of {self.task}, so it could not renew the lease.",
+            f"{self.name} restarted, but the crash had erased its work on {self.task}.",
         )
 
 
@@ -233,14 +251,13 @@ class MissingReply(TaskStory):
         return next((cls(sim, *pair) for pair in _separated(sim, change)), None)
 
     def open(self, sim: AuctionRun) -> StoryStop:
-        loss = _describe_loss(sim, self.change, self.contractor, self.manager, "no unfinished task")
         absence = sentences.absence(sim, self.contractor, self.manager)
         return StoryStop(
-            f"{loss}. The manager is not told, and still asks it for bids.",
-            fitting_brief(f"{absence} with no unfinished task. The manager is not told.", f"{absence}."),
+            f"{absence} while it had no task. A manager is not told, and keeps asking for bids.",
+            f"{absence}, but a manager is not told.",
         )
 
-    @stage("Wait for the next award", "No task was announced and awarded")
+    @stage("Wait for an award", "No task was announced and awarded")
     def next_award(self, sim: AuctionRun) -> StoryStop | None:
         for award in [one for one in self.notes(notes.Awarded) if one.agent == self.manager]:
             task, manager = award.data.task, sim.names[award.agent]
@@ -251,9 +268,9 @@ class MissingReply(TaskStory):
                 self.adopt(FollowedTask(sim, award))
                 wait = format_span(award.time - calls[-1].time)
                 return StoryStop(
-                    f"{manager} awards {task} to {sim.names[award.data.to]} without a reply from {self.name}. "
-                    f"A round with a missing reply lasts until the time for bids is over, so this one took {wait}.",
-                    f"{manager} gets no reply from {self.name}, so awarding {task} takes {wait}.",
+                    f"{manager} waited {wait} to award {task}, because a round ends early only if all reply, and "
+                    f"{self.name} did not.",
+                    f"{manager} waited {wait} to award {task}, because {self.name} was silent.",
                     award,
                 )
         return None
@@ -281,16 +298,5 @@ class ContractorReturn(Story):
         return cls(sim, *min(pairs, key=lambda pair: cluster.next_trust(pair[1], pair[0])))
 
     def open(self, sim: AuctionRun) -> StoryStop:
-        manager, name, change = cluster.acting_manager(sim, self.market), sim.names[self.contractor], self.change
-        text, brief = sentences.trust_effect(sim, manager, self.contractor)
-        if change.has_restarted(sim, self.contractor):
-            event, whole = f"{name} restarts", f"{name} restarts, and answers calls for bids again"
-        elif change.reconnects(self.contractor, manager.id):
-            event, whole = change.cause, f"{change.cause}, so the bids of {name} can arrive again"
-        else:
-            event, whole = change.cause, f"{change.cause}, but no manager is told"
-        text = fitting_text(f"{whole}. {text}", f"{whole}. {brief}")
-        return StoryStop(text, fitting_brief(f"{event}. {brief}", change.brief))
-
-    def restate(self, sim: AuctionRun) -> StoryStop:
-        return self.open(sim)
+        manager = cluster.acting_manager(sim, self.market)
+        return sentences.tell_trust(sim, manager, self.contractor, f"{self.change.cause}.")

@@ -3,31 +3,32 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.base.plural import join_with_and
-from engine.base.tone import Tone
+from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.runtime.events import SOURCE
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory
-from scenarios.auction.commentary.why.status import NO_CONTRACTOR_RULE
 from scenarios.auction.protocol import notes
-from scenarios.auction.protocol.leases import MAJORITY, VOTERS
+from scenarios.auction.protocol.leases import HEARTBEATS_PER_LEASE, MAJORITY, VOTERS
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
 from scenarios.common.silence import can_exchange, is_silent
 
-MAX_NAMED_TASKS = 3
+MAJORITY_OF_VOTERS = f"{MAJORITY} of the {VOTERS} voters"
 
 
-def _with_guarantee(sim: AuctionRun, event: str, cost: str, brief_cost: str, tone: Tone = "good") -> StoryStop:
-    """Return the last stop of a story about leadership, with the result of the invariant `one-manager`."""
-    is_broken = sentences.is_broken(sim, "one-manager")
-    guarantee = "Two managers have led at once." if is_broken else "Two managers never led at once."
-    return StoryStop(f"{event} {guarantee} {cost}", f"{guarantee} {brief_cost}", tone="bad" if is_broken else tone)
+def _tell_isolation(leader: Manager) -> StoryStop:
+    """Return the last stop about a `leader` that can exchange messages with no contractor."""
+    return StoryStop(
+        f"{leader.name} kept leading without any contractor, because a leader needs only the acks of one other voter.",
+        f"{leader.name} kept leading, because a leader needs only a voter's acks.",
+        tone="warn",
+        is_ending=True,
+    )
 
 
 def _concerns(change: FaultOrRepair, manager: Manager) -> bool:
@@ -37,35 +38,36 @@ def _concerns(change: FaultOrRepair, manager: Manager) -> bool:
 
 
 class Outage(Story):
-    """A market has no majority, or its leader has no contractor. The status line adds that obstacle to the rule."""
+    """A market has no majority, or its leader has no contractor."""
 
-    def __init__(self, sim: AuctionRun, rule: str) -> None:
+    def __init__(self, sim: AuctionRun, stop: StoryStop) -> None:
         super().__init__(sim)
-        self._rule = rule
+        self._stop = stop
 
     @classmethod
     def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
         for managers in waiting.work_markets(sim):
             is_subject = not waiting.leaders(sim) or any(_concerns(change, one) for one in managers)
             if is_subject and not any(waiting.can_lead(sim, one) for one in managers):
-                running = sum(map(sim.lifecycle.is_up, (managers[0].id, *managers[0].leadership.voters)))
-                count = f"Only 1 of {VOTERS} voters runs. " * (running == 1)
-                return cls(sim, f"{count}A manager awards tasks only under a lease that a majority of voters renews.")
-        is_isolated = any(waiting.contractor_isolation(sim, leader) for leader in waiting.leaders(sim))
-        return cls(sim, NO_CONTRACTOR_RULE) if is_isolated else None
+                text = (
+                    f"No majority was left. A manager awards tasks only under a lease that {MAJORITY_OF_VOTERS} renew."
+                )
+                return cls(
+                    sim, StoryStop(text, "No majority was left, and a manager needs one to award tasks.", tone="warn")
+                )
+        isolated = next((leader for leader in waiting.leaders(sim) if waiting.contractor_isolation(sim, leader)), None)
+        return cls(sim, _tell_isolation(isolated)) if isolated else None
 
     def open(self, sim: AuctionRun) -> StoryStop:
-        return StoryStop(fitting_text(f"{self.change.cause}. {self._rule}", self._rule), self.change.brief, tone="warn")
-
-    def lasts(self, sim: AuctionRun) -> bool:
-        return True
+        return self._stop
 
 
 class Failover(TaskStory):
     """A market has a majority but no leader that can renew its lease. It follows the next leader's first award."""
 
     cues = (notes.TookOver,)
-    hears = (notes.TookOver, notes.Awarded)
+    hears = (notes.StoppedRenewing, notes.TookOver, notes.Awarded)
+    usual_plan = ("lease_ends", "heartbeats_end", "vote", "old_leases", "first_award", "guarantee")
 
     def __init__(self, sim: AuctionRun, old: Manager) -> None:
         super().__init__(sim)
@@ -73,9 +75,10 @@ class Failover(TaskStory):
         self.voter = old.id
         self.old = old.name
         self.leader = ""
-        self._first_award_time = 0
         if not (old.is_leader and sim.lifecycle.is_up(old.id)):
             self.omit("lease_ends")
+        if not old.leadership.acting or all(is_silent(sim, old.id, voter) for voter in old.leadership.voters):
+            self.omit("heartbeats_end")
 
     @classmethod
     def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:
@@ -94,21 +97,20 @@ class Failover(TaskStory):
 
     def open(self, sim: AuctionRun) -> StoryStop:
         old, change = one_of(Manager, sim, self.voter), self.change
-        tasks = "tasks" if sim.params.managers == 1 else "its tasks"
         if old.leadership.acting and sim.lifecycle.is_up(old.id):
-            brief = f"Without an ack from a voter, {old.name} cannot renew its leadership lease."
-            return StoryStop(fitting_text(f"{change.cause}. {brief}", brief), brief)
-        if old.leadership.acting and not change.is_repair:
-            stops = f"The manager {sentences.absence(sim, old.id, old.leadership.partner)}"
             return StoryStop(
-                f"{stops}, and its heartbeats stop. Nobody awards {tasks} or renews leases until its standby wins an "
-                "election.",
-                fitting_brief(f"{stops}. Its heartbeats stop, and nobody awards {tasks}.", f"{stops}."),
+                f"The manager {old.name} lost contact with both other voters. Only their acks renew its "
+                "leadership lease.",
+                f"{old.name} lost both voters, whose acks renew its leadership lease.",
             )
-        wait = f"Nobody awards {tasks} until a standby wins an election."
-        has_restarted = any(change.has_restarted(sim, one) for one in (old.id, old.leadership.partner))
-        rule = "A manager always restarts as a standby. " * has_restarted
-        return StoryStop(fitting_text(f"{change.cause}, and no manager leads. {rule}{wait}", wait), wait)
+        if old.leadership.acting and not change.is_repair:
+            brief = f"The manager {sentences.absence(sim, old.id, old.leadership.partner)}, so its heartbeats stopped."
+            return StoryStop(f"{brief} A standby must win an election to award tasks.", brief)
+        if any(change.has_restarted(sim, one) for one in (old.id, old.leadership.partner)):
+            brief = "No manager led, because each one restarts as a standby."
+        else:
+            brief = "No manager led, because a standby must first win an election."
+        return StoryStop(sentences.extended(brief, before=f"{change.cause}."), brief)
 
     @stage("Let its lease expire", "The leadership lease of {old} did not expire")
     def lease_ends(self, sim: AuctionRun) -> StoryStop | None:
@@ -117,11 +119,23 @@ class Failover(TaskStory):
             return self.pass_on(sim)
         if old.is_leader:
             return None
-        lease, brief = old.leadership.granted_lease, f"The lease of {old.name} expires, so it may not award tasks."
-        if all(is_silent(sim, old.id, voter) for voter in old.leadership.voters):
-            lapse = f"{old.name} still runs, but that time is over, so it may not award tasks."
-            return StoryStop(f"{lease.describe()} {lapse}", brief)
-        return StoryStop(f"{brief} {lease.describe_renew_deadline()}", brief)
+        event, lease = f"{old.name} stopped awarding tasks", format_span(old.leadership.granted_lease.length)
+        return StoryStop(
+            f"{event}, because its leadership lease ends {lease} after the last acked heartbeat.",
+            f"{event}, because its lease had expired.",
+        )
+
+    @stage("Watch its heartbeats", "{old} did not stop its heartbeats")
+    def heartbeats_end(self, sim: AuctionRun) -> StoryStop | None:
+        stopped = self.first(notes.StoppedRenewing, lambda note: note.agent == self.voter)
+        if stopped is None:
+            return self.pass_on(sim) if self._takeover() else None
+        return StoryStop(
+            f"{self.old} stopped its heartbeats, because {stopped.data.heartbeats} in a row had no ack. Until then, "
+            "they prevented an election.",
+            f"{self.old} stopped its heartbeats, which prevented an election.",
+            stopped,
+        )
 
     @stage("Wait for the election", "No standby won an election")
     def vote(self, sim: AuctionRun) -> StoryStop | None:
@@ -129,71 +143,71 @@ class Failover(TaskStory):
         grant = sim.trace.raw_event(takeover.index) if takeover else None
         if takeover is None or grant is None:
             return None
-        self.leader, voter = sim.names[takeover.agent], cluster.voter(sim, grant[SOURCE])
-        lease = format_span(voter.voter.leadership_lease(voter.ctx).silence_before_vote)
+        self.leader, voter = sim.names[takeover.agent], sim.names[grant[SOURCE]]
+        if self._heartbeat_loss(sim):
+            self.plan[self.stops :] = ["repetition"]
+        event = f"{self.leader} took over"
+        silence = format_span(sim.params.leadership_lease.silence_before_vote)
         return StoryStop(
-            f"{self.leader} hears no heartbeat, and asks for votes. The {sentences.role_of(sim, voter.id)} "
-            f"{voter.name} has heard none for at least {lease}, so it votes yes. With that vote and its own, "
-            f"{MAJORITY} of {VOTERS}, {self.leader} takes over.",
-            f"No heartbeat for over {lease}: {self.leader} takes over, with its own vote and {voter.name}'s.",
+            f"{event}, because it heard no heartbeat for over {silence}, and won {MAJORITY} of {VOTERS} votes: its own "
+            f"and {voter}'s.",
+            f"{event} with {voter}'s vote, after {silence} without a heartbeat.",
             takeover,
         )
 
-    @stage("See why it waits", "{leader} did not start to lead")
-    def old_leases(self, sim: AuctionRun) -> StoryStop:
-        manager = cluster.acting_manager(sim, self.market)
-        held, wait = (
-            [one.task.id for one in waiting.held_back_tasks(manager)],
-            format_span(manager.handover.takeover_delay),
+    @stage("See why it can repeat", "The loss ended")
+    def repetition(self, sim: AuctionRun) -> StoryStop:
+        return violation_stop(sim) or StoryStop(
+            f"Takeovers can repeat at {self._heartbeat_loss(sim)} loss, because {HEARTBEATS_PER_LEASE} lost heartbeats "
+            "in a row look like a crashed manager.",
+            "Takeovers can repeat: lost heartbeats look like a crash.",
+            tone="warn",
         )
+
+    @stage("Check the older tasks", "{leader} did not start to lead")
+    def old_leases(self, sim: AuctionRun) -> StoryStop | None:
+        manager = cluster.acting_manager(sim, self.market)
+        held, wait = len(waiting.held_back_tasks(manager)), format_span(manager.handover.takeover_delay)
         if not held:
-            return StoryStop(
-                f"An award that {manager.name} has not heard of could last another {wait}, so it would hold back "
-                "older tasks. But none is waiting.",
-                f"Old leases can last {wait}, but {manager.name} has no older task to hold back.",
-            )
-        tasks = join_with_and(held) if len(held) <= MAX_NAMED_TASKS else f"the {len(held)} waiting tasks"
+            return self.pass_on(sim)
+        event, them = f"{manager.name} postponed {plural(held, 'task')}", "them" if held > 1 else "it"
         return StoryStop(
-            f"{manager.name} cannot know whether an earlier leader awarded {tasks}. So it holds "
-            f"{'them' if len(held) > 1 else 'it'} back for {wait}, until any old lease has expired.",
-            f"{manager.name} holds back older tasks for {wait}, until any old lease expires.",
+            f"{event} by {wait}, because an earlier leader might have awarded {them} for that long.",
+            f"{event}, because old leases might cover {them}.",
         )
 
     @stage("Wait for its first award", "{leader} awarded no task")
     def first_award(self, sim: AuctionRun) -> StoryStop | None:
         award, takeover = self._first_award(), self._takeover()
         if award is None or takeover is None:
-            is_isolated = waiting.contractor_isolation(sim, cluster.acting_manager(sim, self.market))
-            brief = f"{self.leader} leads, but gets no bid."
-            return StoryStop(f"{brief} {NO_CONTRACTOR_RULE}", brief, is_ending=True) if is_isolated else None
-        record = one_of(Manager, sim, award.agent).tasks[award.data.task]
-        task, self.leader = record.task.id, sim.names[award.agent]
-        if self.task != task:
+            leader = cluster.acting_manager(sim, self.market)
+            return _tell_isolation(leader) if waiting.contractor_isolation(sim, leader) else None
+        task, self.leader = one_of(Manager, sim, award.agent).tasks[award.data.task].task, sim.names[award.agent]
+        if self.task != task.id:
             self.adopt(FollowedTask(sim, award))
         if self.subject.is_award_pending(sim):
             return None
-        winner = sim.names[award.data.to]
-        self._first_award_time = award.time
-        if record.task.released < takeover.time:
-            return StoryStop(f"{task} is the first task that {self.leader} awards. It goes to {winner}.", note=award)
+        event = f"{self.leader} awarded {task.id} to {sim.names[award.data.to]}"
+        if task.released < takeover.time:
+            return StoryStop(f"{event}, because no old lease on it was left.", note=award)
         return StoryStop(
-            f"{task} is new, so no earlier leader can have awarded it. {self.leader} need not hold it back, and "
-            f"awards it to {winner}.",
-            f"{task} is new, so {self.leader} need not hold it back. {winner} wins it.",
+            f"{event}, because the task was new, so no earlier leader could have awarded it.",
+            f"{event}, because a new task has no old lease.",
             award,
         )
 
-    @stage("Wait for the recovery", "The old leases did not expire")
-    def outcome(self, sim: AuctionRun) -> StoryStop | None:
-        manager = cluster.acting_manager(sim, self.market)
-        if manager.ctx.steady < manager.handover.old_leases_expiry:
-            return None
-        noun = "restart" if any(self.change.has_restarted(sim, one) for one in self.change.agents) else self.change.noun
-        since = noun if self.start == self.change.time else "takeover"
-        if (backlog := sentences.describe_backlog(sim, manager, self.start, since)) is None:
-            return None
-        cost, (text, tone) = f"The first award took {format_span(self._first_award_time - self.start)}.", backlog
-        return _with_guarantee(sim, f"The old leases have expired. {text}", cost, cost, tone)
+    @stage("Check the guarantee", "The guarantee was not checked")
+    def guarantee(self, sim: AuctionRun) -> StoryStop:
+        return violation_stop(sim) or StoryStop(
+            "Two managers never led at once, because a voter elects a standby only after the old lease has ended.",
+            "Two managers never led at once: the old lease ended first.",
+            tone="good",
+        )
+
+    def _heartbeat_loss(self, sim: AuctionRun) -> str:
+        """Return the loss between the two managers, or "" if there is none or they exchange no messages at all."""
+        pair = self.voter, one_of(Manager, sim, self.voter).leadership.partner
+        return sentences.loss_between(sim, *pair) if can_exchange(sim, *pair) else ""
 
     def _takeover(self) -> Noted[notes.TookOver] | None:
         """Return the latest takeover. Under heavy loss, a new leader can lose its place before it awards a task."""
@@ -209,7 +223,7 @@ class Failover(TaskStory):
 class VoterLoss(TaskStory):
     """The `leader` loses its standby or the witness, and still has a majority."""
 
-    hears = (notes.Delivered, notes.Paid)
+    hears = (notes.Paid,)
 
     def __init__(self, sim: AuctionRun, leader: Manager, voter: int) -> None:
         super().__init__(sim)
@@ -232,16 +246,8 @@ class VoterLoss(TaskStory):
         leader = one_of(Manager, sim, self.leader)
         other = next(sim.names[voter] for voter in leader.leadership.voters if voter != self.voter)
         loss = f"The {sentences.role_of(sim, self.voter)} {sentences.absence(sim, self.voter, leader.id)}."
-        if can_exchange(sim, *leader.leadership.voters):
-            outlook = f"{other} hears {leader.name}, so it supports no takeover."
-        else:
-            outlook = f"If {leader.name} fails too, no manager can take over."
-        text = (
-            f"{loss} {leader.name} and {other} are still {MAJORITY} of the {VOTERS} voters, "
-            f"so the acks of {other} renew the leadership lease."
-        )
-        votes = f"{leader.name} still has {MAJORITY} of {VOTERS} votes, with {other}."
-        return StoryStop(fitting_text(f"{text} {outlook}", text), fitting_brief(f"{loss} {votes}", votes))
+        brief = f"{leader.name} kept leading, because it and {other} are {MAJORITY_OF_VOTERS}."
+        return StoryStop(sentences.extended(brief, before=loss), brief)
 
     @stage("Wait for a payment", "The manager paid for no task")
     def payment(self, sim: AuctionRun) -> StoryStop | None:
@@ -249,15 +255,13 @@ class VoterLoss(TaskStory):
         if paid is None:
             return None
         leader, task, standby = one_of(Manager, sim, self.leader), paid.data.task, sim.names[self.voter]
-        result = self.first(notes.Delivered, lambda note: note.data.task == task)
         silence = format_span(leader.leadership.partner_timeout(leader.ctx))
-        since, cause = (result.time, "the work ended") if result else (self.start, f"the {self.change.noun}")
         if followed := FollowedTask.from_award(sim, task, paid.data.to):
             self.adopt(followed)
         return StoryStop(
-            f"{leader.name} pays only once its standby has a copy of the result, or has been silent for {silence}. "
-            f"So it now pays for {task} without {standby}, {format_span(paid.time - since)} after {cause}.",
-            f"{standby} has been silent for {silence}, so {leader.name} pays for {task} without its copy.",
+            f"{leader.name} paid for {task} before {standby} had a copy, because it waits at most {silence} "
+            "for a silent standby.",
+            f"{leader.name} paid for {task} alone, because {standby} was silent for {silence}.",
             paid,
         )
 
@@ -285,22 +289,24 @@ class VoterReturn(Story):
 
     def open(self, sim: AuctionRun) -> StoryStop:
         voter, leader = sim.agents[self.voter], cluster.acting_manager(sim, self.market)
-        has_restarted, cause = self.change.has_restarted(sim, self.voter), self.change.cause
+        has_restarted = self.change.has_restarted(sim, self.voter)
         if has_restarted and isinstance(voter, Manager):
-            return StoryStop(
-                f"{self.name} restarts. A manager always restarts as a standby, because its partner may have taken "
-                "over.",
-                f"{self.name} restarts as a standby, because its partner may lead.",
-            )
+            return StoryStop(f"{self.name} restarted as a standby, because its partner might lead.")
         if has_restarted:
-            brief = f"The witness {self.name} restarts, and acks heartbeats again."
-            return StoryStop(f"{brief} Its promised term was on disk, so it cannot vote twice in one term.", brief)
+            return StoryStop(
+                f"The witness {self.name} restarted with its promised term from disk, so it cannot vote twice "
+                "in one term.",
+                f"{self.name} restarted with its term from disk, so it cannot vote twice.",
+            )
         if isinstance(voter, Manager) and voter.leadership.acting:
             old, new = voter.leadership.term, leader.leadership.term
-            brief = f"{self.name} still acts as the manager of term {old}, but {leader.name} has won term {new}."
-            return StoryStop(f"{cause}. {brief} A manager steps down when it hears of a higher term.", brief)
-        brief = f"The {sentences.role_of(sim, self.voter)} {self.name} can ack the heartbeats of {leader.name} again."
-        return StoryStop(f"{cause}. {brief} One ack is enough to renew the leadership lease.", brief)
+            return StoryStop(
+                f"{self.name} came back as the manager of term {old}, but {leader.name} had won term {new}. A higher "
+                "term deposes a manager.",
+                f"{self.name} came back with term {old}, but {leader.name}'s higher term {new} wins.",
+            )
+        event = f"{self.name} could ack the heartbeats of {leader.name} again"
+        return StoryStop(f"{event}. One ack is enough to renew the leadership lease.", f"{event}. One ack is enough.")
 
     @stage("Let it catch up", "{name} got no copy of the records")
     def caught_up(self, sim: AuctionRun) -> StoryStop | None:
@@ -309,10 +315,9 @@ class VoterReturn(Story):
         is_behind = standby.leadership.stale or self._uncopied or standby.leadership.term < leader.leadership.term
         if is_behind or standby.leadership.acting or not leader.is_leader:
             return None
-        time, term = format_span(sim.now - self.start), standby.leadership.term
-        return _with_guarantee(
-            sim,
-            f"{self.name} follows the heartbeats of {leader.name} in term {term}, and copies its records.",
-            f"Catching up took {time}.",
-            f"{self.name} copied {leader.name}'s records in {time}.",
+        return violation_stop(sim) or StoryStop(
+            f"{self.name} followed {leader.name} in term {standby.leadership.term} and copied its records, because a "
+            "standby needs them to take over.",
+            f"{self.name} copied {leader.name}'s records, because a takeover needs them.",
+            tone="good",
         )

@@ -4,68 +4,86 @@ from __future__ import annotations
 
 from functools import partial
 
-from engine.base.duration import format_span
-from engine.base.tone import Tone
+from engine.declarations.agent import Agent
 from engine.declarations.stories import Effect, StoryStop
 from engine.runtime.stories.change import FaultOrRepair
-from engine.tools.explanation.reasons.statements import Statement
-from scenarios.auction.commentary.headlines import attack_texts
 from scenarios.auction.commentary.stories import sentences
-from scenarios.auction.commentary.why import attacks, rounds
+from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.leases import REPORTS_PER_LEASE
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
 
+_ATTACK_OUTCOMES = {
+    "late": StoryStop("{} bid late in vain, because a closed round takes no bid."),
+    "doubler": StoryStop("{} bid twice in vain, because only the first reply counts."),
+    "overbidder": StoryStop("{} could underbid, because no manager can check a bid.", tone="warn"),
+    "shill": StoryStop("{} could fake a second bid, because bids are sealed.", tone="warn"),
+}
+_UNCHECKED = {
+    "greedy": "No manager checks a contractor's capacity.",
+    "pretender": "No manager checks a result before it pays.",
+}
+
 
 def absorbing_rule(sim: AuctionRun, change: FaultOrRepair) -> StoryStop | None:
     """Return the rule for the effect of `change`, if a manager leads and no lease has expired since then."""
     leader = next(iter(waiting.leaders(sim)), None)
-    if leader is None or any(note.kind == "lease-lost" and note.index >= change.event for note in sim.trace.notes):
+    recent = [note for note in sim.trace.notes if note.index >= change.event]
+    if leader is None or any(note.kind == "lease-lost" for note in recent):
         return None
-    window, usual = format_span(leader.bidding.bid_window), format_span(sim.params.reply_timeout)
-    least_trusted = min([one.id for one in cluster.workers(sim)], key=partial(cluster.next_trust, leader))
+    no_expiry = f"The {change.noun} had ended no lease"
     match change.effect:
         case Effect.SILENCE if not any(change.separates(leader.id, other) for other in sim.present()):
-            brief = f"The fault closes no link of the manager {leader.name}."
-            rule = "Bids, awards and heartbeats use only its links, so the auctions continue."
+            return StoryStop(
+                f"The fault closed no link of {leader.name}, and bids, awards and heartbeats use only "
+                "the manager's links.",
+                f"The fault spared the links of {leader.name}, which carry all bids.",
+            )
         case Effect.LOSS:
-            brief = "The fault has ended no lease so far, because lost messages are repeated."
-            rule = f"A contractor reports {REPORTS_PER_LEASE} times per lease, and resends its result."
-        case Effect.DELAY if window != usual:
-            brief = f"{leader.name} now waits {window} for bids, instead of {usual}."
-            rule = "It widens that time when replies come too late, so awards take longer."
+            return StoryStop(
+                f"{no_expiry}, because a contractor reports {REPORTS_PER_LEASE} times per lease.",
+                f"No lease had expired: contractors report {REPORTS_PER_LEASE} times per lease.",
+            )
         case Effect.DELAY | Effect.PACE:
-            brief = "Progress reports still arrive in time, so the fault has ended no lease."
-            rule = f"{leader.name} waits up to {window} for bids, and ignores later ones."
+            late = next((note for note in recent if isinstance(note.data, notes.Late)), None)
+            if late is not None:
+                event = f"{sim.names[late.agent]} rejected a bid from {sim.names[late.data.bidder]}"
+                return StoryStop(
+                    f"{event} as late. It widens the time for bids only if all replies are late.",
+                    f"{event}, because it came too late.",
+                )
+            return StoryStop(
+                f"{no_expiry}, because the reports came in time.",
+                "No lease had expired, because the reports came in time.",
+            )
         case Effect.DUPLICATES:
-            brief = "A duplicate changes nothing: only a contractor's first reply counts."
-            rule = "An award starts work once, and a payment is booked once."
+            return StoryStop(
+                "Duplicates changed nothing, because each bid, award and payment counts only once.",
+                "Duplicates changed nothing: each message counts only once.",
+            )
         case Effect.CLOCK:
-            brief = "The fault has ended no lease: agents time a lease on a monotonic clock."
-            rule = "An offset does not matter, but a wrong rate can."
+            return StoryStop(
+                f"{no_expiry}: leases ignore a clock's offset, but depend on its rate.",
+                "No lease had expired. Only a clock's rate affects a lease.",
+            )
         case Effect.LIES:
-            return _attack(sim, change.agents[0])
-        case Effect.REPAIR if cluster.next_trust(leader, least_trusted) < 1:
-            brief, rule = "A repair restores no trust.", sentences.trust_effect(sim, leader, least_trusted)[0]
+            return _attack(sim, sim.agents[change.agents[0]])
         case Effect.REPAIR:
-            brief, rule = f"{leader.name} leads, and trusts every contractor fully.", "No lease has expired since."
-        case _:
-            return None
-    return StoryStop(f"{brief} {rule}", brief)
+            contractors = [one.id for one in cluster.workers(sim)]
+            least_trusted = min(contractors, key=partial(cluster.next_trust, leader))
+            if cluster.next_trust(leader, least_trusted) < 1:
+                return sentences.tell_trust(sim, leader, least_trusted)
+    return None
 
 
-def _attack(sim: AuctionRun, attacker: int) -> StoryStop | None:
-    """Return the rule that decides an attack which has failed no award, after what the attack has achieved."""
-    agent = sim.agents[attacker]
-    if isinstance(agent, Manager) and attacker in sim.lifecycle.yet_to_act:
-        brief = f"{agent.name} has faked no bid so far."
-        return StoryStop(f"{brief} Only a leader makes awards, and only a second price can hide a fake bid.", brief)
-    point = rounds.fake_bid(agent) if isinstance(agent, Manager) else attacks.describe_mode(agent, agent.mode)
-    if not isinstance(point, Statement):
-        return None
-    if agent.mode in ("greedy", "pretender") and sim.invariant_checker.broken:
-        return StoryStop(point.rule, tone="bad")
-    *_, brief = attack_texts(sim, agent) or (f"No award to {agent.name} has failed so far",)
-    tone: Tone = "plain" if agent.mode in ("late", "doubler") else "warn"
-    return StoryStop(f"{brief}. {point.rule}", f"{brief}.", tone=tone)
+def _attack(sim: AuctionRun, attacker: Agent) -> StoryStop | None:
+    """Return the rule that has decided an attack which has failed no award."""
+    if attacker.id in sim.lifecycle.yet_to_act:
+        if isinstance(attacker, Manager):
+            return StoryStop(f"{attacker.name} had faked no bid, because it had set no second price.")
+        return StoryStop(f"{attacker.name} had found no occasion to break the protocol.")
+    if attacker.mode in _UNCHECKED and sim.invariant_checker.broken:
+        return StoryStop(_UNCHECKED[attacker.mode], tone="bad")
+    outcome = _ATTACK_OUTCOMES.get(attacker.mode)
+    return outcome and outcome._replace(text=outcome.text.format(attacker.name))

@@ -1,28 +1,32 @@
-"""Sentences that several stories use: about an absence, an award, a contractor's trust, and a checked guarantee."""
+"""Sentences that several stories use: about an absence, an award, a contractor's trust, and a task's end."""
 
 from __future__ import annotations
 
+from engine.base.commands.values import MILLION
 from engine.base.duration import format_span
-from engine.base.plural import join_with_and, plural
-from engine.base.tone import Tone
-from engine.declarations.stories import StoryStop, fitting_text, screen_time
+from engine.base.plural import plural
+from engine.declarations.stories import StoryStop
 from scenarios.auction.commentary.stories.followed_task import FollowedTask
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.contractor import CANCEL_REASON, EXPIRED_LEASE_REASON
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.records import TaskRecord
-from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR, MIN_TRUST
+from scenarios.auction.protocol.manager.reputation import MIN_TRUST
 from scenarios.auction.protocol.pricing import PRICE_RULES
 from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
-from scenarios.auction.queries.tally import TaskTally
-from scenarios.common.silence import absence_of, can_exchange
+from scenarios.common.silence import can_exchange, is_separated
 
-ONE_HOLDER = "No task ever had two holders at once."
-BACKLOG_WAIT_S = 30  # on the screen, from the latest stop
+ROW_CELLS = 102  # of a stop at 120 columns, where the brief replaces a longer text
+
+
+def extended(sentence: str, *, before: str = "", after: str = "") -> str:
+    """Return `sentence` with a less important one `before` or `after` it, if both fit into one row."""
+    text = f"{before} {sentence} {after}".strip()
+    return text if len(text) <= ROW_CELLS else sentence
 
 
 def role_of(sim: AuctionRun, agent: int) -> str:
@@ -34,68 +38,68 @@ def role_of(sim: AuctionRun, agent: int) -> str:
 
 
 def absence(sim: AuctionRun, agent: int, observer: int) -> str:
-    """Return a clause in the present tense, such as `c-01 crashes` or `c-01 is cut off`."""
-    has_crashed = sim.lifecycle.is_down(agent) and agent not in sim.lifecycle.left
-    return f"{sim.names[agent]} {'crashes' if has_crashed else absence_of(sim, agent, observer)}"
+    """Return a clause such as `c-01 crashed`, on why `agent` exchanges no messages with `observer`."""
+    name = sim.names[agent]
+    if agent in sim.lifecycle.left:
+        return f"{name} left"
+    if not sim.lifecycle.is_up(agent):
+        return f"{name} {'crashed' if sim.lifecycle.is_down(agent) else 'froze'}"
+    if is_separated(sim, agent, observer):
+        return f"{name} was cut off"
+    return f"{name} lost its link to {sim.names[observer]}"
 
 
-def is_broken(sim: AuctionRun, invariant: str) -> bool:
-    """Return whether the run has violated the safety invariant with this name."""
-    return invariant in sim.invariant_checker.broken
+def loss_between(sim: AuctionRun, agent: int, other: int) -> str:
+    """Return the higher loss of the two links between two agents, such as `30%`, or "" if they lose nothing."""
+    loss = max([sim.network.link_settings(*link).loss or 0 for link in ((agent, other), (other, agent))])
+    return f"{100 * loss / MILLION:g}%" if loss else ""
 
 
-def how_won(sim: AuctionRun, record: TaskRecord) -> str:
-    """Say who has won the latest round of `record`, and where the price comes from."""
-    reasons, winner = RoundReasons(record, sim.params, sim.name_of), sim.names[record.winner]
+def describe_win(sim: AuctionRun, record: TaskRecord) -> str:
+    """Return a sentence of at most 62 cells on who won the latest round of `record`, and why."""
+    reasons = RoundReasons(record, sim.params, sim.name_of)
+    win = f"{sim.names[record.winner]} won {record.task.id}"
     if not reasons.has_winner:
-        return f"{winner} wins at a price of {record.price:.2f}."
-    bid, count = f"{reasons.amount(record.winner):.2f}", len(reasons.ranking)
-    if reasons.is_lone_bid_at_limit:
-        price = f"No rival sets the price, so it is the ceiling, {record.price:.2f}."
-        return f"{winner} has the only valid bid, {bid}. {price}"
-    win = f"has the only valid bid, {bid}" if count == 1 else f"wins with {bid}, the best of {count} bids"
-    is_at_limit = record.price == sim.params.price_limit(record.task)
-    article = "the " * (is_at_limit and not PRICE_RULES[record.rule].pays_own_bid)
-    return f"{winner} {win}. The price is {article}{reasons.price_source()}."
+        return f"{win}."
+    bid = f"{reasons.amount(record.winner):.2f}"
+    if len(reasons.ranking) == 1 and not record.step:
+        return f"{win}, because its {bid} was the only valid bid."
+    if cluster.is_tie(sim, record):
+        return f"{win} in a tie at {bid}, because {sim.params.ranking.describe_tie()}."
+    if record.rule == "english":
+        return f"{win}, because it was the last bidder left."
+    return f"{win}, because its {bid} was the best of {len(reasons.ranking)} bids."
 
 
-def trust_effect(sim: AuctionRun, manager: Manager, contractor: int) -> tuple[str, str]:
-    """Say how `manager` treats the next bid of `contractor`, in full and briefly."""
-    trust, name = cluster.next_trust(manager, contractor), manager.name
-    percent, bidder = format_trust(trust), sim.names[contractor]
+def tell_trust(sim: AuctionRun, manager: Manager, contractor: int, event: str = "") -> StoryStop:
+    """Return the stop on how `manager` treats the bids of `contractor` after a repair. `event` is a sentence."""
+    trust, name = cluster.next_trust(manager, contractor), sim.names[contractor]
+    percent = format_trust(trust)
+    text = brief = f"{name} stayed at {percent} trust, because only results raise it."
     if cluster.is_barred(manager, contractor):
-        text = f"The trust in {bidder} fell below {MIN_TRUST:.0%}, so {name} ignores its bids for a while."
-        return text, f"{name} ignores its bids: its trust is {percent}."
-    if trust >= 1:
-        return f"{name} trusts it fully, so its bids count in full.", "Its bids count in full."
-    if not PRICE_RULES[sim.current_params.rule].weights_bids:
-        return f"Its trust is {percent}, but an English auction does not weight bids.", f"Its trust is {percent}."
-    counted = f"a bid of 1.00 counts as {sim.params.ranking.weighted(1.0, trust):.2f}"
-    return (
-        f"After a failed award, {name} trusts it only {percent}, so {counted}. Each completed task raises the trust.",
-        f"At {percent} trust, {counted}.",
-    )
+        text = brief = f"{name} stayed barred, because its trust had fallen below {MIN_TRUST:.0%}."
+    elif trust >= 1:
+        text = brief = f"{name} kept its full trust, which only a failed award lowers."
+    elif PRICE_RULES[sim.current_params.rule].weights_bids:
+        counted = sim.params.ranking.weighted(1.0, trust)
+        text = f"Only results raise the trust in {name}: at {percent}, a bid of 1.00 counts as {counted:.2f}."
+    return StoryStop(extended(text, before=event), brief)
 
 
 def failed_award(sim: AuctionRun, followed: FollowedTask) -> StoryStop | None:
-    """Return the stop about the end of the task's first lease, once that award has failed.
-
-    The fall in trust matters only if the contractor can still bid.
-    """
+    """Return the stop about the end of the task's first lease, once that award has failed."""
     lowered, returned = followed.first(notes.TrustLowered), followed.first(notes.GivenBack)
     if lowered is None:
         return None
-    task, name, trust = followed.name, sim.names[lowered.data.contractor], format_trust(lowered.data.trust)
-    fall = f"A failed award multiplies the trust in {name} by {FAILURE_TRUST_FACTOR:g}, to {trust}."
+    task, name = followed.name, sim.names[lowered.data.contractor]
+    fall = f"Trust in {name} fell to {format_trust(lowered.data.trust)}."
     if returned and returned.index == lowered.index:
-        brief = f"{name} returns {task}. Its trust falls to {trust}."
-        return StoryStop(f"{name} returns {task}, because {returned.data.why}. {fall}", brief, returned)
-    expiry = _describe_expiry(sim, followed, lowered.agent)
-    text, lost = f"{expiry}, and {sim.names[lowered.agent]} takes {task} back.", followed.first(notes.LeaseLost)
-    if not can_exchange(sim, lowered.data.contractor, lowered.agent):
-        return StoryStop(text, f"The lease on {task} expires unrenewed, so the task is open again.", lost)
-    brief = f"The lease on {task} expires unrenewed. {name}'s trust falls to {trust}."
-    return StoryStop(fitting_text(f"{text} {fall}", f"{expiry}. {fall}"), brief, lost)
+        why = returned.data.why.replace("it has", "it had").replace("it lacks", "it lacked")
+        brief = f"{name} returned {task}, because {why}."
+        return StoryStop(extended(brief, after=fall), brief, returned)
+    why = _describe_expiry(sim, followed, lowered.agent)
+    text = extended(f"The lease on {task} expired, because {why}.", after=fall)
+    return StoryStop(text, f"The lease on {task} expired: {why}.", followed.first(notes.LeaseLost))
 
 
 def _describe_expiry(sim: AuctionRun, followed: FollowedTask, manager: int) -> str:
@@ -103,27 +107,15 @@ def _describe_expiry(sim: AuctionRun, followed: FollowedTask, manager: int) -> s
     lease, gave_up = followed.leases[0], followed.first(notes.GaveUp)
     holder, why = sim.agents[lease.holder], gave_up.data.why if gave_up and gave_up.agent == lease.holder else ""
     if why == CANCEL_REASON:
-        return f"The work of {holder.name} is overdue, so its lease expires"
+        return f"the work of {holder.name} was overdue"
     if holder.mode == "silent" and not lease.renewals:
-        return f"{holder.name} ignores its award and sends no report, so the lease expires"
+        return f"{holder.name} ignored its award"
     if lease.lost_messages and can_exchange(sim, holder.id, manager):
-        lost = plural(lease.lost_messages, "message")
-        return f"The network loses {lost} about {followed.name}, so no report renews the lease"
+        return f"the network lost {plural(lease.lost_messages, 'message')}"
     if why == EXPIRED_LEASE_REASON:
-        return f"No renewal reached {holder.name} in time, so it stopped work. The lease expires"
-    return "No report has renewed the lease, so it expires"
-
-
-def describe_backlog(sim: AuctionRun, manager: Manager, start: int, cause: str) -> tuple[str, Tone] | None:
-    """Return a sentence once each open task has a contractor, or the wait is over. `cause` was at `start` (µs)."""
-    records = manager.contract_net.open
-    backlog = sum([record.state != "awarded" for record in records])
-    is_unsettled = backlog or not all(record.accepted for record in records)  # an award may be in flight
-    if is_unsettled and sim.now - sim.fault_log.stories.stops[-1].time < screen_time(sim, BACKLOG_WAIT_S):
-        return None
-    state = f"{manager.name} has {plural(backlog, 'task')} still without" if backlog else "Every unfinished task has"
-    text = f"{state} a contractor, {format_span(sim.now - start)} after the {cause}."
-    return text, "warn" if backlog else "good"
+        return f"no renewal reached {holder.name} in time"
+    length = format_span(sim.params.task_lease.length)
+    return f"no report renewed it for {length}" if lease.renewals else "no report ever renewed it"
 
 
 def doers(sim: AuctionRun, task: str) -> list[str]:
@@ -131,38 +123,15 @@ def doers(sim: AuctionRun, task: str) -> list[str]:
     return [one.name for one in cluster.workers(sim) if task in one.delivered]
 
 
-def payees(sim: AuctionRun, task: str) -> list[str]:
-    """Return the names of the contractors that a manager has paid for `task`."""
-    paid = sim.meters.records[TaskTally].paid
-    return [one.name for one in cluster.workers(sim) if (task, one.id) in paid]
-
-
-def is_settled(sim: AuctionRun, followed: FollowedTask) -> bool:
-    """Return whether the task has ended and, if it was done, has been paid for."""
-    record = followed.record(sim)
-    return record is not None and record.has_ended and (record.paid or record.state != "done")
-
-
 def failed_task(sim: AuctionRun, followed: FollowedTask) -> StoryStop | None:
     """Return the ending for a task that has expired or was refused, or for one that was paid for without a result."""
-    record, task = followed.record(sim), followed.name
-    if record is None or not is_settled(sim, followed):
-        return None
-    if record.state == "refused":
-        text = f"{task} is not done: {record.why}."
-        return StoryStop(text, f"{task} is not done: all contractors refuse it.", tone="warn", is_ending=True)
-    if record.state == "expired":
+    record, task, paid = followed.record(sim), followed.name, followed.first(notes.Paid)
+    if record and record.state == "refused":
+        return StoryStop(f"{task} was dropped, because all contractors refused it.", tone="warn", is_ending=True)
+    if record and record.state == "expired":
         deadline = format_span(record.task.deadline - record.task.released)
-        text = f"{task} is not done. A manager announces a task only until its deadline, {deadline} after its arrival."
-        return StoryStop(
-            text, f"{task} is not done: its deadline of {deadline} has passed.", tone="warn", is_ending=True
-        )
-    if fakers := [name for name in payees(sim, task) if name not in doers(sim, task)]:
-        brief = f"{join_with_and(fakers)} was paid for {task} without doing it."
-        return StoryStop(f"{brief} A manager does not verify results.", brief, tone="bad", is_ending=True)
+        return StoryStop(f"{task} expired, because its deadline of {deadline} had passed.", tone="warn", is_ending=True)
+    if paid and (payee := sim.names[paid.data.to]) not in doers(sim, task):
+        text = f"{payee} was paid for faking {task}: no manager checks a result."
+        return StoryStop(text, note=paid, tone="bad", is_ending=True)
     return None
-
-
-def count_times(count: int) -> str:
-    """Return `once`, `twice`, or a text such as `3 times`."""
-    return {1: "once", 2: "twice"}.get(count, f"{count} times")

@@ -101,7 +101,7 @@ def stop_with(phrase, seed, script):
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize(
     ("phrase", "mark"),
-    [("messages about", "trust 50%"), ("has barred", "barred"), ("without a reply", "did not reply")],
+    [("the network lost", "trust 50%"), ("barred", "barred"), ("did not", "did not reply")],
 )
 def test_a_response_to_a_faulty_network_shows_its_contractor(phrase, mark, size):
     script = "at 2s partition * > c-01" if mark == "did not reply" else "at 10s loss 30%"
@@ -111,13 +111,13 @@ def test_a_response_to_a_faulty_network_shows_its_contractor(phrase, mark, size)
 
 
 def test_a_cut_off_manager_is_shown_without_its_lease():
-    sim, part, _ = stop_with("still runs", 5, "at 5s partition m-1 | *")
+    sim, part, _ = stop_with("stopped awarding", 5, "at 5s partition m-1 | *")
     assert "no lease, so no awards" in row(part, SIZES[1], sim.ids["m-1"])
 
 
 @pytest.mark.parametrize("size", SIZES)
 def test_an_election_shows_the_witness_the_silence_and_the_votes(size):
-    sim, part, story = stop_with("asks for votes", 1, "at 10s crash m-1")
+    sim, part, story = stop_with("took over", 1, "at 10s crash m-1")
     standby, witness = sim.ids["s-1"], sim.ids["w-1"]
     assert all(mark in row(part, size, standby) for mark in ("♥", "?", "won term 2"))
     assert all(mark in row(part, size, witness) for mark in ("♥", "▲", "voted for s-1"))
@@ -138,7 +138,7 @@ def test_a_refusal_agrees_with_the_row_of_its_contractor():
 
 @pytest.mark.parametrize("key", ["t-04", "task t-04"])
 def test_a_selected_task_replaces_the_task_of_the_story(key):
-    sim, part, story = stop_with("crashes while", 19702, "at 9s crash 1 of state:working")
+    sim, part, story = stop_with("crashed while", 19702, "at 9s crash 1 of state:working")
     view, record = Framer(sim).main_view(key), sim.agents[sim.ids["m-1"]].tasks["t-04"]
     assert part.task == story.task != "t-04" and "selected task t-04" in view.title
     assert view.parts[0].head == "Bids for task t-04"
