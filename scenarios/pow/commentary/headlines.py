@@ -10,6 +10,7 @@ from engine.base.viewdata.panes import Headline
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from scenarios.pow.commentary.attack_headlines import attack_headlines
 from scenarios.pow.commentary.obstacles import describe_branches
+from scenarios.pow.commentary.stories.partition import Heal
 from scenarios.pow.commentary.why.branches import explain_fork
 from scenarios.pow.protocol.notes import Fork
 from scenarios.pow.queries.forks import branch_lengths, competing_trees, fork_height_of
@@ -32,7 +33,8 @@ def explained_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
 def _fork_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
     """Yield a headline with the branch lengths if nodes follow competing branches."""
     trees = competing_trees(sim)
-    if len(trees) < 2:
+    story = sim.fault_log.stories.current
+    if len(trees) < 2 or (isinstance(story, Heal) and story.reverted):  # the block tree then shows the heal's fork
         return
     fork_height = fork_height_of(trees)
     full = f"Fork: {describe_branches(trees)}"

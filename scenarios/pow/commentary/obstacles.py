@@ -2,30 +2,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from functools import partial
 
+from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
 from engine.declarations.obstacles import Obstacle, Pattern, Reach
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.pow.commentary.miner_names import name_miners
 from scenarios.pow.commentary.why.attacks import explain_eclipse
 from scenarios.pow.commentary.why.branches import explain_divergence
 from scenarios.pow.commentary.why.delays import relay_rule, timestamp_rule
-from scenarios.pow.commentary.why.hash_power import RATE_RULE, describe_sides
+from scenarios.pow.commentary.why.hash_power import RATE_RULE, describe_sides, describe_total_power
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.relay import max_timestamp_lead
 from scenarios.pow.protocol.tree import BlockTree
 from scenarios.pow.queries import counters
-from scenarios.pow.queries.cluster import blocks_behind, running_miners
+from scenarios.pow.queries.cluster import (
+    blocks_behind,
+    canonical_chain,
+    mean_find_time,
+    running_miners,
+    total_hash_power,
+)
 from scenarios.pow.queries.forks import branch_lengths, competing_trees, fork_height_of, found_at
 from scenarios.pow.queries.run import PowRun
 from scenarios.pow.queries.sides import is_open_one_way, sides
 
 DIVERGED_BLOCKS = 2  # on the longest chain since the last block that all miners have; a tie has only one
 DIVERGED_INTERVALS = 5  # block intervals since the first of those; a routine fork ends sooner
+MILD_LOSS = MILLION // 5  # of the messages; with less, a fork of a few blocks still ends by itself
+DEEPLY_DIVERGED_BLOCKS = 6  # instead of `DIVERGED_BLOCKS`, under such a loss
+LARGE_SHARE = 1 / 3  # of the hash power
 RELAY_FAULTS = (FaultKind.LOSS, FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.SLOWDOWN, FaultKind.PARTITION)
 
 PATTERNS = (Pattern("The chain keeps forking", "fork", counters.FORKS.value),)
@@ -58,15 +69,40 @@ def obstacles(sim: PowRun) -> Iterator[Obstacle]:
         texts = partial(_describe_skew, late, early)
         yield Obstacle(Reach.SOME, texts, lambda _: [by_rule(timestamp_rule(late))], (late.id,))
     public = [node for node in nodes if node.public_tip is None]
-    if public and sim.fault_log.spans.active(*RELAY_FAULTS) and _have_diverged(sim, public):
+    faults = sim.fault_log.spans.active(*RELAY_FAULTS)
+    if public and faults and _have_diverged(sim, public, faults):
         yield Obstacle(Reach.SLOWS, partial(_describe_tips, public), partial(explain_divergence, nodes=public))
+    if _lacks_hash_power(sim):
+        texts = partial(_describe_lost_power, sim)
+        yield Obstacle(Reach.SLOWS, texts, lambda run: [by_rule(RATE_RULE, describe_total_power(run))])
 
 
-def _have_diverged(sim: PowRun, nodes: list[Miner]) -> bool:
-    """Return whether the last block that all `nodes` share is too deep and too old for a routine fork."""
+def _lacks_hash_power(sim: PowRun) -> bool:
+    """Return whether blocks are much rarer for a loss of hash power to which the difficulty has yet to adjust."""
+    usual, period = sim.params.interval * SECOND, sim.params.retarget
+    if total_hash_power(sim) > 1 - LARGE_SHARE or usual > (1 - LARGE_SHARE) * (mean_find_time(sim) or 0):
+        return False
+    if not period:
+        return True
+    # Once a retarget has timed a whole period since the fault, only luck makes the difficulty too high.
+    chain = canonical_chain(sim)
+    first_timed = max(chain.miner.tree.root.height, (chain.tip.height // period - 1) * period)
+    fault_time = max([span.start.time for span in sim.fault_log.spans.active()], default=0)
+    return found_at(sim, chain.miner.tree.block_at(first_timed)) <= fault_time
+
+
+def _describe_lost_power(sim: PowRun) -> tuple[str, ...]:
+    lost = f"down {100 * (1 - total_hash_power(sim)):.3g}%"
+    effect = "Blocks are rarer until a retarget" if sim.params.retarget else "Blocks stay rarer"
+    return f"{effect}: hash power {lost}", f"Hash power {lost}"
+
+
+def _have_diverged(sim: PowRun, nodes: list[Miner], faults: Sequence[FaultSpan]) -> bool:
+    """Return whether the last block that all `nodes` share is too deep and too old for a fork that will soon end."""
     trees = list({node.tree.tip.id: node.tree for node in nodes}.values())
     longest, common = max(trees, key=lambda tree: tree.tip.height), fork_height_of(trees)
-    if longest.tip.height - common < DIVERGED_BLOCKS:
+    is_mild = all(span.kind is FaultKind.LOSS and span.value < MILD_LOSS for span in faults)
+    if longest.tip.height - common < (DEEPLY_DIVERGED_BLOCKS if is_mild else DIVERGED_BLOCKS):
         return False
     return sim.now - found_at(sim, longest.block_at(common + 1)) > DIVERGED_INTERVALS * sim.params.interval * SECOND
 
@@ -107,4 +143,6 @@ def describe_branches(trees: list[BlockTree]) -> str:
     first, second, *others = branch_lengths(trees)
     if others:  # the two longest may share blocks
         return f"the longest branch has {plural(first, 'block')}"
+    if first == second:
+        return f"both branches have {plural(first, 'block')}"
     return f"one branch has {plural(first, 'block')}, the other {second:,}"

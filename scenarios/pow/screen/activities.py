@@ -8,6 +8,7 @@ from __future__ import annotations
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Concern
+from engine.views.memoize import memoize
 from scenarios.common.silence import outnumbered_agents, unreached_agents
 from scenarios.common.wordings import BEHIND, Activity, cut_off, differs, ordinary
 from scenarios.pow.protocol.chain import short_id
@@ -17,7 +18,10 @@ from scenarios.pow.queries.forks import fork_height_of, found_at
 from scenarios.pow.queries.propagation import LATE_AFTER_DELAYS, MAX_USUAL_LAG
 from scenarios.pow.queries.run import PowRun
 
+ON_A_FORK = "on a fork"
 
+
+@memoize()
 def activities(sim: PowRun) -> dict[int, Activity]:
     """Return the activity of each miner by id. A stopped miner has one only if it lags."""
     best = cluster.canonical_chain(sim)
@@ -72,9 +76,9 @@ def _miner(sim: PowRun, node: Miner, best: cluster.CanonicalChain, rival: int | 
 
 def _on_fork(gap: int, direction: str) -> Activity:
     if not gap:
-        return differs("on a fork", "mines on a fork")
+        return differs(ON_A_FORK, "mines on a fork")
     blocks = f"{plural(gap, 'block')} {direction}"
-    return differs("on a fork", f"on a fork, {blocks}", f"fork, {blocks}")
+    return differs(ON_A_FORK, f"on a fork, {blocks}", f"fork, {blocks}")
 
 
 def _is_late(sim: PowRun, node: Miner, best: cluster.CanonicalChain) -> bool:

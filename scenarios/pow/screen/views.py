@@ -26,7 +26,7 @@ from engine.base.viewdata.main_view import (
     StageView,
     Tip,
 )
-from engine.base.viewdata.main_view.followed_fork import ChainWithFork
+from engine.base.viewdata.main_view.followed_fork import ChainWithFork, FollowedFork
 from engine.base.viewdata.panes import AgentRow, Column
 from engine.declarations.agent import Agent
 from engine.declarations.theory import broken_premise
@@ -38,12 +38,14 @@ from scenarios.common.fault_bound import byzantine_agents
 from scenarios.pow.checks import theory
 from scenarios.pow.checks.faults import DoubleSpender, Selfish
 from scenarios.pow.commentary.stories.base import MiningStory
+from scenarios.pow.commentary.stories.branches import mined_records
 from scenarios.pow.commentary.stories.partition import Partition
 from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import public_chain
 from scenarios.pow.queries.run import PowRun
+from scenarios.pow.screen.activities import ON_A_FORK, activities
 from scenarios.pow.screen.sides import with_sides
 
 MAIN_VIEW_HEIGHT = (14, 22)  # three branches and the hash power; also the chart
@@ -117,7 +119,10 @@ def agent_row(sim: PowRun, agent: Agent) -> AgentRow:
         "reorgs": len(agent.reorgs) or "",
         "pool": len(agent.mempool) or "",
     }
-    shown = "main chain" if state == "mining" else state  # a miner on a fork mines too
+    shown = state
+    if state == "mining":  # a miner on a fork mines too, and in an even split, neither side has the main chain
+        activity = activities(sim).get(agent.id) if sim.network.cuts else None
+        shown = ON_A_FORK if activity and activity.texts[-1] == ON_A_FORK else "main chain"
     row = row_of(sim, agent, shown, cells, tone=tone, category="hiding" if _is_shown_hiding(agent) else shown)
     return replace(row, selector_state=_miner_state(agent, cluster.chain_for_selectors(sim))[0])
 
@@ -137,7 +142,7 @@ def _miner_state(agent: Miner, canonical: cluster.CanonicalChain) -> tuple[str, 
         return "syncing", "warn"
     if canonical.tip.id == tip.id:
         return ("mining" if agent.power else "following"), "accent"
-    return ("behind", "dim") if canonical.holds(tip.id, tip.height) else ("on a fork", "warn")
+    return ("behind", "dim") if canonical.holds(tip.id, tip.height) else (ON_A_FORK, "warn")
 
 
 def node_style(sim: PowRun, agent: Agent) -> tuple[Tone, str]:
@@ -175,7 +180,20 @@ def _with_followed_fork(sim: PowRun, chain: Chain) -> Chain:
     log = sim.fault_log.stories
     story = log.latest if isinstance(log.latest, Partition) else log.current
     fork = story.followed_fork(sim) if isinstance(story, MiningStory) else None
-    return ChainWithFork(**asdict(chain), fork=fork) if fork else chain
+    return ChainWithFork(**asdict(chain), fork=_with_work(sim, fork)) if fork else chain
+
+
+def _with_work(sim: PowRun, fork: FollowedFork) -> FollowedFork:
+    """Add the work of each branch if the blocks differ in difficulty, so that the longer branch may lose."""
+    if not sim.params.retarget:
+        return fork
+    records = mined_records(sim)
+    blocks = [[records[bytes.fromhex(key)] for key in branch.blocks] for branch in fork.branches]
+    works = [[block.work - records[block.parent].work for block in branch] for branch in blocks]
+    if len({*works[0], *works[1]}) < 2:
+        return fork
+    first, second = [replace(branch, work=sum(work)) for branch, work in zip(fork.branches, works, strict=True)]
+    return replace(fork, branches=(first, second))
 
 
 def _majority_warning(sim: PowRun) -> tuple[str, ...]:

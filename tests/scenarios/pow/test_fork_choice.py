@@ -304,7 +304,7 @@ def test_events_reasons_and_the_story_of_a_heal_name_a_tie_break(monkeypatch):
     assert rule_of(sim, reorg).startswith(tie)
     story = sim.fault_log.stories.latest
     assert "lost the tie-break" in type(story).reverts.find(story, sim).text
-    assert story.open(sim).text.endswith("sends it a better one.")
+    assert story.open(sim).text.endswith("gets a better branch.")
     assert len(story.open(sim).text) <= MAX_TEXT_CELLS
 
 

@@ -5,14 +5,13 @@ from __future__ import annotations
 from typing import Any, ClassVar
 
 from engine.base.plural import plural
-from engine.declarations.stories import Effect, Story, StoryStop, fitting_text, stage, violation_stop
+from engine.declarations.stories import Effect, Story, StoryStop, stage, violation_stop
 from engine.runtime.events import SOURCE
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.pow.checks import faults
 from scenarios.pow.checks.formulas import selfish_revenue
 from scenarios.pow.commentary.stories.base import MiningStory
-from scenarios.pow.commentary.why.attacks import BLOCK_CHECK, TRANSACTION_CHECK
 from scenarios.pow.commentary.why.hash_power import format_share
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.strategy import Strategy
@@ -55,18 +54,21 @@ class FutileAttack(_Attack):
     def acts(self, sim: PowRun) -> StoryStop | None:
         mined = [one for one in self.take(notes.Mined) if one.agent == self.attacker and one.data.hidden]
         if mined:
-            brief = f"{self.name} found block #{mined[0].data.height}, and withholds it."
-            return StoryStop(f"{brief} A block counts only if other miners receive it and build on it.", brief)
+            withheld = f"{self.name} withheld its block #{mined[0].data.height}"
+            return StoryStop(
+                f"{withheld}. A block counts only if other miners receive it and build on it.",
+                f"{withheld}, so nobody could build on it.",
+            )
         refusals: list[Noted[Any]] = [*self.take(notes.RefusedBlock), *self.take(notes.RefusedTransfer)]
         note = next((one for one in refusals if self._is_from_attacker(sim, one)), None)
         if note is None:
             return None
-        is_block = isinstance(note.data, notes.RefusedBlock)
-        noun, rule = ("block", BLOCK_CHECK) if is_block else ("transaction", TRANSACTION_CHECK)
-        brief = f"{sim.names[note.agent]} rejects a {noun} of {self.name}"
-        reason = f"{brief}: {note.data.why}."
-        texts = f"{reason} {rule}", f"{reason} A node checks each {noun} before it relays it.", reason
-        return StoryStop(fitting_text(*texts), f"{brief}.")
+        noun = "block" if isinstance(note.data, notes.RefusedBlock) else "transaction"
+        rejected = f"{sim.names[note.agent]} rejected"
+        return StoryStop(
+            f"{rejected} a {noun} of {self.name}: {note.data.why}.",
+            f"{rejected} a {noun}, because it failed a check.",
+        )
 
     @stage("Check the chain", "No other miner found a block")
     def concludes(self, sim: PowRun) -> StoryStop | None:
@@ -74,12 +76,14 @@ class FutileAttack(_Attack):
         if mined is None:
             return None
         if isinstance(cluster.miner(sim, self.attacker).strategy, faults.InvalidTransactions):
-            brief = "No honest chain has an invalid transaction."
-            text = f"{brief} Of two transactions with the same payer and nonce, a chain can include only one."
+            text = (
+                "No honest chain took an invalid transaction, because each miner checks signatures, nonces and funds."
+            )
+            brief = "Miners check each transaction, so no invalid one was mined."
         else:
-            brief = f"The chain grows without the new blocks of {self.name}."
             share = format_share(sim, [self.attacker])
-            text = f"{brief} They earn nothing, and its {share} of the hash power is wasted, so the chain grows slower."
+            text = f"The chain grew without {self.name}, so its {share} of the hash power earned nothing."
+            brief = f"The chain grew without {self.name}, whose blocks earn nothing."
         return violation_stop(sim) or StoryStop(text, brief, tone="good")
 
 
@@ -94,24 +98,36 @@ class SelfishMining(_Attack):
         if not node.hidden:
             return None
         self.block = node.tree.records[node.hidden[0]]
-        brief = f"{self.name} keeps its block #{self.block.height} private"
-        rule = "The others do not know it, so they spend their work on a rival at the same height."
-        return StoryStop(f"{brief}, and mines on top of it. {rule}", f"{brief}, and mines on top of it.")
+        kept = f"{self.name} kept its block #{self.block.height} private"
+        return StoryStop(
+            f"{kept}, so that the others would waste their work on a rival block.",
+            f"{kept}, to waste the others' work.",
+        )
 
     @stage("Wait for the race", "The race did not end")
-    def concludes(self, sim: PowRun) -> StoryStop | None:
+    def races(self, sim: PowRun) -> StoryStop | None:
         node, chain, height = cluster.miner(sim, self.attacker), cluster.canonical_chain(sim), self.block.height
         has_won = chain.holds(self.block.id, height)
         if chain.tip.height > height and has_won == node.tree.is_active(self.block):
-            outcome = "beats any honest rival" if has_won else "loses to an honest rival"
-            brief = f"{self.name} published its private #{height}, which {outcome}."
-        elif len(node.hidden) >= LONG_LEAD:
-            brief = f"{self.name} still hides {plural(len(node.hidden), 'block')}."
-        else:
+            outcome, winner = ("won", "its") if has_won else ("lost", "the honest")
+            reason = f"because {winner} branch had {sim.params.fork_choice.words.more}"
+            return StoryStop(
+                f"{self.name} published its private block #{height}, which {outcome}, {reason}.",
+                f"Block #{height} {outcome}, {reason}.",
+                tone="warn" if has_won else "plain",
+            )
+        if len(node.hidden) < LONG_LEAD:
             return None
-        share = cluster.hash_power_shares(sim)[self.attacker]
+        hid = f"{self.name} hid {plural(len(node.hidden), 'block')}"
+        return StoryStop(
+            f"{hid}, because it publishes a block only when the honest miners find a rival.",
+            f"{hid}, because it was ahead of the others.",
+        )
+
+    @stage("Check whether the attack pays", "The attack had no outcome")
+    def concludes(self, sim: PowRun) -> StoryStop:
+        share, percent = cluster.hash_power_shares(sim)[self.attacker], format_share(sim, [self.attacker])
         revenue = selfish_revenue(share, sim.params.gamma)
-        pays = "pays" if revenue > share else "does not pay"
-        theory = f"{format_share(sim, [self.attacker])} of the hash power earns {revenue:.0%} of the blocks"
-        text = f"{brief} In theory, {theory}, so the attack {pays}."
-        return violation_stop(sim) or StoryStop(text, brief, tone="warn" if has_won or revenue > share else "plain")
+        theory = f"In theory, {percent} of the hash power earns {revenue:.0%} of the blocks"
+        text = f"{theory}, so selfish mining {'pays' if revenue > share else 'does not pay'}."
+        return violation_stop(sim) or StoryStop(text, f"{theory}.", tone="warn" if revenue > share else "plain")

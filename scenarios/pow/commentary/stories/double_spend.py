@@ -6,17 +6,9 @@ from collections.abc import Sequence
 from typing import Any
 
 from engine.base.plural import plural
+from engine.base.tone import Tone
 from engine.base.viewdata.main_view.followed_fork import BranchState, FollowedBranch, FollowedFork, MarkedPayment
-from engine.declarations.stories import (
-    Effect,
-    Stage,
-    Story,
-    StoryStop,
-    fitting_text,
-    screen_time,
-    stage,
-    violation_stop,
-)
+from engine.declarations.stories import Effect, Stage, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.pow.checks.faults import PRICE, DoubleSpender
@@ -32,7 +24,6 @@ from scenarios.pow.queries.run import PowRun
 from scenarios.pow.queries.sides import sides
 
 AMOUNT = f"${PRICE}"
-BRIEF_DISPLAY_TIME_S = 3  # on the screen
 
 
 class DoubleSpend(MiningStory):
@@ -51,7 +42,6 @@ class DoubleSpend(MiningStory):
         super().__init__(sim)
         self.attacker, self.merchant, self.confirmations = attacker.id, attack.merchant, attack.confirmations
         self.attacker_name, self.merchant_name = attacker.name, sim.names[attack.merchant]
-        self.height = cluster.canonical_chain(sim).tip.height
         self.shares: set[float] = set()
         """Each share of the hash power that the attacker has had during its attempt."""
         self.payment = ""
@@ -61,8 +51,6 @@ class DoubleSpend(MiningStory):
         self.is_racing = True
         self.is_shipped_first = True
         """Whether the goods shipped before the race ended. The stops have the order of these events."""
-        self.lost_blocks = 0
-        """The number of blocks in the branch that lost."""
 
     @classmethod
     def at_change(cls, sim: PowRun, change: FaultOrRepair) -> Story | None:
@@ -78,11 +66,10 @@ class DoubleSpend(MiningStory):
     def open(self, sim: PowRun) -> StoryStop:
         self.follow(sim)
         attacker, merchant = self.attacker_name, self.merchant_name
-        start = f"It mines {'a private block before it pays' if sim.params.premined else 'in private from now on'}."
         return StoryStop(
-            f"{attacker}, with {max(self.shares):.0%} of the hash power, will pay {AMOUNT} to the merchant "
-            f"{merchant} and try to revert the payment. {start}",
-            f"{attacker} will pay {merchant}, and mine in private to revert that.",
+            f"{attacker}, with {max(self.shares):.0%} of the hash power, began to mine in private, to pay {merchant} "
+            f"{AMOUNT} and take it back.",
+            f"{attacker} began to mine in private, to take a payment back.",
         )
 
     def stages(self) -> Sequence[Stage]:
@@ -140,27 +127,11 @@ class DoubleSpend(MiningStory):
             if self.is_racing:
                 return None
             return StoryStop("The attack ended before a public block had the payment.", is_ending=True)
-        private = "pays the same coins to itself in private" if self.refund else "mines a private branch without it"
+        private = "paid the same coins to itself in" if self.refund else "left that payment out of"
         return StoryStop(
-            f"Public block #{block.height} pays {AMOUNT} to {self.merchant_name}, which waits for "
-            f"{plural(self.confirmations, 'confirmation')}. {self.attacker_name} {private}.",
-            f"Block #{block.height} pays the merchant, but {self.attacker_name}'s private branch does not.",
+            f"Block #{block.height} paid the merchant {AMOUNT}, but {self.attacker_name} {private} its private branch.",
+            f"Block #{block.height} paid the merchant, but the private branch did not.",
         )
-
-    def restate(self, sim: PowRun) -> StoryStop | None:
-        """Add the score while the race lasts. On a narrow terminal, it replaces the stop after a while."""
-        missed = cluster.canonical_chain(sim).tip.height - self.height
-        if self.is_racing and not self.payment and not self.is_over and missed > 1:
-            wait = f"{self.attacker_name} needs a private block first, and found none of the last {missed}."
-            return StoryStop(f"{sim.fault_log.stories.stops[-1].stop.brief} {wait}", wait)
-        branches = self._branches(sim) if self.is_racing and self.stops > 1 and not self.is_over else None
-        if branches is None:
-            return None
-        (public, private), told = branches, sim.fault_log.stories.stops[-1]
-        score = f"The race: {plural(len(private.blocks), 'private block')} against {len(public.blocks)} public."
-        brief = told.stop.brief if sim.now < told.time + screen_time(sim, BRIEF_DISPLAY_TIME_S) else score
-        text = fitting_text(f"{told.stop.text} {score}", f"{told.stop.brief} {score}")
-        return told.stop._replace(text=text, brief=brief)
 
     @stage("Follow the race", "The merchant did not ship, and the race did not end")
     def ships_or_ends_race(self, sim: PowRun) -> StoryStop | None:
@@ -173,14 +144,15 @@ class DoubleSpend(MiningStory):
     def ships(self, sim: PowRun) -> StoryStop | None:
         merchant = self.merchant_name
         if shipped := self._about_payment(notes.Shipped):
-            brief = f"{merchant} sees {plural(shipped.data.confirmations, 'confirmation')}, and ships the goods."
-            return StoryStop(f"{brief} {DEFINITION}.", brief, shipped)
+            seen = plural(shipped.data.confirmations, "confirmation")
+            brief = f"{merchant} shipped the goods, because it saw {seen}."
+            return StoryStop(f"{merchant} shipped the goods at {seen}. {DEFINITION}.", brief, shipped)
         if not self._has_merchant_switched(sim):
             return None
         return StoryStop(
-            f"The attack fails: {merchant} switched to the attacker's branch before it saw "
-            f"{plural(self.confirmations, 'confirmation')}. The payment is reverted, but the goods never shipped.",
-            "The attack fails: the payment is reverted before the goods ship.",
+            f"The attack failed: {merchant} kept the goods, because the payment was reverted before "
+            f"{plural(self.confirmations, 'confirmation')}.",
+            "The attack failed: the payment was reverted before shipping.",
             is_ending=True,
         )
 
@@ -189,69 +161,56 @@ class DoubleSpend(MiningStory):
         if self.is_racing:
             return None
         attacker, branches = self.attacker_name, self._branches(sim)
-        score = since = ""
-        if branches:
-            public, private = branches
-            score, since = f", at {private.length} against {len(public.blocks)}", f" since #{private.base.height}"
-        if self._is_published():
-            has_waited = self.first(notes.DoubleSpendWins, lambda note: note.agent == self.attacker)
-            reason = f"saw {plural(self.confirmations, 'confirmation')}" if has_waited else "was made honest"
-            more = sim.params.fork_choice.words.more
-            text = f"{attacker} {reason} while its private branch had {more}, so it published that{score}{since}."
-            if branches and not sim.params.fork_choice.outweighs(private.tip, public.tip):
-                text = (
-                    f"{attacker} {reason} and published its private branch{score}{since}. It lacked the newest "
-                    "public blocks, and believed that it was ahead."
-                )
-            return StoryStop(text, f"{attacker} published its private branch{score}.", tone="warn")
+        score = f" at {branches[1].length} against {len(branches[0].blocks)}" if branches else ""
         gave_up = self._about_payment(notes.DoubleSpendEnds)
-        reason = "Its chance to catch up was below one in a million." if gave_up else "It was made honest."
-        brief = f"{attacker} {'fell behind and gave up' if gave_up else 'abandoned its branch'}{score}."
-        return StoryStop(f"{attacker} abandoned its private branch{score}{since}. {reason}", brief, gave_up)
+        if gave_up:
+            text = f"{attacker} gave up{score}, because its chance to catch up was below one in a million."
+            return StoryStop(text, f"{attacker} gave up, because it had fallen too far behind.", gave_up)
+        rule, reason, detail = sim.params.fork_choice, "it was made honest", ""
+        if self.first(notes.DoubleSpendWins, lambda note: note.agent == self.attacker):
+            reason, detail = f"it had {rule.words.more}", f" after {plural(self.confirmations, 'confirmation')}"
+            if branches and not rule.outweighs(branches[1].tip, branches[0].tip):
+                reason, detail = "it seemed ahead", " without the newest public blocks"
+        action = f"{attacker} {'published' if self._is_published() else 'abandoned'} its branch"
+        tone: Tone = "warn" if self._is_published() else "plain"
+        return StoryStop(f"{action}{score}, because {reason}{detail}.", f"{action}, because {reason}.", tone=tone)
 
     @stage("Wait for the outcome", "The miners did not agree on a branch")
     def settles(self, sim: PowRun) -> StoryStop | None:
-        running, branches = cluster.running_miners(sim), self._branches(sim)
+        running = cluster.running_miners(sim)
         switched = [node for node in running if self.refund and node.tree.is_active(self.refund)]
         fraud = self._about_payment(notes.Defrauded)
         if len(switched) < len(running) if fraud else switched:
             return None
-        self.lost_blocks = len(branches[0 if fraud else 1].blocks) if branches else 0
         if not fraud:
-            brief = "The miners follow the public branch, so the payment stands"
-            return StoryStop(f"{brief}, and {self.merchant_name} keeps the {AMOUNT}.", f"{brief}.", tone="good")
-        words = sim.params.fork_choice.words
+            brief = "The miners kept the public branch, so the payment stood"
+            return StoryStop(f"{brief}, and {self.merchant_name} kept the {AMOUNT}.", f"{brief}.", tone="good")
+        attacker, more = self.attacker_name, sim.params.fork_choice.words.more
         return StoryStop(
-            f"The miners follow the {words.most}, so they switched to the branch of {self.attacker_name}. The payment "
-            f"is reverted, and {self.attacker_name} has both the coins and the goods.",
-            f"The miners switch to the branch with {words.more}. The payment is reverted.",
+            f"The miners switched to the branch with {more}, so {attacker} got its {AMOUNT} back and kept the goods.",
+            f"The payment was reverted: {attacker}'s branch had {more}.",
             fraud,
             "bad",
         )
 
     @stage("Check the guarantee", "The attack had no outcome")
     def concludes(self, sim: PowRun) -> StoryStop:
-        highest = max(self.shares)
+        highest, is_reverted = max(self.shares), self._about_payment(notes.Defrauded)
         share, lowest = f"{highest:.0%}", f"{min(self.shares):.0%}"
-        outcome, cost = "failed", f"{self.attacker_name} wasted {plural(self.lost_blocks, 'block')}."
-        if is_reverted := self._about_payment(notes.Defrauded):
-            outcome, cost = "succeeded", f"{self.merchant_name} lost goods worth {AMOUNT}."
+        outcome = f"The attack {'succeeded' if is_reverted else 'failed'}"
         if lowest != share:
-            rule = f"The attacker had between {lowest} and {share} of the hash power, so its chance varied."
-            brief = f"it had {lowest} to {share} of the hash power"
+            rule = f"Its chance varied, because it had between {lowest} and {share} of the hash power"
+            brief = f"{outcome}, with {lowest} to {share} of the hash power."
         elif round(highest, 9) >= 1 / 2:
-            rule = f"With {share} of the hash power, an attacker that keeps mining outruns any number of confirmations."
-            brief = f"no payment is safe from {share} of the hash power"
+            rule = f"With {share} of the hash power, a miner can outrun any number of confirmations"
+            brief = f"No payment is safe from a miner with {share} of the hash power."
         else:
             probability = double_spend_probability(highest, self.confirmations, sim.params.premined)
             chance = "under 1%" if probability < 0.01 else f"{probability:.0%}"
-            rule = (
-                f"With {share} of the hash power, its chance in theory was {chance} at "
-                f"{plural(self.confirmations, 'confirmation')}; more would lower it."
-            )
-            brief = f"{share} of the hash power had a chance of {chance}"
-        stop = StoryStop(f"The double spend {outcome}. {rule} {cost}", f"The attack {outcome}: {brief}.")
-        return violation_stop(sim) or stop._replace(tone="bad" if is_reverted else "good")
+            confirmations = plural(self.confirmations, "confirmation")
+            rule = f"In theory, {share} of the hash power beats {confirmations} in {chance} of attempts"
+            brief = f"{outcome}; its chance in theory was {chance}."
+        return violation_stop(sim) or StoryStop(f"{outcome}. {rule}.", brief, tone="bad" if is_reverted else "good")
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         branches = self._branches(sim)

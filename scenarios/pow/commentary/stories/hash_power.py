@@ -5,40 +5,27 @@ from __future__ import annotations
 import math
 from itertools import takewhile
 
-from engine.base.duration import SECOND, format_span
+from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.base.viewdata.main_view.followed_fork import FollowedBranch, FollowedFork
-from engine.declarations.stories import (
-    Story,
-    StoryStop,
-    fitting_brief,
-    fitting_text,
-    screen_time,
-    stage,
-    violation_stop,
-)
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
+from engine.runtime.trace.trace import Noted
 from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.branches import best_tip, branches_to
+from scenarios.pow.commentary.why.hash_power import format_share
 from scenarios.pow.protocol import notes
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
 from scenarios.pow.queries.sides import sides
 
 COUNTED_BLOCKS = 10
-PAUSE_S = 4  # on the screen, between the stops of lost hash power, however soon blocks come
 MAX_AWAITED_PERIOD = 32  # blocks between two changes of the difficulty, up to which it waits for the next one
 
 
-def describe_rate(sim: PowRun) -> str:
-    """Say how much hash power the running miners have, which must be some, and how often they find a block."""
-    return f"With {round(100 * cluster.total_hash_power(sim), 1):g}% of the initial hash power, {_describe_wait(sim)}."
-
-
-def _describe_wait(sim: PowRun) -> str:
-    """Return a clause with the mean time between two blocks, and the usual time if that differs."""
-    mean, usual = format_span(cluster.mean_find_time(sim) or 0), format_span(round(sim.params.interval * SECOND))
-    return f"a block takes {mean} on average" + f" instead of {usual}" * (mean != usual)
+def format_block_time(sim: PowRun) -> str:
+    """Format the expected time between two blocks of the running miners, which must have some hash power."""
+    return format_span(cluster.mean_find_time(sim) or 0)
 
 
 class LostHashPower(MiningStory):
@@ -56,45 +43,48 @@ class LostHashPower(MiningStory):
         shares = cluster.shares_among([*stopped, *cluster.running_miners(sim)])
         share = math.fsum([shares[node.id] for node in stopped])
         has_lost_before = any(not sim.lifecycle.is_up(node.id) for node in cluster.miners(sim) if node not in stopped)
-        lost = f"{self.change.cause}: {100 * share:.3g}% of the {'remaining ' * has_lost_before}hash power stops."
-        rule = "Mining needs no leader and no quorum, so nobody waits, but blocks become rarer."
-        return StoryStop(f"{lost} {rule}", fitting_brief(lost, self.change.brief))
+        percent = f"{100 * share:.3g}%"
+        return StoryStop(
+            f"The {self.change.noun} stopped {percent} of the {'remaining ' * has_lost_before}hash power, but mining "
+            "needs no leader and no quorum.",
+            f"{percent} of the hash power stopped, but mining needs no quorum.",
+        )
 
-    @stage("Watch the other miners", "No miner found a block")
+    @stage("Watch the other miners", "No miner published a block")
     def mines_on(self, sim: PowRun) -> StoryStop | None:
-        if not self.notes(notes.Mined) or sim.now - self.start < screen_time(sim, PAUSE_S):
+        mined = self.first(notes.Mined, lambda one: not one.data.hidden)
+        if mined is None:
             return None
-        mined, self.told_at = self.notes(notes.Mined)[-1], sim.now
-        brief = f"Mining continues: {sim.names[mined.agent]} found block #{mined.data.height}."
-        return StoryStop(f"{brief} {describe_rate(sim)} The wait for any one block is luck.", brief)
+        found = f"{sim.names[mined.agent]} found block #{mined.data.height}"
+        return StoryStop(
+            f"{found}, because each miner searches on its own and waits for no other.",
+            f"{found}, because no miner waits for another.",
+        )
 
     @stage("Check the difficulty", "The difficulty did not change")
     def concludes(self, sim: PowRun) -> StoryStop | None:
-        mined, period = self.notes(notes.Mined), sim.params.retarget
-        if sim.now - self.told_at < screen_time(sim, PAUSE_S):
+        period = sim.params.retarget
+        if retarget := self.first(notes.Retarget):
+            return violation_stop(sim) or _describe_retarget(retarget)
+        if 0 < period <= MAX_AWAITED_PERIOD and len(self.notes(notes.Mined)) < 2 * MAX_AWAITED_PERIOD:
             return None
-        if retargets := self.notes(notes.Retarget):
-            return violation_stop(sim) or _describe_retarget(sim, retargets[-1].data)
-        if 0 < period <= MAX_AWAITED_PERIOD and len(mined) < 2 * MAX_AWAITED_PERIOD:
-            return None
-        takes = f"a block takes {format_span(cluster.mean_find_time(sim) or 0)} on average"
-        rule = f"The difficulty adjusts only every {plural(period, 'block')}, so {takes} until then."
-        if not period:
-            rule = f"Unlike Bitcoin, this run never lowers the difficulty, so {takes} until the hash power returns."
-        brief = f"The difficulty is unchanged, so {takes}."
+        rule = "this run, unlike Bitcoin, never lowers the difficulty"
+        if period:
+            rule = f"the difficulty adjusts only every {plural(period, 'block')}"
         return violation_stop(sim) or StoryStop(
-            f"The {self.change.noun} did not stop the mining. {rule}", brief, tone="good"
+            f"The expected block time rose to {format_block_time(sim)}, because {rule}.",
+            "Blocks became rarer, because the difficulty stayed the same.",
         )
 
 
-def _describe_retarget(sim: PowRun, retarget: notes.Retarget) -> StoryStop:
-    before, after = retarget.before, retarget.after
-    mean = sim.params.interval * SECOND * after / 2**sim.params.bits / cluster.total_hash_power(sim)
-    brief = f"After block #{retarget.height}, the difficulty {'rises' if after > before else 'falls'}"
+def _describe_retarget(retarget: Noted[notes.Retarget]) -> StoryStop:
+    before, after = retarget.data.before, retarget.data.after
+    verb, pace = ("rose", "fast") if after > before else ("fell", "slowly")
+    reason = f"because blocks had come too {pace}"
     return StoryStop(
-        f"{brief} from {before:,} to {after:,} hashes per block, so a block takes {format_span(round(mean))} on "
-        "average. It follows the recent block times, luck included.",
-        f"{brief} to {after:,} hashes per block.",
+        f"After block #{retarget.data.height}, the difficulty {verb} from {before:,} to {after:,} hashes, {reason}.",
+        f"The difficulty {verb}, {reason}.",
+        retarget,
     )
 
 
@@ -119,22 +109,24 @@ class CatchUp(MiningStory):
         return story if story.target.height > story.tip.height else None
 
     def open(self, sim: PowRun) -> StoryStop:
-        cause, who = self.change.cause, "It" if self.change.agents == (self.agent,) else self.name
-        lag = f"{who} is {plural(self.target.height - self.tip.height, 'block')} behind"
-        if (branches := branches_to(sim, self.target, self.tip)) and branches[1].blocks:
-            lag = f"{who} lacks {branches[0].length}, and has {branches[1].length} of a losing fork"
-        rule = f"{lag}. It kept its chain up to #{self.tip.height}, and fetches the blocks that its peers announce."
+        branches = branches_to(sim, self.target, self.tip)
+        missing = branches[0].length if branches else plural(self.target.height - self.tip.height, "block")
+        state = ", and was on a losing fork" if branches and branches[1].blocks else " when it returned"
+        rule = "A miner fetches the blocks that peers announce"
         if self.change.has_restarted(sim, self.agent):
-            rule = f"{lag}. It kept its chain up to #{self.tip.height} on disk, and asks a peer for the newer blocks."
-        return StoryStop(fitting_text(f"{cause}. {rule}", rule), fitting_brief(f"{cause}. {lag}.", f"{lag}."))
+            rule = "Its chain is on disk, so it fetches only those"
+        return StoryStop(
+            f"{self.name} lacked {missing}{state}. {rule}.",
+            f"{self.name} returned, and had to fetch {missing} that it missed.",
+        )
 
     @stage("Wait for {name} to catch up", "{name} did not catch up")
     def catches_up(self, sim: PowRun) -> StoryStop | None:
         tip = cluster.miner(sim, self.agent).visible_tip()
         if sim.params.fork_choice.outweighs(self.target, tip):
             return None
-        brief = f"{self.name} caught up to block #{tip.height} in {format_span(sim.now - self.start)}"
-        text = f"{brief}, and checked each block itself. {describe_rate(sim)}"
+        brief = f"{self.name} reached block #{tip.height}, and checked each block itself"
+        text = f"{brief}, so it did not have to trust its peers."
         return violation_stop(sim) or StoryStop(text, f"{brief}.", tone="good")
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:
@@ -166,25 +158,19 @@ class HashPower(MiningStory):
         self.share = cluster.hash_power_shares(sim).get(self.miner, 0.0)
         name = sim.names[self.miner]
         if not sim.lifecycle.is_up(self.miner):
-            return StoryStop(f"{name} is not running, so its new hash power has no effect yet.", is_ending=True)
-        has = f"{name} has {100 * self.share:.3g}% of the hash power"
-        chance = f"{has}, which is its chance of finding each block."
-        if self.share < 1:
-            chance = fitting_text(f"{chance} The others keep their rates, and {_describe_wait(sim)}.", chance)
-        return StoryStop(chance, f"{has}.", change)
+            return StoryStop(f"{name} was not running, so its new hash power had no effect.", is_ending=True)
+        got = f"{name} got {format_share(sim, [self.miner])} of the hash power, its chance per block."
+        return StoryStop(f"{got} The expected block time became {format_block_time(sim)}.", got, change)
 
-    @stage("Count the next blocks", f"The miners did not find {COUNTED_BLOCKS} blocks")
+    @stage(f"Count {COUNTED_BLOCKS} blocks", f"The miners did not find {COUNTED_BLOCKS} blocks")
     def counts(self, sim: PowRun) -> StoryStop | None:
         mined = self.notes(notes.Mined)[:COUNTED_BLOCKS]
         if len(mined) < COUNTED_BLOCKS:
             return None
         own = sum([note.agent == self.miner for note in mined])
-        found = f"{sim.names[self.miner]} mined {own} of the next {COUNTED_BLOCKS} blocks"
+        found = f"{sim.names[self.miner]} mined {own} of {COUNTED_BLOCKS} blocks"
+        rule = "A miner with less than half of the hash power needs luck to revert one."
         if round(self.share, 9) >= 1 / 2:
-            rule = "It follows the rules, but with half of the hash power or more, it could revert any block."
-            brief = "It could outrun the rest."
-        else:
-            rule = "With less than half of the hash power, it would need luck to revert a block."
-            brief = "It needs luck to get ahead."
-        span = format_span(mined[-1].time - self.start)
-        return violation_stop(sim) or StoryStop(f"{found} in {span}. {rule}", f"{found}. {brief}")
+            rule = "A miner with at least half of the hash power can revert any block."
+        brief = f"{found}, with {format_share(sim, [self.miner])} of the hash power."
+        return violation_stop(sim) or StoryStop(f"{found}. {rule}", brief)

@@ -5,15 +5,15 @@ from __future__ import annotations
 import math
 from itertools import combinations, product
 
-from engine.base.duration import SECOND, format_span
+from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view.followed_fork import FollowedBranch, FollowedFork, MarkedPayment
-from engine.declarations.stories import Story, StoryStop, fitting_brief, fitting_text, stage, violation_stop
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.protocols.ledger import Transfer, account_of
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.memoize import memoize
-from scenarios.pow.commentary.miner_names import name_miners, name_running
+from scenarios.pow.commentary.miner_names import name_running
 from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.branches import Branch, Branches, best_tip, branches_to, descendants
 from scenarios.pow.queries import cluster
@@ -23,7 +23,6 @@ from scenarios.pow.queries.sides import Sides, is_open_one_way, sides, sides_wit
 
 PAYMENT_INTERVALS = 24  # block intervals for which a partition waits for a payment, per miner of its smaller side
 MIN_CONFIRMATIONS = 2  # that each side's payment has at the last stop of a partition
-REQUEUE_RULE = "A reverted payment is still valid, so miners queue it again."
 
 
 class _TwoSides(MiningStory):
@@ -32,7 +31,6 @@ class _TwoSides(MiningStory):
     def __init__(self, sim: PowRun, two: Sides) -> None:
         super().__init__(sim)
         self.sides = tuple(sorted(two))
-        self.names = [name_miners(sim, side) for side in self.sides]
         self.payments: list[Transfer | None] = [None, None]
 
     def _branches_of_sides(self, sim: PowRun) -> Branches | None:
@@ -57,7 +55,6 @@ class Partition(_TwoSides):
         if not sim.params.transactions:
             self.omit("confirms")
         self.needed: int = min(MIN_CONFIRMATIONS, sim.params.confirmations)
-        self.has_confirmed = False
         self.tips: list[bytes] = []
         self.branches: Branches | None = None
         """The branches that end in the `tips` of the running miners, as of the latest test of a stage."""
@@ -72,14 +69,14 @@ class Partition(_TwoSides):
         return None
 
     def open(self, sim: PowRun) -> StoryStop:
-        (first, second), count = self.names, len(sides(sim))
-        shares = [math.fsum([cluster.hash_power_shares(sim)[agent] for agent in side]) for side in self.sides]
-        between = f"{first} ({shares[0]:.0%} of the hash power) and {second} ({shares[1]:.0%})"
-        split = f"No block can cross between {f'the {count} sides, such as ' * (count > 2)}{between}"
-        reason = ": a download needs both directions" * is_open_one_way(sim, self.sides)
-        rule = f"Mining needs no quorum, so {'no' if count > 2 else 'neither'} side waits."
-        text = fitting_text(f"{split}{reason}. {rule}", f"{split}. {rule}")
-        return StoryStop(text, f"No block can cross. {rule}", names_harm=True)
+        first, second = [math.fsum([cluster.hash_power_shares(sim)[agent] for agent in side]) for side in self.sides]
+        split, rule = f"was split {first:.0%} to {second:.0%}", "Mining needs no quorum"
+        text = f"The hash power {split}. {rule}, so neither side waits for the other."
+        if len(sides(sim)) > 2:
+            text = f"The miners were split into {len(sides(sim))} sides. {rule}, so no side waits for another."
+        elif is_open_one_way(sim, self.sides):
+            text = f"A download needs both directions, so the hash power {split}. {rule}."
+        return StoryStop(text, f"The miners were split. {rule}, so none waits.")
 
     def follow(self, sim: PowRun) -> None:
         tips = [node.tree.tip.id for node in cluster.running_miners(sim)]
@@ -90,52 +87,26 @@ class Partition(_TwoSides):
 
     @stage("Wait for the fork", "The two sides did not both mine a block")
     def forks(self, sim: PowRun) -> StoryStop | None:
-        has_forked = all(one.blocks and found_at(sim, one.tip) >= self.start for one in self.branches or ())
-        return self._describe_fork(sim, self.branches) if self.branches and has_forked else None
+        if not (self.branches and all(one.blocks and found_at(sim, one.tip) >= self.start for one in self.branches)):
+            return None
+        return StoryStop(
+            f"The chain forked after block #{self.branches[0].base.height}, because each side extends the only branch "
+            "that it knows.",
+            "The chain forked, because each side sees only its own blocks.",
+        )
 
     @stage("Compare the ledgers", "The two sides did not both confirm a payment")
     def confirms(self, sim: PowRun) -> StoryStop | None:
-        stop = self._describe_payments(sim, self.branches, self.needed)
-        self.has_confirmed = stop is not None
-        timeout = PAYMENT_INTERVALS * min(map(len, self.sides)) * sim.params.interval * SECOND
-        if stop or all(self.payments) or sim.now - self.start < timeout:
-            return stop
-        brief = "Each side has its own ledger, but only one can survive a heal."
-        rule = f"A branch grows with the hash power of its side, and the {sim.params.fork_choice.words.most} wins."
-        return StoryStop(f"{brief} {rule}", brief, tone="warn", names_harm=True)
-
-    def restate(self, sim: PowRun) -> StoryStop | None:
-        branches = self._branches_of_sides(sim)
-        if self.has_confirmed:
-            return self._describe_payments(sim, branches, 1)
-        return self._describe_fork(sim, branches) if branches and self.stops > 1 and not self.is_over else None
-
-    def _describe_fork(self, sim: PowRun, branches: Branches) -> StoryStop:
-        first, second = branches
-        lengths = f"{first.length} against {len(second.blocks)}"
-        goal = " Next, each side mines a payment that the other lacks." * bool(sim.params.transactions)
-        return StoryStop(
-            f"The chain forks after block #{first.base.height}: each side extends the only branch it knows, now "
-            f"{lengths}.{goal}",
-            f"The chain forks: each side mines its own branch, {lengths}.",
-            names_harm=True,
-        )
-
-    def _describe_payments(self, sim: PowRun, branches: Branches | None, needed: int) -> StoryStop | None:
-        """Return the last stop, if each side's payment has the `needed` confirmations."""
-        first, second = self.payments
-        if not (branches and first and second):
+        (first, second), rule = self.payments, "only one branch can survive a heal"
+        if self.branches and first and second:
+            if min(self.branches[0].confirmations(first.id), self.branches[1].confirmations(second.id)) < self.needed:
+                return None
+            text = f"Each side mined a payment that the other lacked (${first.amount}, ${second.amount}), but {rule}."
+        elif sim.now - self.start >= PAYMENT_INTERVALS * min(map(len, self.sides)) * sim.params.interval * SECOND:
+            text = f"Each side built its own ledger, but {rule}: that with the {sim.params.fork_choice.words.most}."
+        else:
             return None
-        counts = branches[0].confirmations(first.id), branches[1].confirmations(second.id)
-        if min(counts) < needed:
-            return None
-        return StoryStop(
-            f"The ledgers differ: {_name(sim, first)} has {plural(counts[0], 'confirmation')} (its "
-            f"block and later ones), and {_name(sim, second)} has {counts[1]}. Only one branch can survive a heal.",
-            "Each side has its own payment, but only one branch can survive a heal.",
-            tone="warn",
-            names_harm=True,
-        )
+        return StoryStop(text, f"The ledgers diverged, and {rule}.", tone="warn")
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         branches = self._branches_of_sides(sim)
@@ -159,8 +130,6 @@ class Heal(_TwoSides):
         self.loser = 0
         """The index of the side whose branch was reverted, once that is known."""
         self.reverted: Branch | None = None
-        self.agreed_at: int | None = None
-        """The time (µs) at which the miners first followed one chain again."""
         if self.at_heal:
             if isinstance(previous, Partition) and previous.sides == self.sides:
                 pairs = zip(self.at_heal, previous.payments, strict=True)
@@ -183,22 +152,14 @@ class Heal(_TwoSides):
 
     def open(self, sim: PowRun) -> StoryStop:
         assert self.at_heal
-        first, second = self._branches(sim) or self.at_heal
-        lengths = f"{first.length} against {len(second.blocks)}"
+        first, second = self.at_heal
         rule = sim.params.fork_choice
-        better = f"one with {rule.words.more}" if rule.keeps_first_in_tie else "a better one"
+        better = f"a branch with {rule.words.more}" if rule.keeps_first_in_tie else "a better branch"
         return StoryStop(
-            f"The network is healed, and the fork now has {lengths}. A miner keeps extending its own branch until a "
-            f"peer announces and sends it {better}.",
-            f"Healed: {lengths}. Miners must first fetch the other branch.",
+            f"The network healed at {first.length} against {len(second.blocks)}. A miner switches when it gets "
+            f"{better}.",
+            f"The network healed. Miners switch to {better}.",
         )
-
-    def restate(self, sim: PowRun) -> StoryStop | None:
-        return self.open(sim) if self.stops == 1 else None
-
-    def follow(self, sim: PowRun) -> None:
-        if self.agreed_at is None and len(competing_trees(sim)) == 1:
-            self.agreed_at = sim.now
 
     def _branches(self, sim: PowRun) -> Branches | None:
         """Return the branches of the heal, with the blocks that were added to each since."""
@@ -223,47 +184,37 @@ class Heal(_TwoSides):
         payment = self.payments[self.loser]
         if payment and not lost.block_with(payment.id):
             payment = self.payments[self.loser] = None
-        effect = f"{lost.length} and {_name(sim, payment)}" if payment else lost.length
-        lengths = f"{lost.length} against {len(branches[1 - self.loser].blocks)}"
-        rule = sim.params.fork_choice
-        is_tie_break = rule.is_tie(branches[0].tip, branches[1].tip) and not rule.keeps_first_in_tie
-        verdict = "lost the tie-break" if is_tie_break else f"has {rule.words.less}"
-        return StoryStop(
-            f"The branch of {self.names[self.loser]} {verdict}, now at {lengths}, so its miners left it. "
-            f"The switch, a reorg, reverts {effect}.",
-            fitting_brief(f"A reorg reverts {effect}.", f"A reorg reverts {lost.length}."),
-            tone="warn",
-        )
+        return _describe_reorg(sim, lost, branches[1 - self.loser], payment)
 
     @stage("Follow the payment", "The reverted payment was not mined again")
     def follows_payment(self, sim: PowRun) -> StoryStop | None:
         payment, kept, branches = self.payments[self.loser], self.payments[1 - self.loser], self._branches(sim)
         if payment is None:
-            if kept and branches and branches[1 - self.loser].block_with(kept.id):
-                return StoryStop(f"{_name(sim, kept)} is in the branch that won, so it stands.")
-            return StoryStop(REQUEUE_RULE)
+            if not (kept and branches and branches[1 - self.loser].block_with(kept.id)):
+                return self.pass_on(sim)
+            return StoryStop(f"The ${kept.amount} payment stood, because its branch had won.")
         assert self.reverted
         chain = cluster.canonical_chain(sim)  # an attacker's branch may have replaced both of the heal
         blocks = chain.miner.tree.ancestors(chain.tip, chain.tip.height - self.reverted.base.height)
         block = next((block for block in blocks if payment in block.body.transfers), None)
         if block is None or len(competing_trees(sim)) > 1:  # a rival block could revert it again
             return None
-        brief = f"{_name(sim, payment)} is mined again, in block #{block.height}"
-        return StoryStop(f"{REQUEUE_RULE} {brief}, where its confirmations start from 1.", f"{brief}.")
+        subject = f"The ${payment.amount} payment"
+        return StoryStop(
+            f"{subject} was mined again in block #{block.height}, because a reverted payment is queued again.",
+            f"{subject} stayed valid, so it was mined again in #{block.height}.",
+        )
 
     @stage("Check the guarantee", "The miners did not agree on one chain")
     def concludes(self, sim: PowRun) -> StoryStop | None:
-        assert self.reverted
-        if self.agreed_at is None:
+        if len(competing_trees(sim)) > 1:
             return None
-        mining = format_span(found_at(sim, self.reverted.tip) - found_at(sim, self.reverted.base))
-        stop = StoryStop(
-            f"{name_running(sim)} followed one chain again {format_span(self.agreed_at - self.start)} after the heal. "
-            f"But no block is final: the reorg reverted {self.reverted.length}, which had taken {mining} to mine.",
-            f"One chain again, but no block is final: {self.reverted.length} reverted.",
+        more = sim.params.fork_choice.words.more
+        return violation_stop(sim) or StoryStop(
+            f"{name_running(sim)} agreed on one chain, but no block is final: a branch with {more} can revert it.",
+            f"The miners agreed, but {more} can always revert a block.",
             tone="good",
         )
-        return violation_stop(sim) or stop
 
     def followed_fork(self, sim: PowRun) -> FollowedFork | None:
         branches = self._branches(sim)
@@ -281,9 +232,19 @@ class Heal(_TwoSides):
         return FollowedBranch(branch.keys, followers, payments=(*again, *_confirmed(sim, branch, payment)))
 
 
-def _name(sim: PowRun, payment: Transfer) -> str:
-    """Return a name such as `miner-4's $20 payment`."""
-    return f"{_account_names(sim).get(payment.sender, 'an account')}'s ${payment.amount} payment"
+def _describe_reorg(sim: PowRun, lost: Branch, won: Branch, payment: Transfer | None) -> StoryStop:
+    """Say why the miners have left the branch `lost`, which has the `payment`."""
+    rule, reorg = sim.params.fork_choice, f"A reorg reverted {lost.length}"
+    effect = f"{reorg} and the ${payment.amount} payment" if payment else reorg
+    reason = detail = f"another branch had {rule.words.more}"
+    if rule.is_tie(won.tip, lost.tip) and not rule.keeps_first_in_tie:
+        reason = detail = "that branch lost the tie-break"
+    elif rule.outweighs(won.tip, lost.tip):  # otherwise a third branch has replaced both
+        detail = f"a branch of {won.length} had {rule.words.more}"
+        if len(won.blocks) <= len(lost.blocks):
+            effect, reason = reorg, f"{plural(len(won.blocks), 'harder block')} had {rule.words.more}"
+            detail = f"{reason}: {won.work:,} hashes against {lost.work:,}"
+    return StoryStop(f"{effect}, because {detail}.", f"{reorg}: {reason}.", tone="warn")
 
 
 def _confirmed(sim: PowRun, branch: Branch, payment: Transfer | None, prefix: str = "") -> tuple[MarkedPayment, ...]:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
+from engine.base.duration import brief_duration, format_span
 from engine.declarations.stories import Effect, Rule, StoryStop
 from engine.runtime.stories.change import FaultOrRepair
-from scenarios.pow.commentary.stories.hash_power import describe_rate
+from scenarios.pow.commentary.stories.hash_power import format_block_time
 from scenarios.pow.commentary.why.attacks import BLOCK_CHECK
 from scenarios.pow.commentary.why.delays import timestamp_rule
 from scenarios.pow.commentary.why.hash_power import RATE_RULE
+from scenarios.pow.protocol.relay import max_timestamp_lead
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import fork_height_of
 from scenarios.pow.queries.run import PowRun
@@ -16,16 +17,16 @@ from scenarios.pow.queries.run import PowRun
 
 def _detour(sim: PowRun, change: FaultOrRepair) -> StoryStop:
     brief = "A miner fetches a block from any peer that announces it."
-    return StoryStop(f"The running miners are still connected, directly or through others. {brief}", brief)
+    return StoryStop(f"The running miners stayed connected. {brief}", brief)
 
 
 def _delay(sim: PowRun, change: FaultOrRepair) -> StoryStop:
-    brief = "Work decides between branches, so a late block can only cause a fork."
-    return StoryStop(f"A miner keeps a block that arrives before its parent. {brief}", brief)
+    brief = "A late block can only cause a fork, which more work resolves."
+    return StoryStop(f"Blocks may arrive in any order. {brief}", brief)
 
 
 def _duplicates(sim: PowRun, change: FaultOrRepair) -> StoryStop:
-    brief = "A miner skips a block or a transaction whose hash it already has."
+    brief = "A miner skips a block or a transaction that it already has."
     return StoryStop(f"A duplicate changes no chain. {brief}", brief)
 
 
@@ -35,9 +36,11 @@ def _clock(sim: PowRun, change: FaultOrRepair) -> StoryStop | None:
         return None
     clocks = [node.ctx.now for node in nodes]
     spread = max(clocks) - min(clocks)
-    gap = f"differ by only {format_span(spread)}" if spread else "agree"
-    brief = f"The clocks {gap}, so no block is dated too far ahead."
-    return StoryStop(f"{timestamp_rule(nodes[0])} {brief}", brief)
+    gap = f"differed by {format_span(spread)}" if spread else "agreed"
+    limit = brief_duration(max_timestamp_lead(nodes[0]))
+    return StoryStop(
+        f"The clocks {gap}. {timestamp_rule(nodes[0])}", f"The clocks {gap}, and a node tolerates {limit}."
+    )
 
 
 def _lies(sim: PowRun, change: FaultOrRepair) -> StoryStop:
@@ -45,16 +48,21 @@ def _lies(sim: PowRun, change: FaultOrRepair) -> StoryStop:
 
 
 def _pace(sim: PowRun, change: FaultOrRepair) -> StoryStop | None:
-    return StoryStop(f"{RATE_RULE} {describe_rate(sim)}", RATE_RULE) if cluster.hash_power_shares(sim) else None
+    if not cluster.hash_power_shares(sim):
+        return None
+    became = f"The expected block time became {format_block_time(sim)}"
+    return StoryStop(f"{became}, because the block rate follows the hash power.", RATE_RULE)
 
 
 def _repair(sim: PowRun, change: FaultOrRepair) -> StoryStop | None:
     trees = [node.tree for node in cluster.running_miners(sim)]
     if not trees:
         return None
-    brief = f"The running miners share one chain up to block #{fork_height_of(trees)}"
-    most = sim.params.fork_choice.words.most
-    return StoryStop(f"{brief}. They need no recovery step: each follows the branch with the {most}.", f"{brief}.")
+    shared, most = f"shared the chain up to #{fork_height_of(trees)}", sim.params.fork_choice.words.most
+    return StoryStop(
+        f"The running miners {shared}, because each follows the branch with the {most}.",
+        f"The miners {shared}, as the {most} wins.",
+    )
 
 
 RULES: dict[Effect, Rule] = {

@@ -6,14 +6,16 @@ from collections import Counter
 import pytest
 
 from engine.base.duration import SECOND
-from engine.declarations.stories import MAX_TEXT_CELLS
 from engine.views.framing import Framer
 from scenarios.pow.protocol import notes
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import fork_length
-from scenarios.pow.screen.views import block_tree
+from scenarios.pow.screen.views import block_tree, main_view
+from tests.support.stop_rules import check_stop
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
+from widgets.main_view.layout import compose
 
+ROW_CELLS = 102  # of a stop at 120 columns
 MINORITY_ATTACK = "at 20s double-spend miner-8 miner-1 2"
 COMMANDS = (
     "partition miner-[1-4] | *",
@@ -48,7 +50,7 @@ def confirmations_on(node, payment):
 @pytest.mark.integration
 def test_the_two_payments_of_a_partition_have_different_amounts():
     driver = start_demo("pow", 51244)
-    text = next(one.told.stop.text for one in press_through(driver) if "ledgers differ" in one.told.stop.text)
+    text = next(one.told.stop.text for one in press_through(driver) if "ledgers" in one.told.stop.brief)
     first, second = re.findall(r"\$\d+", text)
     assert first != second
 
@@ -71,55 +73,55 @@ def check_partition(sim, story, number, text):
     elif number == 3 and "own ledger" in text:
         assert None in story.payments
     elif number == 3:
-        counts = numbers_in(r"payment has (\d+) confirmations .*, and miner-\d's \$\d+ payment has (\d+)", text)
-        for payment, count, own, other in zip(story.payments, counts, sides, sides[::-1], strict=True):
-            assert count in [confirmations_on(node, payment.id) for node in own]
+        assert numbers_in(r"\$(\d+), \$(\d+)", text) == [payment.amount for payment in story.payments]
+        for payment, own, other in zip(story.payments, sides, sides[::-1], strict=True):
+            assert max(confirmations_on(node, payment.id) for node in own) >= 2
             assert not any(confirmations_on(node, payment.id) for node in other)
 
 
 def check_heal(sim, story, number, text):
     if number == 2:
-        (depth,) = numbers_in(r"reverts (\d+) block", text)
+        (depth,) = numbers_in(r"reverted (\d+) block", text)
         reorgs = notes_of(sim, notes.LeftBranch, story)
         assert depth == max(note.data.depth for note in reorgs)
         assert set(story.sides[story.loser]) <= {note.agent for note in reorgs}
         reverted = [note.data.transfers for note in notes_of(sim, notes.Reverted, story)]
-        assert any(story.payments[story.loser].id in transfers for transfers in reverted)
-    elif number == 3:
+        assert "$" not in text or any(story.payments[story.loser].id in transfers for transfers in reverted)
+    elif "mined again" in text:
         (height,) = numbers_in(r"in block #(\d+)", text)
         block = cluster.canonical_chain(sim).miner.tree.block_at(height).body
         assert story.payments[story.loser] in block.transfers
-        assert f"'s ${story.payments[story.loser].amount} payment is mined again" in text
+        assert f"${story.payments[story.loser].amount} payment" in text
 
 
 def check_double_spend(sim, story, number, text):
     merchant, attacker = sim.agents[0], sim.agents[7]
     payments = [note.data.transfer for note in notes_of(sim, notes.DoubleSpend, story)]
     if number == 2:
-        (height,) = numbers_in(r"Public block #(\d+)", text)
+        (height,) = numbers_in(r"Block #(\d+)", text)
         included = [one.data for one in notes_of(sim, notes.Included, story) if one.agent != attacker.id]
         assert any(block.height == height and payments[0] in block.transfers for block in included)
-    if "ships the goods" in text:
+    if "shipped the goods" in text:
         assert [note.data.transfer for note in notes_of(sim, notes.Shipped, story)] == payments
     if "published" in text:
         assert notes_of(sim, notes.Revealed, story)
         assert not attacker.hidden
-    if "stands" in text or "failed" in text:
+    if "stood" in text or "failed" in text:
         assert confirmations_on(merchant, payments[0])
         assert not merchant.merchant.losses
-    if "both the coins" in text or "succeeded" in text:
+    if "back and kept the goods" in text or "succeeded" in text:
         assert not any(confirmations_on(node, payments[0]) for node in sim.agents)
         assert merchant.merchant.losses == 1
     assert Framer(sim).status().fraud == ("1 double spend succeeded" if merchant.merchant.losses else "")
 
 
 def check_slow_network(sim, story, number, text):
-    if story.is_over:
-        wasted, count = numbers_in(r"(\d+) of (\d+) new blocks are wasted", text)
-        growth = count - wasted
-        blocks = cluster.found_blocks(sim)
-        before = [block.height for block in blocks if block.time <= story.start]
-        assert (count, growth) == (len(blocks) - len(before), max(one.height for one in blocks) - max(before))
+    if "started" in text:
+        fork = sim.fault_log.stories.stops[-1].stop.note.data
+        parents = {one.data.block: one.data.parent for one in notes_of(sim, notes.Mined, story)}
+        assert parents[fork.block] == parents[fork.rival] and f"height {fork.height}," in text
+    elif story.is_over:
+        assert "3 messages take 30 s" in text
 
 
 def check_agreement(sim, story, number, text):
@@ -128,7 +130,7 @@ def check_agreement(sim, story, number, text):
 
 def check_hash_power(sim, story, number, text):
     if number == 2:
-        own, count = numbers_in(r"mined (\d+) of the next (\d+)", text)
+        own, count = numbers_in(r"mined (\d+) of (\d+)", text)
         makers = [block.miner for block in cluster.found_blocks(sim) if block.time > story.start]
         assert makers[:count].count(7) == own
 
@@ -148,7 +150,9 @@ def finished_stories(driver, arrivals):
     finished = set()
     for told, story, _ in arrivals:
         name = type(story).__name__
-        if " within " not in told.stop.text:
+        check_stop(told.stop)
+        assert len(told.stop.text) <= ROW_CELLS, told.stop.text
+        if not told.is_missed:
             CHECKS[name](driver.sim, story, told.number, told.stop.text)
             if told.is_last:
                 finished.add(name)
@@ -168,37 +172,26 @@ def test_the_suggested_faults_reach_their_last_stops(seeds, needed):
 
 
 @pytest.mark.integration
-def test_a_fork_is_told_with_the_lengths_in_the_picture_and_a_heal_keeps_its_total():
+def test_a_heal_is_told_with_the_lengths_in_the_picture_and_the_payment_that_stood():
     driver = start_demo("pow", 75120, "at 20.291s partition miner-[1-4] | *; at 71.035s heal")
-    sim, log, texts = driver.sim, driver.sim.fault_log.stories, set()
-    for second in range(25, 86, 3):
-        driver.go_to_time(second * SECOND)
-        text = log.current.restate(sim).text
-        drawn = [len(branch.blocks) for branch in log.current.followed_fork(sim).branches]
-        assert numbers_in(r"(\d+) blocks? against (\d+)", text) == drawn
-        assert ("Next, each side" in text) == (second < 71) and len(text) <= MAX_TEXT_CELLS
-        texts.add(text)
-    assert len(texts) > 8
+    driver.go_to_time(71_036_000)
+    log = driver.sim.fault_log.stories
+    drawn = [len(branch.blocks) for branch in log.current.followed_fork(driver.sim).branches]
+    assert numbers_in(r"(\d+) blocks? against (\d+)", log.stops[-1].stop.text) == drawn
     driver.go_to_time(95 * SECOND)
-    assert [(told.number, told.total) for told in log.stops[-4:]] == [(1, 4), (2, 4), (3, 4), (4, 4)]
-    assert "so it stands" in log.stops[-2].stop.text
+    assert log.stops[-1].is_last and "payment stood" in log.stops[-2].stop.text
 
 
 @pytest.mark.integration
-def test_the_race_of_a_double_spend_shows_the_score_of_the_picture():
-    driver = start_demo("pow", 1, MINORITY_ATTACK)
-    sim, log, scores = driver.sim, driver.sim.fault_log.stories, set()
-    for second in range(25, 200):
-        driver.go_to_time(second * SECOND)
-        if log.current and log.current.is_racing and log.current.stops > 1:
-            text = Framer(sim).headline().texts[0]
-            score = numbers_in(r"The race: (\d+) private blocks? against (\d+) public", text)
-            assert score[::-1] == [len(branch.blocks) for branch in log.current.followed_fork(sim).branches]
-            scores.add(tuple(score))
-    assert len(scores) > 1
-    driver.go_to_time(90 * SECOND)
-    missed = cluster.canonical_chain(sim).tip.height - log.current.height
-    assert f"found none of the last {missed}." in Framer(sim).headline().texts[0] and not sim.agents[7].hidden
+def test_a_longer_branch_that_loses_is_told_and_drawn_with_its_work():
+    driver = start_demo("pow", 2, "at 10s partition miner-[1-3] | *; at 300s heal", retarget=4)
+    told, story, _ = next(one for one in play_through(driver, 320) if "reorg" in one.told.stop.text)
+    view = main_view(driver.sim)
+    lost, won = (view.parts[0].fork.branches[side] for side in (story.loser, 1 - story.loser))
+    assert len(lost.blocks) > len(won.blocks) and lost.work == story.reverted.work < won.work
+    assert f"{won.work:,} hashes against {lost.work:,}" in told.stop.text
+    drawn = "".join(text for line in compose(view.parts, 78, 10).lines for text, _ in line)
+    assert f"work {won.work:,}" in drawn and f"work {lost.work:,}" in drawn
 
 
 @pytest.mark.integration
@@ -207,8 +200,9 @@ def test_the_lag_of_a_restarted_miner_includes_its_losing_fork():
     driver = start_demo("pow", 1, script)
     driver.go_to_time(90 * SECOND + 1)
     sim, story = driver.sim, driver.sim.fault_log.stories.current
-    stated = numbers_in(r"lacks (\d+) blocks, and has (\d+) blocks? of a losing", Framer(sim).headline().texts[0])
-    assert stated == [len(branch.blocks) for branch in story.followed_fork(sim).branches]
+    chain, own = story.followed_fork(sim).branches
+    stated = numbers_in(r"lacked (\d+) blocks, and was on a losing", sim.fault_log.stories.stops[-1].stop.text)
+    assert stated == [len(chain.blocks)] and own.blocks
 
 
 @pytest.mark.integration
@@ -227,14 +221,14 @@ def test_a_failed_double_spend_is_told_as_one():
     assert finished_stories(driver, play_through(driver, 250)) == {"DoubleSpend"}
     stops = [told.stop for told in driver.sim.fault_log.stories.stops]
     assert "gave up" in stops[3].brief
-    assert stops[-1].text.startswith("The double spend failed. With 12% of the hash power")
+    assert stops[-1].text.startswith("The attack failed. In theory, 12% of the hash power")
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("script", "last"),
     [
-        ("at 20s partition miner-[1-4] | *; at 20s heal", "have the same tip"),
+        ("at 20s partition miner-[1-4] | *; at 20s heal", "reached the same tip"),
         (f"{MINORITY_ATTACK}; at 20s byzantine miner-8 honest", "ended before a public block had the payment"),
     ],
 )

@@ -176,7 +176,7 @@ class _Painter:
         self.x_of[block.id] = x
 
     def _label_branch(self, branch: FollowedBranch, x: int, top: int, colour: str) -> None:
-        """Say who mines on `branch`, and how many blocks it has since which one."""
+        """Say who mines on `branch`, and how many blocks it has since which one, and its work if that is given."""
         if branch.state == "followed":
             marks = marks_of(self.chain, branch.agents)
             titles = [name_agents(self.chain, marks), plural(len(marks), self.chain.role or "agent")]
@@ -185,7 +185,12 @@ class _Painter:
             titles, ink = [branch.state.upper()], {"private": f"{colour}!", "reverted": "bad!"}.get(branch.state, "dim")
         put_first_fitting(self.sheet, x + 1, top, titles, ink)
         put_first_fitting(self.sheet, x + 1, top + 1, [plural(len(branch.blocks), "block")], "plain!")
-        put_first_fitting(self.sheet, x + 1, top + 2, [f"since #{self.blocks[self.chain.fork.base].height}"], "dim")
+        since, work = f"since #{self.blocks[self.chain.fork.base].height}", f"work {branch.work:,}"
+        if branch.work:
+            texts = [f"{work} hashes {since}", f"{work} hashes", work, f"work {branch.work:.3g}"]
+            put_first_fitting(self.sheet, x + 1, top + 2, texts, "plain!")
+        else:
+            put_first_fitting(self.sheet, x + 1, top + 2, [since], "dim")
 
     def _draw_captions(self, branch: FollowedBranch, y: int, pointer: str) -> None:
         """Describe each payment in the row `y`, after a pointer to its tile or else before it, if there is room."""

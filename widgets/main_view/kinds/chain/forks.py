@@ -62,11 +62,14 @@ def find_fork(chain: Chain, blocks: Mapping[str, ChainBlock]) -> Fork | None:
 
 
 def leading_contender(chain: Chain, fork: Fork) -> Contender | None:
-    """Return the canonical branch if it has a justified checkpoint, or else the longest one. A tie returns None."""
+    """Return the canonical branch if it has a justified checkpoint, or else the longest one.
+
+    Return None in a tie, and if the longest one is stale, because its blocks were easier.
+    """
     if any(block.id in chain.justified for block in fork.contenders[0].blocks):
         return fork.contenders[0]
     first, second, *_ = sorted(fork.contenders, key=lambda contender: -len(contender.blocks))
-    return first if len(first.blocks) > len(second.blocks) else None
+    return first if len(first.blocks) > len(second.blocks) and first.blocks[-1].status != "stale" else None
 
 
 def fork_summary(
