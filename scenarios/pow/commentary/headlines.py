@@ -10,7 +10,6 @@ from engine.base.viewdata.panes import Headline
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from scenarios.pow.commentary.attack_headlines import attack_headlines
 from scenarios.pow.commentary.obstacles import describe_branches
-from scenarios.pow.commentary.stories.partition import Heal
 from scenarios.pow.commentary.why.branches import explain_fork
 from scenarios.pow.protocol.notes import Fork
 from scenarios.pow.queries.forks import branch_lengths, competing_trees, fork_height_of
@@ -33,13 +32,14 @@ def explained_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
 def _fork_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
     """Yield a headline with the branch lengths if nodes follow competing branches."""
     trees = competing_trees(sim)
-    story = sim.fault_log.stories.current
-    if len(trees) < 2 or (isinstance(story, Heal) and story.reverted):  # the block tree then shows the heal's fork
+    if len(trees) < 2:
         return
     fork_height = fork_height_of(trees)
     full = f"Fork: {describe_branches(trees)}"
     answer = "heal" if sim.network.cuts else ""
     is_routine = branch_lengths(trees)[1] == 1 and all(span.is_setup for span in sim.fault_log.spans.active())
+    if is_routine and sim.fault_log.stories.current:  # it would be taken for the fork that the story follows
+        return
     tone: Tone = "accent" if is_routine else "warn"  # as for the reorg that will end it
     headline = Headline((full, "Fork"), tone, FORK_RANK, answer, _event_of_fork(sim, fork_height + 1))
     yield ExplainedHeadline(headline, partial(explain_fork, trees=trees))

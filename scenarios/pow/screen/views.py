@@ -187,12 +187,12 @@ def _with_work(sim: PowRun, fork: FollowedFork) -> FollowedFork:
     """Add the work of each branch if the blocks differ in difficulty, so that the longer branch may lose."""
     if not sim.params.retarget:
         return fork
-    records = mined_records(sim)
+    records, weight = mined_records(sim), sim.params.fork_choice.weight
     blocks = [[records[bytes.fromhex(key)] for key in branch.blocks] for branch in fork.branches]
-    works = [[block.work - records[block.parent].work for block in branch] for branch in blocks]
+    works = [[weight(block) - weight(records[block.parent]) for block in branch] for branch in blocks]
     if len({*works[0], *works[1]}) < 2:
         return fork
-    first, second = [replace(branch, work=sum(work)) for branch, work in zip(fork.branches, works, strict=True)]
+    first, second = [replace(branch, hashes=sum(work)) for branch, work in zip(fork.branches, works, strict=True)]
     return replace(fork, branches=(first, second))
 
 

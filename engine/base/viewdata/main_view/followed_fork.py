@@ -30,14 +30,14 @@ class FollowedBranch(Struct, frozen=True):
         agents: The ids of the agents that mine on it.
         state: Whether agents follow it, and whether they can know it.
         payments: The marked payments, the most important first.
-        work: The expected hashes in its blocks; 0 if all blocks of the fork are equally hard, so that length decides.
+        hashes: The work in its blocks; 0 if all blocks of the fork are equally hard, so that length decides.
     """
 
     blocks: tuple[str, ...]
     agents: tuple[int, ...]
     state: BranchState = "followed"
     payments: tuple[MarkedPayment, ...] = ()
-    work: int = 0
+    hashes: int = 0
 
 
 class FollowedFork(Struct, frozen=True):

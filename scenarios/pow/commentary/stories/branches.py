@@ -32,11 +32,6 @@ class Branch(NamedTuple):
         return plural(len(self.blocks), "block")
 
     @property
-    def work(self) -> int:
-        """The expected number of hashes in its blocks."""
-        return self.tip.work - self.base.work
-
-    @property
     def keys(self) -> tuple[str, ...]:
         """The ids of its blocks, as the block tree has them."""
         return tuple([block.id.hex() for block in self.blocks])

@@ -243,7 +243,8 @@ def _describe_reorg(sim: PowRun, lost: Branch, won: Branch, payment: Transfer | 
         detail = f"a branch of {won.length} had {rule.words.more}"
         if len(won.blocks) <= len(lost.blocks):
             effect, reason = reorg, f"{plural(len(won.blocks), 'harder block')} had {rule.words.more}"
-            detail = f"{reason}: {won.work:,} hashes against {lost.work:,}"
+            more, less = [rule.weight(branch.tip) - rule.weight(branch.base) for branch in (won, lost)]
+            detail = f"{reason}: {more:,} hashes against {less:,}"
     return StoryStop(f"{effect}, because {detail}.", f"{reorg}: {reason}.", tone="warn")
 
 

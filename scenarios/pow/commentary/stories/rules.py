@@ -21,7 +21,7 @@ def _detour(sim: PowRun, change: FaultOrRepair) -> StoryStop:
 
 
 def _delay(sim: PowRun, change: FaultOrRepair) -> StoryStop:
-    brief = "A late block can only cause a fork, which more work resolves."
+    brief = "A late block can only cause a fork, and a reorg ends that."
     return StoryStop(f"Blocks may arrive in any order. {brief}", brief)
 
 

@@ -9,7 +9,7 @@ from engine.declarations.obstacles import Reach
 from engine.declarations.stories import obstacle_of
 from engine.runtime.stories.harm import has_stopped_work
 from engine.views.framing import Framer
-from engine.views.headline import candidate_headlines
+from engine.views.verdict import verdict_headline
 from scenarios.pow.protocol import notes
 from scenarios.pow.queries import cluster
 from scenarios.pow.screen.views import block_tree
@@ -224,7 +224,7 @@ def test_no_stop_is_green_behind_an_obstacle(fault, params, obstacle):
     for sim, _ in stops(f"at 20s {fault}; at 21s duplicate 30%", 60, **params):
         assert obstacle_of(sim).texts()[0].startswith(obstacle)
         assert Framer(sim).headline().tone != "good"
-    assert has_stopped_work(sim) and any(obstacle in one.texts[0] for one in candidate_headlines(sim))
+    assert has_stopped_work(sim) and obstacle in verdict_headline(sim).texts[0]
 
 
 @pytest.mark.slow

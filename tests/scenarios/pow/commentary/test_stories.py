@@ -188,10 +188,11 @@ def test_a_longer_branch_that_loses_is_told_and_drawn_with_its_work():
     told, story, _ = next(one for one in play_through(driver, 320) if "reorg" in one.told.stop.text)
     view = main_view(driver.sim)
     lost, won = (view.parts[0].fork.branches[side] for side in (story.loser, 1 - story.loser))
-    assert len(lost.blocks) > len(won.blocks) and lost.work == story.reverted.work < won.work
-    assert f"{won.work:,} hashes against {lost.work:,}" in told.stop.text
+    assert len(lost.blocks) > len(won.blocks) and lost.hashes < won.hashes
+    assert lost.hashes == story.reverted.tip.work - story.reverted.base.work
+    assert f"{won.hashes:,} hashes against {lost.hashes:,}" in told.stop.text
     drawn = "".join(text for line in compose(view.parts, 78, 10).lines for text, _ in line)
-    assert f"work {won.work:,}" in drawn and f"work {lost.work:,}" in drawn
+    assert f"work {won.hashes:,}" in drawn and f"work {lost.hashes:,}" in drawn
 
 
 @pytest.mark.integration

@@ -185,9 +185,9 @@ class _Painter:
             titles, ink = [branch.state.upper()], {"private": f"{colour}!", "reverted": "bad!"}.get(branch.state, "dim")
         put_first_fitting(self.sheet, x + 1, top, titles, ink)
         put_first_fitting(self.sheet, x + 1, top + 1, [plural(len(branch.blocks), "block")], "plain!")
-        since, work = f"since #{self.blocks[self.chain.fork.base].height}", f"work {branch.work:,}"
-        if branch.work:
-            texts = [f"{work} hashes {since}", f"{work} hashes", work, f"work {branch.work:.3g}"]
+        since, work = f"since #{self.blocks[self.chain.fork.base].height}", f"work {branch.hashes:,}"
+        if branch.hashes:
+            texts = [f"{work} hashes {since}", f"{work} hashes", work, f"work {branch.hashes:.3g}"]
             put_first_fitting(self.sheet, x + 1, top + 2, texts, "plain!")
         else:
             put_first_fitting(self.sheet, x + 1, top + 2, [since], "dim")
