@@ -46,7 +46,7 @@ def obstacles(sim: PbftRun) -> Iterator[Obstacle]:
     """Yield what holds up the replicas, and then what holds up single clients."""
     if obstacle := group_obstacle(sim):
         yield obstacle
-    if (sim.lifecycle.frozen_queues or may_have_closed_links(sim)) and waiting.working_replicas(sim):
+    if sim.fault_log.spans.changes and waiting.working_replicas(sim):
         yield from _client_obstacles(sim)
 
 
@@ -141,9 +141,7 @@ def _no_quorum_texts(sim: PbftRun) -> tuple[str, ...]:
 def _describe_unheard_primary(sim: PbftRun) -> str:
     """Return a clause such as `No backup hears primary r1`, or "" if the primary has stopped or a backup hears it."""
     primary = primary_of(sim, current_view(sim))
-    backups = [one for one in waiting.sending_replicas(sim) if one != primary]
-    is_heard = not backups or any(sim.network.is_open(primary, one) for one in backups)
-    return "" if is_heard or not sim.lifecycle.is_up(primary) else f"No backup hears primary {sim.names[primary]}"
+    return f"No backup hears primary {sim.names[primary]}" if waiting.is_unheard(sim, primary) else ""
 
 
 def _excess_faults_texts(sim: PbftRun, faulty: list[Replica]) -> tuple[str, ...]:
@@ -166,39 +164,36 @@ def _no_primary_texts(sim: PbftRun) -> tuple[str, ...]:
 
 
 def _view_change_texts(sim: PbftRun, view: int) -> tuple[str, ...]:
-    brief = f"View change to {view}: {votes_at_primary(sim, view)} of {sim.params.quorums.view_change} votes"
+    """Return the votes for `view`. If its primary cannot start it, count down to the timeout that skips it instead."""
     heir = primary_of(sim, view)
     primary = sim.names[heir]
-    full = f"{brief} have reached the next primary {primary}"
     if stopped := stopped_label(sim, heir):
-        full = f"View change to {view}: the next primary {primary} is {stopped.text}"
-        brief = f"Next primary {primary} is {stopped.text}"
+        cause = f"Next primary {primary} is {stopped.text}"
     elif heir in waiting.silent_replicas(sim):
-        full = brief = f"Next primary {primary} is silent"
-    elif view == current_view(sim) and _describe_unheard_primary(sim):
-        full = brief = f"No backup hears {primary}'s NEW-VIEW"
-    elif view == current_view(sim):
-        full = f"View change to {view}: the backups wait for the NEW-VIEW of {primary}"
-        brief = f"Waiting for {primary}'s NEW-VIEW"
-    return status_texts(full, waiting.next_timeout(sim), brief)
-
-
-def describe_stranded(sim: PbftRun, stranded: list[Client]) -> tuple[str, ...]:
-    """Return clauses that say why the `stranded` clients get no result, the longest first."""
-    names = list_names([client.name for client in stranded])
-    if len(stranded) == 1:
-        cause = f"{names} {waiting.client_isolation(sim, stranded[0].id)}"
-        return f"{cause}, so it gets no result", cause, f"{names} gets no result"
-    if len(stranded) == len(clients(sim)) and all(sim.lifecycle.is_up(client.id) for client in stranded):
-        brief = "The clients are cut off from the quorum"
-        return f"{brief}, so no request is answered", brief
-    return f"{names} can get no results", f"{len(stranded):,} clients get no results"
+        cause = f"Next primary {primary} is silent"
+    elif waiting.is_unheard(sim, heir):
+        cause = f"No backup hears {primary}"
+    else:
+        change, votes = f"View change to {view}", f"{votes_at_primary(sim, view)} of {sim.params.quorums.view_change}"
+        return f"{change}: the next primary {primary} has {votes} votes", f"{change}: {votes} votes"
+    return status_texts(cause, waiting.next_timeout(sim))
 
 
 def _stranded_texts(sim: PbftRun, stranded: list[Client]) -> tuple[str, ...]:
-    """Return the texts of `describe_stranded`, without those that would repeat the badge of a frozen client."""
-    texts = describe_stranded(sim, stranded)
-    return texts if sim.lifecycle.is_up(stranded[0].id) else texts[-1:]
+    """Say why the running clients among the `stranded` ones get no result, or else that the others send nothing."""
+    running = [client for client in stranded if sim.lifecycle.is_up(client.id)]
+    names = list_names([client.name for client in running or stranded])
+    if len(stranded) == 1 and not running:
+        return (f"{names} sends no requests",)
+    if not running:
+        return f"{names} send no requests", f"{len(stranded):,} clients send no requests"
+    if len(running) == 1:
+        cause = f"{names} {waiting.client_isolation(sim, running[0].id)}"
+        return f"{cause}, so it gets no result", cause, f"{names} gets no result"
+    if len(running) == len(clients(sim)):
+        brief = "The clients are cut off from the quorum"
+        return f"{brief}, so no request is answered", brief
+    return f"{names} can get no results", f"{len(running):,} clients get no results"
 
 
 def _detour_texts(unheard: list[Client]) -> tuple[str, ...]:

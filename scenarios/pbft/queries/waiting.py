@@ -1,4 +1,4 @@
-"""Finds out whether a PBFT group is stalled, and which votes and timers it waits for."""
+"""Finds out which replicas and clients can work together, and which votes and timers they wait for."""
 
 from __future__ import annotations
 
@@ -23,8 +23,8 @@ LATE_AFTER_DELAYS = 10  # message delays; twice those of a request in the normal
 LATE_TIMEOUT_SHARE = 0.75  # a request is late by then in any case, so that its timer shows before it expires
 
 
-def is_stalled(sim: PbftRun) -> bool:
-    """Return whether a request is late or cannot reach the primary, or the primary is being replaced."""
+def awaits_timer(sim: PbftRun) -> bool:
+    """Return whether the timers matter, because a request is late or the primary is being replaced."""
     return bool(late_clients(sim)) or is_changing_view(sim)
 
 
@@ -93,9 +93,16 @@ def client_isolation(sim: PbftRun, client: int) -> str:
 
 
 def stranded_clients(sim: PbftRun) -> list[Client]:
-    """Return the running clients that can get no result, and the frozen ones whose request waits."""
-    alive = [one for one in sim.alive(Client) if one.pending or sim.lifecycle.is_up(one.id)]
-    return [client for client in alive if client_isolation(sim, client.id)]
+    """Return the running clients that can get no result, and the stopped ones that have requests to send."""
+    clients = [one for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) or one.has_work]
+    return [client for client in clients if client_isolation(sim, client.id)]
+
+
+def is_unheard(sim: PbftRun, primary: int) -> bool:
+    """Return whether `primary` runs, but reaches none of the other replicas that do."""
+    backups = [one for one in sending_replicas(sim) if one != primary]
+    is_heard = not backups or any(sim.network.is_open(primary, one) for one in backups)
+    return not is_heard and sim.lifecycle.is_up(primary)
 
 
 @memoize()
@@ -141,7 +148,7 @@ def outvoted_replicas(sim: PbftRun) -> list[Replica]:
     up = _up_replicas(sim)
     changing = changing_replicas(sim)
     is_ahead = all(replica.view > cluster.current_view(sim) for replica in changing)
-    return changing if is_ahead and len(up) - len(changing) >= sim.params.quorum and not is_stalled(sim) else []
+    return changing if is_ahead and len(up) - len(changing) >= sim.params.quorum and not late_clients(sim) else []
 
 
 def view_change_timer(replica: Replica) -> Countdown | None:
@@ -163,15 +170,15 @@ def view_change_wait(name: str, replica: Replica, timer: Countdown) -> Wait:
 
 
 def next_timeout(sim: PbftRun, late: list[Client] | None = None) -> Wait | None:
-    """Return the timer that moves a stalled group on, or the one that runs for a request of the `late` clients.
+    """Return the timer that leads to the next view, or the one that runs for a request of the `late` clients.
 
     That is the first view-change timer to expire. A backup starts one only for a request that it knows of, so until
-    then the group waits for a client to retransmit. A view-change that was lost waits for its own retransmission.
+    then the group waits for a client to retransmit.
     """
     up = _up_replicas(sim)
     changing = changing_replicas(sim)
     if len(changing) >= sim.params.quorums.join:  # the others join them without a timeout (§4.5.2)
-        return soonest(_view_change_waits(changing)) or soonest(_resend_waits(changing))
+        return soonest(_view_change_waits(changing))
     # The primary's own timer cannot start a view change without those of the backups.
     backups = [replica for replica in up if not replica.is_primary]
     if late is not None:
@@ -206,12 +213,6 @@ def _view_change_waits(replicas: list[Replica]) -> Iterator[Wait]:
     for replica in replicas:
         if timer := view_change_timer(replica):
             yield view_change_wait(replica.name, replica, timer)
-
-
-def _resend_waits(replicas: list[Replica]) -> Iterator[Wait]:
-    for replica in replicas:
-        if timer := timer_countdown(replica, "retry"):
-            yield Wait((f"{replica.name} resends its view-change in", f"{replica.name} resends in"), timer)
 
 
 def _client_waits(sim: PbftRun) -> Iterator[Wait]:

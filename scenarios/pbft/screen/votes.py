@@ -1,4 +1,4 @@
-"""The vote matrix: the votes that each replica holds, and its view-change timer while the group is stalled."""
+"""The vote matrix: the votes that each replica holds, and its view-change timer while a request is late."""
 
 from __future__ import annotations
 
@@ -26,10 +26,10 @@ def vote_matrix(sim: PbftRun, versions: Versions) -> PhaseGrid:
     replicas = cluster.replicas(sim)
     view = cluster.current_view(sim)
     primary = cluster.primary_of(sim, view)
-    is_stalled = waiting.is_stalled(sim)
-    shows_timers = is_stalled and not stall_of(sim)  # during a stall, a countdown would promise an end
+    awaits_timer = waiting.awaits_timer(sim)
+    shows_timers = awaits_timer and not stall_of(sim)  # during a stall, a countdown would promise an end
     shown, focus = _shown_sequence_numbers(sim)
-    if not is_stalled:  # the batches before a conflict are about to execute
+    if not awaits_timer:  # the batches before a conflict are about to execute
         focus = next((seq for seq in shown if seq >= focus and len(versions.letters(seq)) > 1), focus)
     rows = [
         PhaseRow(

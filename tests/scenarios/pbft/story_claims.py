@@ -2,14 +2,14 @@
 
 import re
 
-from engine.base.duration import format_span
-from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
+from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, Kind
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
-from scenarios.pbft.queries import cluster
+from scenarios.pbft.queries import cluster, observed
+from tests.support.stop_rules import check_stop
 from tests.support.told_stories import play_through, start_demo
 
-AGREEMENT = "The honest replicas (?:agree|executed requests in the same order)|rather than let the logs differ"
+AGREEMENT = "kept one order|The order held|rather than let logs differ"
 
 
 def noted(sim, kind):
@@ -47,36 +47,17 @@ def check_resent(sim, client):
     assert any("progress" in one.ctx.timers for one in running(sim))
 
 
-def check_new_view(sim, voters, view, heir):
+def check_new_view(sim, votes, view, heir):
     message = agent(sim, heir).new_view
     assert (message.view, message.replica) == (int(view), int(view) % sim.params.replicas)
-    assert [change.replica for change in message.changes] == [one.id for one in named(sim, voters)]
+    assert len(message.changes) >= int(votes)
 
 
-def arrival_of(sim, client, timestamp):
-    """Return when the client's timer generated its request with this timestamp."""
-    timers = [event for event in sim.trace.ring if event and event[KIND] == Kind.TIMER and event[MESSAGE] == "ask"]
-    return sorted(event[TIME] for event in timers if event[TARGET] == client)[timestamp - 1]
-
-
-def check_result(sim, client, timestamp, waited, view):
+def check_result(sim, client, timestamp, view):
     request = agent(sim, client).id, int(timestamp)
-    (answer,) = [note for note in noted(sim, notes.Answered) if (note.agent, note.data.timestamp) == request]
-    assert format_span(answer.time - arrival_of(sim, *request)) == waited
+    assert request in [(note.agent, note.data.timestamp) for note in noted(sim, notes.Answered)]
     executions = [note for note in noted(sim, notes.Executed) if request in [one[:2] for one in note.data.requests]]
     assert int(view) in [note.data.view for note in executions if sim.agents[note.agent].mode == "honest"]
-
-
-def check_empty_queues(sim, pending, longest):
-    assert sim.network.cuts or int(pending or 0) == sum(
-        bool(one.pending) for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id)
-    )
-    assert not any(one.backlog for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) and not sim.network.cuts)
-    answers = noted(sim, notes.Answered)
-    start = sim.fault_log.stories.latest.start
-    waits = [one.time - arrival_of(sim, one.agent, one.data.timestamp) for one in answers if one.time > start]
-    assert format_span(max(waits)) == longest
-    assert sim.network.cuts or all(sim.now - arrival <= max(waits) for arrival in cluster.open_arrivals(sim))
 
 
 def check_agreement(sim):
@@ -98,7 +79,7 @@ def check_copied(sim, replica, last, sources):
 
 
 def check_running(sim, count):
-    assert len(running(sim)) == int(count)
+    assert sum(one.mode != "silent" for one in running(sim)) == int(count)
 
 
 def check_prepare_votes(sim, timestamp, client, votes):
@@ -108,20 +89,25 @@ def check_prepare_votes(sim, timestamp, client, votes):
 
 def check_failed_election(sim):
     changing = [one for one in running(sim) if one.view_pending]
-    assert changing and all(cluster.held_view_changes(one, one.view) < sim.params.quorum for one in changing)
+    assert all(cluster.held_view_changes(one, one.view) < sim.params.quorum for one in changing)
 
 
-def check_lie(sim, first, seq, a_timestamp, a_client, second, b_timestamp, b_client):
-    for backups, timestamp, client in ((first, a_timestamp, a_client), (second, b_timestamp, b_client)):
-        for backup in named(sim, backups):
-            request = backup.log[int(seq)].batch[0]
-            assert (sim.names[request.client], request.timestamp) == (client, int(timestamp))
+def check_lie(sim, seq, first, second):
+    (a,), (b,) = [{one.log[int(seq)].digest for one in named(sim, backups)} for backups in (first, second)]
+    assert a != b
 
 
-def check_too_few_commits(sim, seq):
+def check_prepared(sim, backups):
+    seq = noted(sim, observed.Equivocates)[0].data.seq
+    prepared = [one for one in cluster.correct_replicas(sim) if seq in one.log and one.log[seq].prepared]
+    assert prepared == named(sim, backups)
+
+
+def check_too_few_commits(sim):
+    seq = noted(sim, observed.Equivocates)[0].data.seq
     for replica in cluster.correct_replicas(sim):
-        slot = replica.log[int(seq)]
-        assert replica.last_executed < int(seq) and slot.commits.count(*slot.vote_key()) < sim.params.quorum
+        slot = replica.log[seq]
+        assert replica.last_executed < seq and slot.commits.count(*slot.vote_key()) < sim.params.quorum
 
 
 def check_carried_over(sim, heir, seq, witnesses):
@@ -132,20 +118,20 @@ def check_carried_over(sim, heir, seq, witnesses):
 
 
 CLAIMS = {
-    r"(\S+) sent request (\d+) only to (\w+), so it is lost": check_lost,
-    r"(\S+) resent the request to all": check_resent,
-    r", and (r\d.*) voted for view (\d+)\..* made (\w+) the primary": check_new_view,
-    r"(\S+) has the result of request (\d+) after ([\d.]+ s).*\. It committed in view (\d+)": check_result,
-    r"backlog ended .*? after the \w+(?:, with (\d+))?.* Requests waited up to ([\d.]+ s)": check_empty_queues,
+    r"(\S+) sent request (\d+) only to (\w+), so it was lost": check_lost,
+    r"(\S+) resent request \d+ to all": check_resent,
+    r"(\d+) of \d+ replicas voted for view (\d+), which made it (\w+)'s turn": check_new_view,
+    r"(\S+) got the result of request (\d+), because \d+ votes committed it in view (\d+)": check_result,
     AGREEMENT: check_agreement,
-    r"The log of (\w+)[a-z, ]* ends at seq (\d+), .* up to seq (\d+)": check_gap,
-    r"(\w+) copied seq (?:\d+ to )?(\d+) from ([^.]*)\.": check_copied,
-    r"Only (\d+) of \d+ replicas run": check_running,
-    r"Request (\d+) of (\S+) has only (\d+) of the \d+ prepare votes": check_prepare_votes,
-    r"electing a primary needs": check_failed_election,
-    r"told (.*) that seq (\d+) is A \(request (\d+) of (\S+)\), but told (.*) that .* (\d+) of (\S+)\)": check_lie,
-    r"so none executes seq (\d+)": check_too_few_commits,
-    r"(\w+) had to propose \w again at seq (\d+), because (.*) reported": check_carried_over,
+    r"(\w+) (?:came back|restarted) at seq (\d+), .* up to seq (\d+)": check_gap,
+    r"(\w+) copied seq (?:\d+ to )?(\d+) from (r[^.]*)\.": check_copied,
+    r"[Oo]nly (\d+) of \d+ replicas could vote": check_running,
+    r"Request (\d+) of (\S+) got only (\d+) of \d+ prepare votes": check_prepare_votes,
+    r"A view change could not help": check_failed_election,
+    r"As seq (\d+), \w+ sent request A to (r.*), but B to (r[^.]*)\.": check_lie,
+    r"Only (r.*) had \d+ prepare votes": check_prepared,
+    r"so no backup had \d+ commits": check_too_few_commits,
+    r"(\w+) proposed \w again as seq (\d+): (.*) had prepared": check_carried_over,
 }
 
 
@@ -157,9 +143,14 @@ def check_claims(sim, text):
     return set(found)
 
 
-def transcript(script, seconds, seed=4, **params):
-    driver, texts = start_demo("pbft", seed, script, **params), []
+def checked_stops(script, seconds, seed=4, **params):
+    """Yield the run and each stop, while the run stands there. Check the words and the claims of each stop."""
+    driver = start_demo("pbft", seed, script, **params)
     for told, _, _ in play_through(driver, seconds):
+        check_stop(told.stop, is_main_demo=True)
         check_claims(driver.sim, told.stop.text)
-        texts.append(f"{told.number}/{told.total} {told.stop.text}")
-    return texts
+        yield driver.sim, told
+
+
+def transcript(script, seconds, seed=4, **params):
+    return [f"{told.label} {told.stop.text}" for _, told in checked_stops(script, seconds, seed, **params)]

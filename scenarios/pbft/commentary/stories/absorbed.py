@@ -3,20 +3,26 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
-from engine.declarations.stories import Effect, Rule, Story, StoryStop, fitting_brief
+from engine.declarations.stories import Effect, Rule, Story, StoryStop
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.pbft.checks.faults import slow_delay
-from scenarios.pbft.commentary.obstacles import describe_stranded
 from scenarios.pbft.commentary.stories import group
+from scenarios.pbft.commentary.stories.repair import describe_outvoted
+from scenarios.pbft.commentary.stories.subject import tell_overlap
 from scenarios.pbft.commentary.why import attacks
-from scenarios.pbft.commentary.why.requests import DELAY_RULE
-from scenarios.pbft.protocol.client import Client, request_timeout
+from scenarios.pbft.commentary.why.requests import REQUEST_DELAYS
+from scenarios.pbft.protocol.client import request_timeout
 from scenarios.pbft.protocol.replica import Replica, status_interval
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
 RESPONSE_TIMEOUTS = 3  # the client's timer, then a backup's, and the wait for a request
 LONG_RESPONSE_TIMEOUTS = 6  # loss or a Byzantine primary may spare several requests first
+BRIEF_DEFENCES = {
+    "two-faced": "Replicas execute only one request for each timestamp.",
+    "replayer": "A replica counts each vote once, and ignores old views.",
+    "forger": "A receiver rejects a message without a valid MAC or signature.",
+}
 
 
 class IdleAttack(Story):
@@ -33,8 +39,8 @@ class IdleAttack(Story):
     def open(self, sim: PbftRun) -> StoryStop:
         agent = sim.agents[self.change.agents[0]]
         role = "the primary" if cluster.is_primary(sim, agent) else "a backup"
-        idle = f"{agent.name} is {role}, so it follows the protocol for now."
-        return StoryStop(f"{self.change.full_cause}. {idle}", idle, tone="accent")
+        text = f"{self.change.cause}, but in that role it follows the protocol."
+        return StoryStop(text, f"As {role}, {agent.name} had no occasion to attack.", tone="accent")
 
 
 def response_time(sim: PbftRun) -> int:
@@ -55,51 +61,42 @@ def _silence(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     timeout, primary = format_span(request_timeout(sim.params)), _primary(sim).id
     working, is_open = waiting.working_replicas(sim), sim.network.is_open
     clients = [one for one in cluster.clients(sim) if any(change.separates(one.id, other) for other in working)]
-    if stranded := waiting.stranded_clients(sim) if clients else []:
-        return _stranded_clients(sim, stranded)
     if stopped := [one.name for one in clients if not sim.lifecycle.is_up(one.id)]:
-        brief = f"No replica waits for {stopped[0]}, which sends no requests now."
-        return StoryStop(f"{brief} A replica keeps only the last reply for each client.", brief, tone="accent")
+        brief = f"No replica waited for {stopped[0]}, because a client has no vote."
+        return StoryStop(f"{brief} A replica keeps only its last reply.", brief, tone="accent")
+    replies = sim.params.quorums.reply
+    if stranded := [one.name for one in clients if waiting.client_isolation(sim, one.id)]:
+        brief = f"{stranded[0]} could not get the {replies} matching replies that it needs."
+        return StoryStop(f"{brief} A client resends its request every {timeout}.", brief, tone="warn")
     if detoured := [one.name for one in clients if not is_open(one.id, primary)]:
-        brief = f"Each request of {detoured[0]} waits {timeout}, until a backup forwards it."
-        resends = f"so it resends each request to all after {timeout}, and a backup forwards it"
-        return StoryStop(f"{detoured[0]} cannot reach the primary, {resends}.", brief, tone="warn")
+        rule = f"A client resends to all after {timeout}, and a backup forwards it."
+        brief = f"Only a backup could forward {detoured[0]}'s requests, after {timeout}."
+        return StoryStop(f"{detoured[0]} could not reach the primary. {rule}", brief, tone="warn")
     if clients:
-        return StoryStop(f"A client needs only {sim.params.quorums.reply} matching replies, from any replicas.")
+        return StoryStop(f"A client needs only {replies} matching replies, from any replicas.")
     if deaf := [one for one in working if not is_open(primary, one)]:
-        names = group.list_replicas(sim, deaf)
-        copies = f"No pre-prepare reaches {names}, which must copy each batch from the others."
-        return StoryStop(f"{copies} {_quorum(sim)}", _quorum(sim))
-    return StoryStop(f"{_quorum(sim)} The other links carry enough of them.", _quorum(sim))
-
-
-def _stranded_clients(sim: PbftRun, stranded: list[Client]) -> StoryStop:
-    full, *briefs = [f"{clause}." for clause in describe_stranded(sim, stranded)]
-    rule = "The replicas do not wait for a client."
-    if any(sim.lifecycle.is_up(client.id) for client in stranded):
-        timeout, replies = format_span(request_timeout(sim.params)), sim.params.quorums.reply
-        rule = f"A client resends a request every {timeout} until {replies} replies match, and queues its later ones."
-    return StoryStop(f"{full} {rule}", fitting_brief(full, *briefs), tone="warn", names_harm=True)
+        return StoryStop(f"No pre-prepare reached {group.list_replicas(sim, deaf)}. {_quorum(sim)}", _quorum(sim))
+    return StoryStop(f"{_quorum(sim)} The other links could carry enough of them.", _quorum(sim))
 
 
 def _loss(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     interval = format_span(status_interval(sim.params))
-    return StoryStop(f"{_quorum(sim)} A replica that lacks some for {interval} asks for them again.", _quorum(sim))
+    return StoryStop(f"{_quorum(sim)} A replica asks for missing ones again after {interval}.", _quorum(sim))
 
 
 def _delay(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
-    timers = f"No replica's {format_span(sim.params.timeout_us)} timer has run out."
-    return StoryStop(DELAY_RULE if waiting.changing_replicas(sim) else f"{DELAY_RULE} {timers}", DELAY_RULE)
+    brief = f"Only a wait of {format_span(sim.params.timeout_us)} at a replica starts a view change."
+    return StoryStop(f"A request takes {REQUEST_DELAYS} message delays. {brief}", brief)
 
 
 def _duplicates(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
-    brief = "A replica counts each vote once, and executes each request once."
-    return StoryStop(f"{brief} It knows a repeated request by its client's timestamp.", brief)
+    brief = "A replica counts each vote once, and runs each request once."
+    return StoryStop("A replica counts each vote once, and recognizes a repeated request by its timestamp.", brief)
 
 
 def _clock(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
-    brief = "PBFT orders requests by sequence numbers, and never by a clock."
-    return StoryStop(f"{brief} A timestamp is a counter, and a timer measures only a duration.", brief)
+    brief = "PBFT orders requests by sequence number, never by a clock."
+    return StoryStop(f"{brief} A client's timestamp is only a counter.", brief)
 
 
 def _pace(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
@@ -114,30 +111,27 @@ def _lies(sim: PbftRun, change: FaultOrRepair) -> StoryStop | None:
     if mode not in attacks.ACTIONS or is_unchecked or cluster.byzantine_warning(sim) or not group.can_commit(sim):
         return None
     if mode in attacks.DEFENCES:
-        return StoryStop(attacks.DEFENCES[mode], f"The replicas ignore the extra messages of {agent.name}.")
+        return StoryStop(attacks.DEFENCES[mode], BRIEF_DEFENCES[mode])
     if not is_primary:
-        return StoryStop(attacks.backup_defence(sim, mode), f"The backup {agent.name} cannot hold up a request.")
-    stays = f"No backup has timed out, so {agent.name} stays the primary."
+        brief = f"A quorum of {sim.params.quorum} does not need the votes of {agent.name}."
+        return StoryStop(f"{brief} Only matching votes and matching replies count.", brief)
+    brief = f"{agent.name} stayed the primary, because no backup had timed out."
     if mode == "slow":
         delay, timeout = format_span(slow_delay(sim.params)), format_span(request_timeout(sim.params))
-        holds = f"{agent.name} holds each request for {delay}, less than the {timeout} timeout."
-        return StoryStop(f"{holds} {stays}", stays, tone="warn")
-    return StoryStop(f"{stays} {attacks.PRIMARY_DEFENCES.get(mode, '')}".strip(), stays, tone="warn")
+        reason = f"it held each request for {delay}, less than the {timeout} timeout"
+        return StoryStop(f"{agent.name} stayed the primary, because {reason}.", brief, tone="warn")
+    return StoryStop(brief, tone="warn")
 
 
 def _repair(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
-    view, working = cluster.current_view(sim), waiting.working_replicas(sim)
-    voters = [one for one in cluster.replicas(sim) if one.id in working and one.view == view and not one.view_pending]
-    count = f"{len(voters)} of {sim.params.replicas} replicas"
-    brief = f"{count} vote in view {view}, and a quorum needs {sim.params.quorum}."
     if outvoted := waiting.outvoted_replicas(sim):
-        return StoryStop(
-            f"{brief} {outvoted[0].name} has asked for the next view, and votes only once that starts.", brief
-        )
+        return describe_outvoted(outvoted[0])
     if restarted := [one.name for one in cluster.clients(sim) if change.has_restarted(sim, one.id)]:
-        kept = f"{restarted[0]} kept its timestamp and its queue on disk."
-        return StoryStop(f"{kept} So no replica takes a new request for a repeat.", kept)
-    return StoryStop(f"{brief} {group.GUARANTEE}", brief)
+        kept = f"{restarted[0]} had kept its timestamp on disk"
+        return StoryStop(
+            f"{kept}, so no replica mistook its new requests for repeats.", f"{kept}, so its requests count."
+        )
+    return tell_overlap(sim)
 
 
 RULES: dict[Effect, Rule] = {

@@ -6,11 +6,10 @@ from collections.abc import Callable, Collection
 from typing import Any, NamedTuple
 
 from engine.base.plural import join_with_and, plural
-from engine.declarations.stories import StoryStop, fitting_brief, fitting_text
+from engine.declarations.stories import StoryStop, fitting_text, violation_stop
 from engine.protocols.replicated import Request
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.stories.change import FaultOrRepair
-from scenarios.common.silence import absence_of, describe_isolation
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.log import Slot
@@ -64,23 +63,28 @@ def lost_replicas(sim: PbftRun, change: FaultOrRepair) -> list[int]:
 
 
 def describe_absence(sim: PbftRun, replica: int) -> str:
-    """Return why `replica` is none of the working replicas, as a predicate such as `has crashed`."""
-    working = waiting.working_replicas(sim)
+    """Return what has made `replica` none of the working replicas, as a predicate such as `crashed`."""
+    if replica in sim.lifecycle.left:
+        return "left"
+    if not sim.lifecycle.is_up(replica):
+        return "crashed" if sim.lifecycle.is_down(replica) else "froze"
     if replica in waiting.silent_replicas(sim):
-        return "is silent"
-    reasons = {absence_of(sim, replica, other) for other in working}
-    if len(reasons) == 1:
-        return "has crashed" if sim.lifecycle.is_down(replica) and replica in sim.present() else reasons.pop()
-    return describe_isolation(sim, replica, working, "other replica") or "has too few links"
+        return "fell silent"
+    working, is_open = waiting.working_replicas(sim), sim.network.is_open
+    can_send = any(is_open(replica, other) for other in working)
+    can_hear = any(is_open(other, replica) for other in working)
+    if can_send == can_hear:
+        return "lost too many links" if can_send else "was cut off"
+    return f"lost its {'incoming' if can_send else 'outgoing'} links"
 
 
 def describe_votes(replica: Replica, slot: Slot) -> str:
-    """Return the votes that `replica` has in the present phase of `slot`, as in `2 of the 3 commits`."""
+    """Return the votes that `replica` has in the present phase of `slot`, as in `2 of 3 commits`."""
     votes, needed = (
         len(waiting.counted_voters(replica, slot)),
         replica.params.quorums.in_phase(is_prepared=slot.prepared),
     )
-    return f"{votes} of the {needed} {'commits' if slot.prepared else 'prepare votes'}" if votes < needed else ""
+    return f"{votes} of {needed} {'commits' if slot.prepared else 'prepare votes'}" if votes < needed else ""
 
 
 def running_clients(sim: PbftRun) -> list[Client]:
@@ -91,11 +95,6 @@ def running_clients(sim: PbftRun) -> list[Client]:
 def served_clients(sim: PbftRun) -> list[Client]:
     """Return the honest clients that can get a result from the working replicas."""
     return [one for one in running_clients(sim) if not waiting.client_isolation(sim, one.id)]
-
-
-def count_queued(sim: PbftRun) -> int:
-    """Return the number of requests that the served clients have yet to send."""
-    return sum([len(client.backlog) for client in served_clients(sim)])
 
 
 def oldest_request(clients: Collection[Client]) -> RequestId | None:
@@ -143,15 +142,17 @@ def has_settled(sim: PbftRun, since: int, is_moving: bool) -> bool:
     return not is_moving or bool(sim.now - since > SETTLING_TIMEOUT_SHARE * sim.params.timeout_us)
 
 
-def with_guarantee(sim: PbftRun, text: str, brief: str) -> StoryStop:
-    """Return a last stop, which adds the result of the safety checks in this run to `text` and `brief`."""
-    broken = sim.invariant_checker.broken
-    if "agreement" in broken:
-        result = "Agreement is broken: honest replicas executed different requests."
-        return StoryStop(f"{text} {result}", f"{brief} Agreement is broken.", tone="bad", is_ending=True)
-    if broken:
-        result = f"The invariant {next(iter(broken))} is violated."
-        return StoryStop(f"{text} {result}", f"{brief} An invariant is violated.", tone="bad", is_ending=True)
-    agreed = "The honest replicas agree."
-    text, brief = fitting_text(f"{text} {GUARANTEE}", f"{text} {agreed}"), fitting_brief(f"{brief} {agreed}", brief)
+def after_cause(change: FaultOrRepair, consequence: str) -> StoryStop:
+    """Return a first stop. It has only the `consequence` where there is no room for its cause, which a badge names."""
+    return StoryStop(fitting_text(f"{change.cause}. {consequence}", consequence), consequence)
+
+
+def tell_guarantee(sim: PbftRun, text: str, brief: str) -> StoryStop:
+    """Return a last stop with the guarantee in `text` and `brief`, unless this run has broken it or its assumption."""
+    if violation := violation_stop(sim):
+        return violation
+    if cluster.byzantine_warning(sim):
+        bound = plural(sim.params.f, "Byzantine replica")
+        text = f"The honest replicas had kept one order, but PBFT guarantees that only up to {bound}."
+        return StoryStop(text, "The order had held, but too many replicas were Byzantine.", tone="warn", is_ending=True)
     return StoryStop(text, brief, tone="good", is_ending=True)

@@ -2,19 +2,17 @@
 
 from __future__ import annotations
 
-from engine.declarations.stories import Effect, StoryStop, stage
+from engine.declarations.stories import Effect, StoryStop, fitting_brief, stage
 from engine.protocols.replicated import Batch
 from engine.runtime.events import MESSAGE, SENT, TARGET
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
-from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
+from scenarios.pbft.commentary.stories.subject import RequestStory, compare_logs
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.queries import cluster, observed, waiting
 from scenarios.pbft.queries.run import PbftRun
-
-NEW_VIEW_STOP = 4
 
 
 class Lie(RequestStory):
@@ -31,13 +29,8 @@ class Lie(RequestStory):
         self.seq = 0
         self.letters: dict[bytes, str] = {}
         """The letter of each version's digest."""
-        self.batches: dict[str, Batch] = {}
         self.told: dict[str, list[int]] = {}
         """The backups to which each version was sent."""
-        self.is_replay = False
-        """Whether B was executed earlier, with another sequence number."""
-        self.kept = ""
-        """The version that the new view carries over, if any."""
 
     @classmethod
     def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> Lie | None:
@@ -48,15 +41,10 @@ class Lie(RequestStory):
         can_replace = group.can_commit(sim) and group.served_clients(sim) and not waiting.changing_replicas(sim)
         return story if is_new and attackers == {story.primary: "equivocator"} and can_replace else None
 
-    def figure(self, stop: int) -> Figure:
-        return Figure.VIEW_CHANGE if stop == NEW_VIEW_STOP else Figure.PHASES
-
     def open(self, sim: PbftRun) -> StoryStop:
-        return StoryStop(
-            f"The primary {self.primary_name} is now Byzantine. It will propose two different requests with the same "
-            "sequence number, to make the backups disagree.",
-            f"The primary {self.primary_name} will propose two requests with one sequence number.",
-        )
+        event = f"The primary {self.primary_name} became Byzantine"
+        text = f"{event}. An equivocator proposes two requests with one sequence number."
+        return StoryStop(text, f"{event}, to make backups disagree.")
 
     def follow(self, sim: PbftRun) -> None:
         lies = [note for note in self.take(observed.Equivocates) if note.agent == self.primary]
@@ -66,16 +54,15 @@ class Lie(RequestStory):
 
     def _record_lie(self, sim: PbftRun, lie: Noted[observed.Equivocates]) -> None:
         self.lie, self.seq = lie, lie.data.seq
+        batches: dict[str, Batch] = {}
         events = [event for event in (*sim.trace.ring.after(lie.index), *sim.calendar) if event]
         for event in sorted([event for event in events if event[SENT] == lie.time], key=lambda event: event[TARGET]):
             message = event[MESSAGE]
             if isinstance(message, m.PrePrepare) and message.seq == self.seq:
                 letter = self.letters.setdefault(message.digest, "B" if self.letters else "A")
-                self.batches[letter] = message.batch
+                batches[letter] = message.batch
                 self.told[letter] = sorted({*self.told.get(letter, ()), event[TARGET]})
-        self.choose_request(sim, RequestId.of(self.batches["A"][0]))
-        other = self.batches["B"][0]
-        self.is_replay = cluster.replicas(sim)[self.primary].bank.last_timestamp(other.client) >= other.timestamp
+        self.choose_request(sim, RequestId.of(batches["A"][0]))
 
     def _is_in_flight(self, sim: PbftRun, *kinds: type[m.PrePrepare | m.Prepare | m.Commit]) -> bool:
         return group.is_in_flight(sim, lambda message: isinstance(message, kinds) and message.seq == self.seq)
@@ -84,17 +71,13 @@ class Lie(RequestStory):
     def equivocate(self, sim: PbftRun) -> StoryStop | None:
         if self.lie is None:
             replaced = f"{self.primary_name} was replaced before it could lie."
-            return group.with_guarantee(sim, replaced, replaced) if self.new_view else None
+            return StoryStop(replaced, is_ending=True) if self.new_view else None
         if not group.has_settled(sim, self.lie.time, self._is_in_flight(sim, m.PrePrepare)):
             return None
         first, second = [group.list_replicas(sim, self.told[letter]) for letter in "AB"]
-        a, b = [RequestId.of(self.batches[letter][0]).describe(sim) for letter in "AB"]
-        return StoryStop(
-            f"{self.primary_name} told {first} that seq {self.seq} is A ({a}), but told {second} that it is B "
-            f"({'the old ' if self.is_replay else ''}{b}). Clients signed both.",
-            f"{self.primary_name} told {first} that seq {self.seq} is A, but {second} that it is B.",
-            self.lie,
-        )
+        sent = f"As seq {self.seq}, {self.primary_name} sent"
+        brief = fitting_brief(f"{sent} A to {first}, but B to {second}.", f"{sent} A to some backups, but B to others.")
+        return StoryStop(f"{sent} request A to {first}, but B to {second}. Clients had signed both.", brief, self.lie)
 
     @stage("Count the votes", "The votes did not arrive")
     def count_votes(self, sim: PbftRun) -> StoryStop | None:
@@ -104,15 +87,16 @@ class Lie(RequestStory):
         quorums, backups = sim.params.quorums, [one for one in cluster.replicas(sim) if one.id != self.primary]
         slots = {one.id: slot for one in backups if (slot := waiting.accepted_slot(one, self.seq, self.lie.data.view))}
         prepared = [replica for replica, slot in slots.items() if slot.prepared]
-        outcome = f"No honest replica has {quorums.commit} commits, so none executes seq {self.seq}."
+        brief = f"No backup had {quorums.commit} commits, because {self.primary_name} split the votes."
         votes = f"{quorums.prepare} prepare votes"
         if not prepared:
-            return StoryStop(f"The votes are split, and neither A nor B has {votes}. {outcome}", outcome)
+            text = f"{self.primary_name} had split the backups, so neither A nor B had the {votes} that a commit needs."
+            return StoryStop(text, brief)
         letter = self.letters[slots[prepared[0]].digest]
         return StoryStop(
-            f"Only {group.list_replicas(sim, prepared)} got {votes} for {letter} and sent a commit, and "
-            f"{self.primary_name} withholds its own. {outcome}",
-            outcome,
+            f"Only {group.list_replicas(sim, prepared)} had {votes} for {letter}. "
+            f"{self.primary_name} withheld its commit, so no backup had {quorums.commit} commits.",
+            brief,
         )
 
     @stage("Wait for the vote", "No new view started")
@@ -125,14 +109,13 @@ class Lie(RequestStory):
         message = cluster.replicas(sim)[self.new_view.agent].new_view
         assert message is not None
         heir, digests = sim.names[message.replica], {one.seq: one.digest for one in message.pre_prepares}
-        self.kept = self.letters.get(digests.get(self.seq, b""), "")
+        kept = self.letters.get(digests.get(self.seq, b""), "")
         if self.execution is None:
             return None
-        if not self.kept:
+        if not kept:
             return StoryStop(
-                f"No view-change reported A or B as prepared, so no replica can have executed either at seq "
-                f"{self.seq}. {heir} was free to order the waiting requests again.",
-                f"No vote reported A or B as prepared, so {heir} was free to choose.",
+                f"No honest voter had prepared A or B, so neither could have committed, and {heir} was free to choose.",
+                f"{heir} was free to choose, because A and B were not prepared.",
             )
         witnesses = [
             change.replica
@@ -142,11 +125,8 @@ class Lie(RequestStory):
         ]
         names = group.list_replicas(sim, witnesses or [self.primary])
         return StoryStop(
-            f"{heir} had to propose {self.kept} again at seq {self.seq}, because {names} reported it as prepared. A "
-            "prepared request may already have been executed somewhere.",
-            f"{heir} had to propose {self.kept} again, because {names} had prepared it.",
+            f"{heir} proposed {kept} again as seq {self.seq}: {names} had prepared it, so it might have been executed.",
+            f"{heir} proposed {kept} again, because it might have been executed.",
         )
 
-    @stage("Let the backlog clear", "The clients' queues did not empty")
-    def drain(self, sim: PbftRun) -> StoryStop | None:
-        return self.find_empty_queues(sim)
+    conclude = compare_logs

@@ -8,23 +8,20 @@ from engine.declarations.stories import StoryStop, fitting_brief, stage
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
-from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
+from scenarios.pbft.commentary.stories.subject import RequestStory, compare_logs
 from scenarios.pbft.protocol.client import Client, request_timeout
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
-NEW_VIEW_STOP = 4
-
 
 def describe_loss(sim: PbftRun, lost: list[int]) -> StoryStop:
-    """Say that the `lost` replicas no longer take part, and that the others are still a quorum."""
+    """Say that the `lost` replicas have stopped taking part, and that the others were a quorum."""
     params, names = sim.params, group.list_replicas(sim, lost)
-    cause = f"{names} {group.describe_absence(sim, lost[0])}" if len(lost) == 1 else f"{names} take no part"
-    count = f"{len(waiting.working_replicas(sim))} of {params.replicas} replicas are still a quorum"
-    return StoryStop(
-        f"{cause}. {count}, because each phase needs only {params.quorums.describe_rounds()} votes.",
-        fitting_brief(f"{cause}. {count}.", f"{count}."),
-    )
+    cause = f"{names} {group.describe_absence(sim, lost[0]) if len(lost) == 1 else 'dropped out'}"
+    left = f"{len(waiting.working_replicas(sim))} of {params.replicas} replicas"
+    rule = f"each phase needs only {params.quorums.describe_rounds()} votes"
+    brief = fitting_brief(f"{cause}, but {rule}.", f"{rule.capitalize()}.")
+    return StoryStop(f"{cause}, but {left} were enough, because {rule}.", brief)
 
 
 class LostBackup(RequestStory):
@@ -47,42 +44,39 @@ class LostBackup(RequestStory):
             self.choose_request(sim, group.oldest_request(clients))
         return self.find_answer(sim, without=group.list_replicas(sim, self.absent))
 
+    conclude = compare_logs
+
 
 class LostPrimary(RequestStory):
     """A request is lost, the client resends it, the backups time out, and the next view commits it."""
 
     title = "The primary is missing"
     blames_primary = True
+    view_change_stages = ("open", "lose_request", "start_timers", "change_view")
 
     @classmethod
     def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> LostPrimary | None:
         story = cls(sim)
-        is_due = story.primary in story.absent and group.lost_replicas(sim, change) and group.can_commit(sim)
+        is_due = story.primary in group.lost_replicas(sim, change) and group.can_commit(sim)
         return story if is_due else None
-
-    def figure(self, stop: int) -> Figure:
-        return Figure.VIEW_CHANGE if stop <= NEW_VIEW_STOP else Figure.PHASES
 
     def follows_views(self) -> bool:
         return self.new_view is None or self.execution is None
 
     def open(self, sim: PbftRun) -> StoryStop:
-        cause = f"The primary {sim.names[self.primary]} {group.describe_absence(sim, self.primary)}"
-        if not group.served_clients(sim):
-            return StoryStop(
-                f"{cause}. The other replicas are a quorum, but no client can reach them. A backup suspects the "
-                "primary only while it holds a request.",
-                fitting_brief(f"{cause}, and no client can reach the quorum.", "No client can reach the quorum."),
-                tone="warn",
-                is_ending=True,
-                names_harm=True,
-            )
-        return StoryStop(
-            f"{cause}. No message tells the clients or the backups, so they can find out only by a timeout.",
-            fitting_brief(f"{cause}. Only a timeout can tell the others.", f"{cause}."),
-        )
+        event = f"{sim.names[self.primary]} {group.describe_absence(sim, self.primary)}"
+        clients = group.served_clients(sim)
+        if any(client.has_work for client in clients):
+            rule = "Only a timeout can tell the others."
+            text = f"The primary {event}. No message reports that, so only a timeout can tell the others."
+            return StoryStop(text, fitting_brief(f"The primary {event}. {rule}", f"{event}. {rule}", rule))
+        rule = "Without a request, no timer runs, so no backup votes."
+        if clients:
+            return StoryStop(f"The primary {event}. {rule}", rule)
+        text = f"The primary {event}. No client reached a backup, and only a request starts a timer."
+        return StoryStop(text, rule, tone="warn", is_ending=True)
 
-    @stage("Wait for a request", "No request was held up")
+    @stage("Wait for a request", "Without a request, no backup started a timer")
     def lose_request(self, sim: PbftRun) -> StoryStop | None:
         if self.open_request(sim) is None:
             self.choose_request(sim, group.oldest_request(group.served_clients(sim)))
@@ -91,13 +85,13 @@ class LostPrimary(RequestStory):
             return None
         sender = one_of(Client, sim, request.client)
         client = sender.name
-        rule = f"The client resends it if it lacks {sim.params.quorums.reply} matching replies after {_timeout(sim)}."
+        rule = f"A client waits {_timeout(sim)} for {sim.params.quorums.reply} matching replies."
         was_resent = sim.now - sender.sent_at >= request_timeout(sim.params)
         if was_resent or any(self._knows(sim, replica, request) for replica in self.side):
-            stuck = f"Request {request.timestamp} of {client} is held up without the primary."
+            stuck = f"Request {request.timestamp} of {client} was held up without the primary."
             return StoryStop(f"{stuck} {rule}", stuck)
         target = cluster.primary_of(sim, sender.view)
-        addressee, fate = sim.names[target], "it is lost" if sim.lifecycle.is_down(target) else "no backup has it"
+        addressee, fate = sim.names[target], "it was lost" if sim.lifecycle.is_down(target) else "no backup had it"
         stuck = f"{client} sent request {request.timestamp} only to {addressee}, so {fate}."
         return StoryStop(f"{stuck} {rule}", stuck)
 
@@ -113,22 +107,17 @@ class LostPrimary(RequestStory):
             self.keep_a_request(sim)
         backups = [cluster.replicas(sim)[one] for one in self.side]
         if self.new_view or any(backup.view_pending and backup.view > self.view for backup in backups):
-            return StoryStop(
-                "A backup starts a timer for each request that it holds. Such a timer has already run out, so the "
-                "view change has begun.",
-                "A backup's timer has already run out, so the view change has begun.",
-            )
+            return self.pass_on(sim)
         timers = [timer for backup in backups if (timer := waiting.view_change_timer(backup))]
         if not (
             self.resend and timers and group.has_settled(sim, self.resend.time, group.is_moving(sim, self.request))
         ):
             return None
-        client, primary = sim.names[self.request.client], sim.names[self.primary]
-        timeout = format_span(timers[0].duration)
+        client, timeout = sim.names[self.request.client], format_span(timers[0].duration)
         return StoryStop(
-            f"After {_timeout(sim)} without a result, {client} resent the request to all replicas. A backup forwards "
-            f"it to {primary}, and votes to replace {primary} if it is not executed in {timeout}.",
-            f"{client} resent request {self.request.timestamp} to all replicas, so the backups started timers.",
+            f"After {_timeout(sim)}, {client} resent request {self.request.timestamp} to all replicas. "
+            f"A backup then gives the primary {timeout} to order it.",
+            f"{client} resent its request to all, so backups started timers.",
             self.resend,
         )
 
@@ -143,9 +132,7 @@ class LostPrimary(RequestStory):
         had_primary = self.execution and self.execution.data.view == self.view
         return self.find_answer(sim, without="" if had_primary else group.list_replicas(sim, self.absent))
 
-    @stage("Let the backlog clear", "The clients' queues did not empty")
-    def drain(self, sim: PbftRun) -> StoryStop | None:
-        return self.find_empty_queues(sim)
+    conclude = compare_logs
 
 
 def _timeout(sim: PbftRun) -> str:

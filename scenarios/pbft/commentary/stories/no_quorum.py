@@ -2,25 +2,28 @@
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
+from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import StoryStop, fitting_brief, fitting_text, stage
+from engine.declarations.stories import StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
+from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
-from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
+from scenarios.pbft.commentary.stories.subject import RequestStory
 from scenarios.pbft.protocol import messages as m
+from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
-VOTE_STOP = 3
 MAX_VOTE_TIMEOUTS = 3  # a replica that has received the request votes within two
 
 
 class NoQuorum(RequestStory):
-    """A request cannot collect its votes, and neither can a view change. The ending stays until the next change."""
+    """A request cannot collect its votes, and neither can a view change."""
+
+    view_change_stages = ("fail_view_change",)
 
     def __init__(self, sim: PbftRun, request: RequestId | None) -> None:
         super().__init__(sim, request)
@@ -38,14 +41,13 @@ class NoQuorum(RequestStory):
             return None if previous.is_over else previous
         return story
 
-    def figure(self, stop: int) -> Figure:
-        return Figure.PHASES if stop < VOTE_STOP else Figure.VIEW_CHANGE
-
-    def lasts(self, sim: PbftRun) -> bool:
-        return True
+    def open(self, sim: PbftRun) -> StoryStop:
+        shortage = f"{self.describe_shortage(sim).capitalize()}, but a quorum is {sim.params.quorum}."
+        is_ending = not (waiting.sending_replicas(sim) and group.running_clients(sim))
+        return group.after_cause(self.change, shortage)._replace(tone="warn", is_ending=is_ending)
 
     def describe_shortage(self, sim: PbftRun) -> str:
-        """Say in a few words why no replica can have more votes."""
+        """Return a clause on why no replica could get more votes."""
         raise NotImplementedError
 
     @stage("Follow a request", "No request was held up")
@@ -56,53 +58,40 @@ class NoQuorum(RequestStory):
             self.choose_request(sim, group.oldest_request(nearby or clients))
         if self.request is None or group.is_moving(sim, self.request):
             return None
-        stuck = f"{self.request.describe(sim).capitalize()} {self._describe_progress(sim, self.request)}."
-        rule = f"A replica executes a request only after {sim.params.quorums.describe_votes()}."
-        text = fitting_text(f"{stuck} {self.describe_shortage(sim)}. {rule}", f"{stuck} {rule}")
-        return StoryStop(text, stuck, names_harm=True)
+        return self._describe_progress(sim, self.request)
 
-    def _describe_progress(self, sim: PbftRun, request: RequestId) -> str:
+    def _describe_progress(self, sim: PbftRun, request: RequestId) -> StoryStop:
+        name = request.describe(sim).capitalize()
         running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
         if any(one.bank.last_timestamp(request.client) >= request.timestamp for one in running):
-            replies = len(one_of(Client, sim, request.client).results)
-            return f"was executed, but has {replies} of {sim.params.quorums.reply} replies"
+            return StoryStop(f"{name} was executed, but got too few replies.")
         slots = [(one, slot) for one in running if (slot := group.slot_of(one, request))]
         if not slots:
-            return "has no pre-prepare at any running replica"
+            brief = f"{name} got no pre-prepare from the primary."
+            return StoryStop(f"{brief} Without one, no replica can vote for it.", brief)
         best = max(slots, key=lambda pair: (pair[1].prepared, len(waiting.counted_voters(*pair))))
-        votes = group.describe_votes(*best)
-        return f"has only {votes} it needs" if votes else "waits for an earlier sequence number"
+        if votes := group.describe_votes(*best):
+            text = f"{name} got only {votes}, because {self.describe_shortage(sim)}."
+            return StoryStop(text, f"Without a quorum, a request got only {votes}.")
+        brief = f"{name} waited for an earlier sequence number."
+        return StoryStop(f"{brief} A replica executes requests in order.", brief)
 
     @stage("Wait for the timers", "No replica asked for a new view")
     def fail_view_change(self, sim: PbftRun) -> StoryStop | None:
+        if self.new_view and waiting.is_unheard(sim, self.new_view.agent):
+            return _describe_unheard_view(sim, self.new_view)
         if self.open_request(sim) is None:  # it had its votes before the fault
             self.choose_request(sim, group.oldest_request(group.running_clients(sim)))
         if self.request is None:
             return None
         if sim.now - one_of(Client, sim, self.request.client).sent_at > MAX_VOTE_TIMEOUTS * sim.params.timeout_us:
-            return self._describe_stall(sim) if sim.now - self.start > sim.params.timeout_us else None
+            return _describe_failure(sim) if sim.now - self.start > sim.params.timeout_us else None
         running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
         if not waiting.changing_replicas(sim) or any(map(waiting.view_change_timer, running)):
             return None
         if group.is_in_flight(sim, lambda message: isinstance(message, m.ViewChange)):
             return None
-        return self._describe_stall(sim)
-
-    def restate(self, sim: PbftRun) -> StoryStop | None:
-        is_stalled = self.stops == VOTE_STOP and self.open_request(sim)
-        return self._describe_stall(sim) if is_stalled else None
-
-    def _describe_stall(self, sim: PbftRun) -> StoryStop:
-        assert self.request is not None
-        client, quorum = one_of(Client, sim, self.request.client), sim.params.quorums.view_change
-        shortage = self.describe_shortage(sim)
-        waited = f"{client.name} has waited {format_span(sim.now - client.arrivals[0])}"
-        text = f"{shortage}, and electing a primary needs {quorum} votes too. {waited}."
-        if sim.invariant_checker.broken:
-            return group.with_guarantee(sim, text, f"{shortage}.")
-        text = fitting_text(f"{text} PBFT stops until a quorum is back, rather than let the logs differ.", text)
-        brief = fitting_brief(f"{shortage}, so a view change fails too. PBFT has stopped.", f"{shortage}.")
-        return StoryStop(text, brief, tone="warn", is_ending=True, names_harm=True)
+        return _describe_failure(sim)
 
 
 class TooFewReplicas(NoQuorum):
@@ -110,18 +99,9 @@ class TooFewReplicas(NoQuorum):
 
     title = "Too few replicas"
 
-    def open(self, sim: PbftRun) -> StoryStop:
-        params = sim.params
-        brief = f"{self.describe_shortage(sim)}. A quorum needs {params.quorum}."
-        rule = "Without a quorum, PBFT commits no new request."
-        is_ending = not (waiting.sending_replicas(sim) and group.running_clients(sim))
-        return StoryStop(f"{brief} {rule}", brief, tone="warn", is_ending=is_ending, names_harm=True)
-
     def describe_shortage(self, sim: PbftRun) -> str:
-        count, verb = len(waiting.sending_replicas(sim)), "send" if waiting.silent_replicas(sim) else "run"
-        if not count:
-            return f"No replica {verb}s"
-        return f"Only {count} of {sim.params.replicas} replicas {verb}{'s' if count == 1 else ''}"
+        count = len(waiting.sending_replicas(sim))
+        return f"only {count} of {sim.params.replicas} replicas could vote" if count else "no replica could vote"
 
 
 class Split(NoQuorum):
@@ -129,22 +109,25 @@ class Split(NoQuorum):
 
     title = "No quorum is connected"
 
-    def open(self, sim: PbftRun) -> StoryStop:
-        params = sim.params
-        brief = f"{self.describe_shortage(sim)}. A quorum needs {params.quorum}."
-        text = fitting_text(f"{self.change.cause}. {brief}", brief)
-        if _has_sides(sim):
-            brief = text = (
-                f"The network is split. No side has a quorum, which is {params.quorum} of {params.replicas} replicas."
-            )
-        if _has_sides(sim) and not cluster.byzantine_warning(sim):
-            text += " Any two quorums share an honest replica, so two sides can never commit different requests."
-        return StoryStop(text, brief, tone="warn", is_ending=not group.running_clients(sim), names_harm=True)
-
     def describe_shortage(self, sim: PbftRun) -> str:
-        if _has_sides(sim):
-            return f"No side has {sim.params.quorum} replicas"
-        return f"No {sim.params.quorum} replicas can all exchange votes"
+        most = plural(waiting.count_reachable(sim), "replica")
+        return f"no side had more than {most}" if _has_sides(sim) else f"at most {most} could exchange votes"
+
+
+def _describe_failure(sim: PbftRun) -> StoryStop:
+    brief = "A view change could not help, because it needs a quorum too."
+    text = f"{brief} PBFT stops rather than let logs differ."
+    return violation_stop(sim) or StoryStop(text, brief, tone="warn")
+
+
+def _describe_unheard_view(sim: PbftRun, start: Noted[notes.NewView]) -> StoryStop:
+    heir, view, votes = sim.names[start.agent], start.data.view, sim.params.quorums.view_change
+    return StoryStop(
+        f"{votes} votes made {heir} the primary of view {view}, but no backup could hear its NEW-VIEW, so none joined.",
+        f"{heir} won view {view}, but no backup could hear its NEW-VIEW.",
+        start,
+        tone="warn",
+    )
 
 
 def _has_sides(sim: PbftRun) -> bool:

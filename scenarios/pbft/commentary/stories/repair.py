@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from engine.base.duration import format_span
-from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, fitting_text, stage
+from engine.declarations.stories import Effect, Story, StoryStop, stage
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 from engine.runtime.liveness.stalls import stall_of
 from engine.runtime.stories.change import FaultOrRepair
@@ -11,9 +10,10 @@ from engine.runtime.trace.trace import Noted
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.commentary.stories.lost_replica import LostBackup, describe_loss
-from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
+from scenarios.pbft.commentary.stories.subject import Figure, RequestStory, compare_logs
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
+from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
@@ -23,7 +23,7 @@ RESUME_STOP = 2
 class Recovery(RequestStory):
     """A request that an earlier fault held up commits, with or without a view change."""
 
-    title = "A waiting request"
+    title = "A delayed request"
 
     def __init__(self, sim: PbftRun, request: RequestId) -> None:
         super().__init__(sim, request)
@@ -60,15 +60,11 @@ class Recovery(RequestStory):
         assert self.request is not None
         if lost := group.lost_replicas(sim, self.change):
             return describe_loss(sim, lost)
-        cause, waits = self.change.cause, f"{self.request.describe(sim).capitalize()} still waits"
-        brief = fitting_brief(f"{cause}. {waits}.", self.change.brief)
-        if queued := group.count_queued(sim):
-            waits += f", and {queued:,} more {'is' if queued == 1 else 'are'} queued"
         if self.change.is_repair and _returned_replicas(sim, self.change):
             count = f"{len(self.side)} of {sim.params.replicas} replicas"
-            brief = fitting_brief(f"{cause}, so {count} can vote.", brief)
-            cause += f", so {count} can exchange votes, and a quorum needs {sim.params.quorum}"
-        return StoryStop(fitting_text(f"{cause}. {waits}.", brief), brief)
+            return group.after_cause(self.change, f"{count} could exchange votes, and a quorum is {sim.params.quorum}.")
+        stop = group.after_cause(self.change, f"{self.request.describe(sim).capitalize()} was waiting for its result.")
+        return stop._replace(brief=self.change.brief)
 
     def follow(self, sim: PbftRun) -> None:
         super().follow(sim)
@@ -79,22 +75,21 @@ class Recovery(RequestStory):
         if self.new_view or not (self.execution or self.answer):
             return self.find_new_view(sim)
         assert self.request is not None
-        request, client = self.request.describe(sim).capitalize(), sim.names[self.request.client]
+        request = self.request.describe(sim).capitalize()
         if self.execution is None:
             repeated = f"{request} had already been executed."
             return StoryStop(f"{repeated} A replica answers a repeat with its stored reply.", repeated)
-        executed = f"{request} was executed without a further view change."
         if self.resend:
-            return StoryStop(f"{executed} {client} had resent it, so a lost message only delayed it.", executed)
-        return StoryStop(f"{executed} It had reached a replica, so {client} needed no further resend.", executed)
+            text = f"{request} needed no further view change, because a client resends until it has a result."
+            return StoryStop(text, f"{request} was executed after a resend.")
+        text = f"{request} needed no further resend or view change, because it had reached a replica."
+        return StoryStop(text, "The request needed no resend, because a replica had it.")
 
     @stage("Follow the request", "The request was not answered")
     def commit(self, sim: PbftRun) -> StoryStop | None:
         return self.find_answer(sim)
 
-    @stage("Let the backlog clear", "The clients' queues did not empty")
-    def drain(self, sim: PbftRun) -> StoryStop | None:
-        return self.find_empty_queues(sim)
+    conclude = compare_logs
 
 
 class CatchUp(RequestStory):
@@ -110,7 +105,6 @@ class CatchUp(RequestStory):
         self.goal = max([one.last_executed for one in cluster.correct_replicas(sim)])
         self.sources: list[int] = []
         """The replicas whose copies of missed batches have reached it, in order of arrival."""
-        self.duration = 0
         self._read_events = sim.events
 
     @classmethod
@@ -123,13 +117,11 @@ class CatchUp(RequestStory):
         return story if story.goal > story.had else None
 
     def open(self, sim: PbftRun) -> StoryStop:
-        cause, has_restarted = self.change.cause, self.change.has_restarted(sim, self.replica)
-        has_asked = cluster.replicas(sim)[self.replica].catching_up
-        rule = "It asks them for the rest" if has_asked else "It learns that from their votes or their next checkpoint"
-        log = f"The log of {self.name}{', from its disk,' if has_restarted else ''} ends at seq {self.had}"
-        gap = f"{cause}. {log}, but the others have executed up to seq {self.goal}."
-        behind = f"{self.name} is at seq {self.had}, and the others at seq {self.goal}."
-        return StoryStop(fitting_text(f"{gap} {rule}.", gap), fitting_brief(f"{cause}. {behind}", behind))
+        event = f"came back at seq {self.had}"
+        brief = f"{self.name} {event}, but the others had reached seq {self.goal}."
+        if self.change.has_restarted(sim, self.replica):
+            event = f"restarted at seq {self.had}, from its disk"
+        return StoryStop(f"{self.name} {event}, but the others had executed up to seq {self.goal} without it.", brief)
 
     def describe_missed(self) -> str:
         """Return the sequence numbers that it missed, as in `seq 5 to 9`."""
@@ -147,28 +139,25 @@ class CatchUp(RequestStory):
         replica, enough = cluster.replicas(sim)[self.replica], sim.params.quorums.report
         if replica.last_executed < self.goal:
             return None
-        self.duration = sim.now + 1 - self.start
         transfers = [note for note in self.notes(notes.CatchesUp) if note.agent == self.replica]
         if transfers:
             return self._describe_transfer(sim, transfers[-1])
         missed = self.describe_missed()
         if all(entry.by_votes for entry in replica.chain if self.had < entry.block.seq <= self.goal):
             executed = f"{self.name} executed {missed} when the delayed votes arrived."
-            return StoryStop(f"{executed} Each batch had its {sim.params.quorums.commit} commits, as usual.", executed)
-        copied = f"{self.name} copied {missed} from {group.list_replicas(sim, self.sources)}"
+            return StoryStop(f"{executed} Each batch had its {sim.params.quorums.commit} commits.", executed)
+        copied, sources = f"{self.name} copied {missed}", group.list_replicas(sim, self.sources)
         return StoryStop(
-            f"{copied}. It executes a batch once {enough} replicas have sent the same one, because at least one "
-            "of those is honest.",
-            f"{copied} ({enough} must match).",
+            f"{copied} from {sources}. It needs {enough} matching copies, so that one is honest.",
+            f"{copied}, once {enough} copies of each matched.",
         )
 
     def _describe_transfer(self, sim: PbftRun, note: Noted[notes.CatchesUp]) -> StoryStop:
-        copied = f"{self.name} copied the state at checkpoint {note.data.seq} from {sim.names[note.data.source]}"
-        rest = ", and then the later batches" if note.data.seq < self.goal else ""
-        enough = sim.params.quorums.report
+        copied, enough = f"{self.name} copied checkpoint {note.data.seq}", sim.params.quorums.report
         return StoryStop(
-            f"{copied}{rest}. It trusts that state because {enough} replicas reported the same digest.",
-            f"{copied} ({enough} digests match).",
+            f"{copied} from {sim.names[note.data.source]}, and trusted it because {enough} replicas had reported "
+            "the same digest.",
+            f"{copied}, because {enough} digests of it matched.",
             note,
         )
 
@@ -177,12 +166,17 @@ class CatchUp(RequestStory):
         replica = cluster.replicas(sim)[self.replica]
         if replica.view < cluster.current_view(sim):
             return None
-        role = "the primary" if replica.is_primary else "a backup"
-        state = f"and is {role} in view {replica.view}"
         if replica.view_pending:
-            state = f"but waits for view {replica.view}, so it does not vote"
-        caught_up = f"{self.name} caught up in {format_span(self.duration)}"
-        return group.with_guarantee(sim, f"{caught_up}, {state}.", f"{caught_up}.")
+            return describe_outvoted(replica)
+        event = f"{self.name} rejoined view {replica.view} as {'the primary' if replica.is_primary else 'a backup'}"
+        text = f"{event}. The order held, because a quorum had committed each batch."
+        return group.tell_guarantee(sim, text, "The order held, because a quorum had committed each batch.")
+
+
+def describe_outvoted(replica: Replica) -> StoryStop:
+    """Say why `replica`, which has asked for a view that has not started, casts no votes."""
+    brief = f"{replica.name} could not vote, because it had asked for view {replica.view}."
+    return StoryStop(f"{brief} A replica never returns to an earlier view.", brief, tone="warn")
 
 
 def _returned_replicas(sim: PbftRun, change: FaultOrRepair) -> list[int]:

@@ -5,22 +5,17 @@ from __future__ import annotations
 from enum import Enum, auto
 from typing import ClassVar
 
-from engine.base.duration import MILLISECOND, format_span
-from engine.base.plural import plural
-from engine.declarations.decorators import one_of
 from engine.declarations.notes import Note
-from engine.declarations.stories import Story, StoryStop, fitting_text
+from engine.declarations.stories import Story, StoryStop, stage
 from engine.runtime.trace.trace import Noted
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
-from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
 MAX_WAIT_TIMEOUTS = 18  # for one stage; each failed view change doubles the wait
-NOTABLE_QUEUE_TIME = 10 * MILLISECOND  # the precision of a span in a sentence
 
 
 class Figure(Enum):
@@ -38,6 +33,8 @@ class RequestStory(Story):
     """The title of the main view."""
     blames_primary: ClassVar[bool] = False
     """Whether that title is about the primary, and so ends with its view."""
+    view_change_stages: tuple[str, ...] = ("change_view",)
+    """The stages whose stops are about the picture of the view change. The first stop is called `open`."""
 
     def __init__(self, sim: PbftRun, request: RequestId | None = None) -> None:
         super().__init__(sim)
@@ -48,27 +45,18 @@ class RequestStory(Story):
         self.view = cluster.current_view(sim)
         """The view at the start."""
         self.primary = cluster.primary_of(sim, self.view)
-        self.request: RequestId | None = None
-        self.arrival: int | None = None
-        """The time (µs) at which the request arrived at its client, which may have queued it."""
-        self.longest_wait = 0
-        """The longest time (µs) from the arrival of any request to its result."""
-        self._arrivals: dict[tuple[int, int], int] = {}  # of the requests that were pending at the last `follow`
+        self.request = request
         self.resend: Noted[notes.AsksAll] | None = None
         self.execution: Noted[notes.Executed] | None = None
         """The first execution of the request by an honest replica since the start."""
         self.answer: Noted[notes.Answered] | None = None
         self.new_view: Noted[notes.NewView] | None = None
         """The start of the latest view, up to the execution of the request."""
-        self.voters: list[int] = []
-        """The replicas whose view-changes started that view."""
-        self.view_stop = 0
-        """The number of the stop about that view, once it is told."""
-        self.choose_request(sim, request)
 
     def figure(self, stop: int) -> Figure:
-        """Return the picture on the way to the stop with this number, and at that stop."""
-        return Figure.PHASES
+        """Return the picture that the stop with this number is about."""
+        name = ("open", *self.plan)[stop - 1]
+        return Figure.VIEW_CHANGE if name in self.view_change_stages else Figure.PHASES
 
     def stage_timeout(self, sim: PbftRun) -> int:
         return max(super().stage_timeout(sim), MAX_WAIT_TIMEOUTS * int(sim.params.timeout_us))
@@ -76,9 +64,8 @@ class RequestStory(Story):
     def follow(self, sim: PbftRun) -> None:
         """Keep the notes about the request, and discard the others, which a heavy load produces in great numbers."""
         for note in self.take(notes.NewView):
-            message = cluster.replicas(sim)[note.agent].new_view
-            if message and note.data.view > self.view and self.follows_views():
-                self.new_view, self.voters = note, [change.replica for change in message.changes]
+            if note.data.view > self.view and self.follows_views():
+                self.new_view = note
         for resend in self.take(notes.AsksAll):
             if (resend.agent, resend.data.timestamp) == self.request:
                 self.resend = self.resend or resend
@@ -89,9 +76,6 @@ class RequestStory(Story):
         for answer in self.take(notes.Answered):
             if (answer.agent, answer.data.timestamp) == self.request:
                 self.answer = answer
-            arrival = self._arrivals.get((answer.agent, answer.data.timestamp), answer.time - answer.data.waited)
-            self.longest_wait = max(self.longest_wait, answer.time - arrival)
-        self._arrivals = {(one.id, one.timestamp): one.arrivals[0] for one in cluster.clients(sim) if one.pending}
 
     def follows_views(self) -> bool:
         """Return whether a view that starts now is part of the story."""
@@ -105,8 +89,6 @@ class RequestStory(Story):
     def choose_request(self, sim: PbftRun, request: RequestId | None) -> None:
         """Follow another request."""
         self.request, self.resend, self.execution, self.answer = request, None, None, None
-        is_pending = request is not None and group.is_pending(sim, request)
-        self.arrival = one_of(Client, sim, request.client).arrivals[0] if request and is_pending else None
 
     def keep_a_request(self, sim: PbftRun) -> None:
         """Go on to the oldest request that waits, if the followed one no longer does, or can get no result."""
@@ -118,56 +100,52 @@ class RequestStory(Story):
     def find_new_view(self, sim: PbftRun) -> StoryStop | None:
         """Return the stop at a new view, once its new-view messages have arrived."""
         note = self.new_view
-        if note is None:
+        if note is None or waiting.is_unheard(sim, note.agent):
             return None
         is_moving = group.is_in_flight(sim, lambda message: isinstance(message, m.NewView))
         if not group.has_settled(sim, note.time, is_moving):
             return None
-        self.view_stop = self.stops + 1
-        return self.describe_new_view(sim)
-
-    def restate(self, sim: PbftRun) -> StoryStop | None:
-        return self.describe_new_view(sim) if self.stops == self.view_stop and not self.is_over else None
-
-    def describe_new_view(self, sim: PbftRun) -> StoryStop:
-        """Say how the latest view started."""
-        assert self.new_view is not None
-        view, heir, votes = self.new_view.data.view, sim.names[self.new_view.agent], sim.params.quorums.view_change
-        failed = f"View {view - 1} failed too" if view > self.view + 1 else f"View {self.view} timed out"
+        view, heir, votes = note.data.view, sim.names[note.agent], sim.params.quorums.view_change
+        cause = f"After view {view - 1} failed too" if view > self.view + 1 else "After a timeout"
+        voters = f"{votes} of {sim.params.replicas} replicas"
         return StoryStop(
-            f"{failed}, and {group.list_replicas(sim, self.voters)} voted for view {view}. A quorum of "
-            f"{votes} votes made {heir} the primary. A view is one replica's turn as primary, and {heir} is next.",
-            f"{failed}. {votes} votes made {heir} the primary; replicas take turns.",
-            self.new_view,
+            f"{cause}, {voters} voted for view {view}, which made it {heir}'s turn as primary.",
+            f"{votes} votes started view {view}, which made it {heir}'s turn as primary.",
+            note,
         )
+
+    def has_answer(self, sim: PbftRun) -> bool:
+        """Return whether the client has its result, and the other messages about the request have arrived."""
+        answer, request = self.answer, self.request
+        return bool(answer and request and group.has_settled(sim, answer.time, group.is_moving(sim, request)))
 
     def find_answer(self, sim: PbftRun, without: str = "") -> StoryStop | None:
         """Return the stop at which the client has its result. `without` names the replicas that took no part."""
-        answer, request = self.answer, self.request
-        if answer is None or request is None or not group.has_settled(sim, answer.time, group.is_moving(sim, request)):
+        if self.request is None or not self.has_answer(sim):
             return None
-        queued = 0 if self.arrival is None else answer.time - answer.data.waited - self.arrival
-        client, waited = sim.names[request.client], format_span(answer.data.waited + queued)
-        text = f"{client} has the result of request {request.timestamp} after {waited}"
-        text += f", including {format_span(queued)} in its queue." if queued >= NOTABLE_QUEUE_TIME else "."
-        if self.execution:
-            text += f" It committed in view {self.execution.data.view}{without and ' without '}{without}."
-        brief = f"{client} has its result after {waited}."
-        if "drain" in self.plan and any(one.has_work for one in group.served_clients(sim)):
-            if backlog := group.count_queued(sim):
-                text = fitting_text(f"{text} The clients still have {plural(backlog, 'request')} queued.", text)
-            return StoryStop(text, brief, answer)
-        self.omit("drain")
-        return group.with_guarantee(sim, text, brief)._replace(note=answer)
+        client, quorums = sim.names[self.request.client], sim.params.quorums
+        result = f"{client} got the result of request {self.request.timestamp}"
+        if self.execution is None:
+            brief = f"{client} got its result, because {quorums.reply} replies matched."
+            text = f"{result}. A client needs {quorums.reply} matching replies, so that one is honest."
+            return StoryStop(text, brief, self.answer)
+        votes = f"{quorums.commit} votes committed it"
+        text = f"{result}, because {votes} in view {self.execution.data.view}{without and ' without '}{without}."
+        return StoryStop(text, f"{client} got its result, because {votes}.", self.answer)
 
-    def find_empty_queues(self, sim: PbftRun) -> StoryStop | None:
-        """Return the last stop, once the requests that waited with the followed one are answered and none is queued."""
-        answer, clients = self.answer, group.served_clients(sim)
-        if answer is None or any(one.backlog or (one.pending and one.arrivals[0] <= answer.time) for one in clients):
-            return None
-        elapsed = f"{format_span(sim.now - self.start)} after the {'repair' if self.change.is_repair else 'fault'}"
-        cost = f"Requests waited up to {format_span(self.longest_wait)}."
-        pending = sum([one.pending is not None for one in clients])
-        rest = f", with {plural(pending, 'later request')} in progress" if pending else ""
-        text = f"Service is back. The backlog ended {elapsed}{rest}. {cost}"
-        return group.with_guarantee(sim, text, f"Service is back. {cost}")
+
+@stage("Compare the logs", "The logs were not compared")
+def compare_logs(story: RequestStory, sim: PbftRun) -> StoryStop:
+    """Return the last stop of a story, with the rule that has kept the replicas in agreement."""
+    if story.new_view is None:
+        return tell_overlap(sim)
+    text = "The honest replicas kept one order, because a new view keeps each request that may have committed."
+    return group.tell_guarantee(sim, text, "The order held: a new view keeps what may have committed.")
+
+
+def tell_overlap(sim: PbftRun) -> StoryStop:
+    """Return a last stop with the rule that keeps the replicas in agreement within one view."""
+    text = (
+        f"The honest replicas kept one order, because any two quorums of {sim.params.quorum} share an honest replica."
+    )
+    return group.tell_guarantee(sim, text, "The order held: any two quorums share an honest replica.")

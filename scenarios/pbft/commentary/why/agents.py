@@ -123,7 +123,7 @@ def _active_replica(evidence: PbftEvidence, replica: Replica) -> Points:
     votes = evidence.fates(m.Commit, since=max(0, sim.now - sim.params.timeout_us), senders=[replica.id])
     if 2 * len(missed(votes)) > len(votes.messages):
         yield votes
-    if waiting.is_stalled(sim):
+    if waiting.awaits_timer(sim):
         yield from view_changes.request_timer(evidence, replica)
 
 

@@ -36,6 +36,8 @@ def titled_diagram(sim: PbftRun, versions: Versions, selected: Followed | None) 
     title = "A new primary" if is_replaced else story.title
     if isinstance(story, CatchUp):
         return title, _logs(sim, story)
+    if story.is_over and view > (story.new_view.data.view if story.new_view else story.view):  # its crown is outdated
+        return "One request", _request_diagram(sim, versions, followed_request(sim))
     request = story.request and find_request(sim, story.request, story.since)
     if request is None:
         return title, _request_diagram(sim, versions, followed_request(sim))
@@ -47,15 +49,17 @@ def titled_diagram(sim: PbftRun, versions: Versions, selected: Followed | None) 
 
 
 def _figure(sim: PbftRun, story: RequestStory, elapsed: int) -> Figure:
-    """Return the figure of the latest stop, which was `elapsed` µs ago, or that of the next once the run heads there.
+    """Return the figure of the latest stop, which was `elapsed` µs ago, until the replicas have moved on from it.
 
-    A view change begins with a wait, for the first part of which the votes stay on display.
+    So a stop about votes keeps its picture while the timers run, and for a moment after they have run out.
     """
+    told = story.figure(story.stops)
     if story.is_over:
-        return story.figure(story.stops)
+        return told
+    if waiting.is_changing_view(sim):
+        return Figure.VIEW_CHANGE if elapsed > sim.params.timeout_us // 2 else told
     coming = story.figure(story.stops + 1)
-    delay = sim.params.timeout_us // 2 if coming is Figure.VIEW_CHANGE else 0
-    return coming if elapsed > delay else story.figure(story.stops)
+    return coming if coming is Figure.PHASES or story.new_view else told
 
 
 def _request_diagram(sim: PbftRun, versions: Versions, request: Followed | None) -> PhaseDiagram:

@@ -79,10 +79,10 @@ def test_the_picture_at_each_stop_has_the_request_of_the_sentence(size):
         if match := re.search(r"equest (\d+) of (c-\d)", told.stop.text):
             assert f"request {match[1]} of {match[2]}" in lines[0]
             named += 1
-        if match := re.search(r"(c-\d) (?:sent|has the result of) request (\d+)", told.stop.text):
+        if match := re.search(r"(c-\d) (?:sent|resent|got the result of) request (\d+)", told.stop.text):
             assert f"request {match[2]} of {match[1]}" in lines[0]
             named += 1
-        if match := re.search(r"made (r\d) the primary", told.stop.text):
+        if match := re.search(r"made it (r\d)'s turn", told.stop.text):
             assert "VIEW-CHANGE" in "".join(lines[:3]) and "♛" in lanes(lines)[match[1]]
     assert named >= 10
 

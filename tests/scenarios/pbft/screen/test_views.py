@@ -558,7 +558,7 @@ def test_a_view_change_to_a_crashed_primary_has_no_votes() -> None:
     while not (banner := pbft_views.vote_matrix(sim).banner):
         assert sim.step()
     assert banner == "view 0 → 1: its primary r1 is down"
-    assert obstacle_of(sim).texts()[0].startswith("View change to 1: the next primary r1 is down · ")
+    assert obstacle_of(sim).texts()[0].startswith("Next primary r1 is down · ")
 
 
 @pytest.mark.parametrize("word", ["waited", "wait", "waits"])
