@@ -63,7 +63,7 @@ def _silence(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     clients = [one for one in cluster.clients(sim) if any(change.separates(one.id, other) for other in working)]
     if stopped := [one.name for one in clients if not sim.lifecycle.is_up(one.id)]:
         brief = f"No replica waited for {stopped[0]}, because a client has no vote."
-        return StoryStop(f"{brief} A replica keeps only its last reply.", brief, tone="accent")
+        return StoryStop(f"{brief} A replica keeps only its last reply.", brief, tone="warn")
     replies = sim.params.quorums.reply
     if stranded := [one.name for one in clients if waiting.client_isolation(sim, one.id)]:
         brief = f"{stranded[0]} could not get the {replies} matching replies that it needs."

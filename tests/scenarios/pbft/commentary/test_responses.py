@@ -80,9 +80,8 @@ def test_lost_votes_lead_to_one_view_change_after_another(seed):
 
 
 def test_a_slow_network_commits_once_the_timeout_has_doubled():
-    for sim, told in checked_stops("at 3s latency 700ms", 13, 20632):
-        if told.number == 4:
-            assert "about 2.1 s, but the timeout is 1 s" in told.stop.text
+    *_, (_, rule), (sim, told) = checked_stops("at 3s latency 700ms", 13, 20632)
+    assert "about 2.1 s, but the timeout is 1 s" in rule.stop.text
     assert told.is_last and re.match("View 2 committed .* doubled the timeout to 2 s", told.stop.text)
     assert {note.data.view for note in noted(sim, notes.Executed) if note.time > 7 * SECOND} == {2}
 
