@@ -68,7 +68,7 @@ class LostPrimary(RequestStory):
         clients = group.served_clients(sim)
         if any(client.has_work for client in clients):
             rule = "Only a timeout can tell the others."
-            text = f"The primary {event}. No message reports that, so only a timeout can tell the others."
+            text = f"The primary {event}. No message says so, and only a timeout can tell the others."
             return StoryStop(text, fitting_brief(f"The primary {event}. {rule}", f"{event}. {rule}", rule))
         rule = "Without a request, no timer runs, so no backup votes."
         if clients:

@@ -54,7 +54,7 @@ def _figure(sim: PbftRun, story: RequestStory, elapsed: int) -> Figure:
     So a stop about votes keeps its picture while the timers run, and for a moment after they have run out.
     """
     told = story.figure(story.stops)
-    if story.is_over:
+    if story.is_over or elapsed <= 0:
         return told
     if waiting.is_changing_view(sim):
         return Figure.VIEW_CHANGE if elapsed > sim.params.timeout_us // 2 else told

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from engine.base.duration import MILLISECOND, brief_duration, format_moment
+from engine.declarations.stories import obstacle_of
 from engine.runtime.events import SENT
 from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.reasons.evidence import RunEvidence
@@ -14,7 +15,6 @@ from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.queries import observed, waiting
 from tests.support.guilty_faults import history_of
-from tests.support.headlines import headline
 from tests.support.moments import After, commanded, moment_when, notes_of, run_until
 
 pytestmark = pytest.mark.integration
@@ -74,9 +74,9 @@ def test_a_liar_outside_the_group_cannot_return_a_result():
     assert moment.agent("r4").text == "The group of 4 replicas is fixed. r4 joined later, so it takes no part."
 
 
-def test_a_running_timer_has_the_figure_of_the_status_line():
+def test_a_running_timer_has_the_figure_of_the_obstacle():
     moment = moment_of(16230, CRASH, After(notes.AsksAll, plus=0.5555))
-    assert f"its timer has {headline(moment.sim).texts[0].split()[-1]} left." in moment.status().text
+    assert f"its timer has {obstacle_of(moment.sim).texts()[0].split()[-1]} left." in moment.status().text
 
 
 def test_an_answer_that_names_the_crash_needs_no_line_about_its_cause():
@@ -175,7 +175,8 @@ def test_a_restarted_replica_says_how_it_catches_up():
 
 
 def test_a_quorum_that_needs_a_slow_replica_waits_for_it():
-    rule = moment_of(34404, ["at 2s crash r2", "at 3s slow r3 20x"], After(notes.AsksAll, plus=0.1)).status().text
+    moment = moment_of(34404, ["at 2s crash r2", "at 3s slow r3 20x"], After(notes.AsksAll, plus=0.1))
+    rule = moment.agent(requests.longest_waiting(waiting.late_clients(moment.sim)).name).text
     assert "needs 3 of the 4 replicas, so it waits for a slow one. r2 has been down" in rule
     assert (
         "waits for a slow one"
