@@ -22,7 +22,7 @@ from engine.base.viewdata.status_text import (
     ViolationHeadline,
 )
 from engine.base.viewdata.story_lines import StoryHeadline
-from engine.declarations.authoring.members import is_built_in
+from engine.judge.harms import Measure, ReportedHarm
 from engine.judge.sentences import SEPARATOR, Finding
 from engine.runtime.liveness.stalls import stall_of, stuck_invariant, unmet_invariants
 from engine.views.fault_notes import fault_index
@@ -174,16 +174,11 @@ def _age_s(sim: Simulation, time: int, speed: float) -> float:
 
 
 def _is_worth_showing(sim: Simulation, verdict: VerdictHeadline, candidates: Sequence[Headline], speed: float) -> bool:
-    """Return whether `verdict` reports a present harm, or is recent, or is about a fault that lasts.
-
-    Good news never hides a warning about the present.
-    """
+    """Return whether `verdict` reports a present harm, or is recent. Good news never hides a present warning."""
     if verdict.finding in (Finding.STOPPED, Finding.HINDERED, Finding.HARMED):
         return True
-    if verdict.finding is not Finding.COST and any(map(is_present_warning, candidates)):
-        return False
-    is_recent = _age_s(sim, verdict.since, speed) <= VERDICT_DISPLAY_TIME_S
-    return is_recent or (verdict.finding is not Finding.RECOVERED and bool(sim.fault_log.spans.active()))
+    is_contradicted = verdict.finding.is_good and any(map(is_present_warning, candidates))
+    return not is_contradicted and _age_s(sim, verdict.since, speed) <= VERDICT_DISPLAY_TIME_S
 
 
 def _is_read_repair(sim: Simulation, headline: Headline, speed: float) -> bool:
@@ -197,10 +192,10 @@ def _is_read_repair(sim: Simulation, headline: Headline, speed: float) -> bool:
 def _with_explanation(sim: Simulation, verdict: VerdictHeadline, candidates: Sequence[Headline]) -> Headline:
     """Return `verdict` with any cause that it lacks, and with the pending liveness invariant of a stall.
 
-    The cause is the warning that the verdict would hide. Only a built-in scenario can declare it as an obstacle.
+    The cause is the scenario's warning that the verdict would hide. A fork has none, since such a warning repeats it.
     """
-    is_own_harm = verdict.finding is Finding.HARMED and not is_built_in(type(sim.scenario).headlines.__module__)
-    if not (is_stall(verdict) or is_own_harm):
+    is_symptom = verdict.finding is Finding.HARMED and verdict.harm != ReportedHarm(Measure.FORK)
+    if not (is_stall(verdict) or is_symptom):
         return verdict
     has_cause = verdict.has_obstacle or SEPARATOR in verdict.texts[0]
     causes = [] if has_cause else causes_among([one for one in candidates if not is_stall(one)])

@@ -12,7 +12,6 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.work import Work
 from engine.judge.evidence import MIN_DELAY_RATIO
-from engine.judge.judgement import Condition
 from engine.judge.readings import MIN_BACKLOG, PairedReading, is_beyond_chance
 from engine.judge.sentences import format_latency, format_pause
 from engine.judge.verdict import Verdict
@@ -40,8 +39,6 @@ def effects_of(sim: Simulation, verdict: Verdict) -> list[Setback]:
         length = format_pause(work, outage) if outage == verdict.latest.present_outage else format_span(outage)
         effects.append(Setback("stall", outage / SECOND, f"no {work.noun} {work.verb} for {length}"))
     effects += _failures(verdict, are_frauds=False)
-    if verdict.condition is not Condition.FORKED and (fork := verdict.resolved_fork) and fork.reverted:
-        effects.append(Setback("failed work", fork.reverted, f"{plural(fork.reverted, 'block')} reverted"))
     if at_repair.gap > 0:
         effects.append(
             Setback("less work", at_repair.gap, f"{plural(at_repair.gap, f'fewer {work.noun}')} {work.verb}")
@@ -51,9 +48,15 @@ def effects_of(sim: Simulation, verdict: Verdict) -> list[Setback]:
 
 def _failures(verdict: Verdict, *, are_frauds: bool) -> Iterator[Setback]:
     told = set().union(*[state.failures for state in verdict.states])
-    for harm in verdict.work.harms:
-        own, normal = verdict.latest.reading.harms_since(verdict.states[0].reading, (harm.noun, harm.verb))
-        if harm.is_fraud == are_frauds and (harm.noun, harm.verb) in told and own > normal:
+    first, last = verdict.states[0].reading, verdict.latest.reading
+    for harm in [harm for harm in verdict.work.harms if harm.is_fraud == are_frauds]:
+        own, normal = last.harms_since(first, (harm.noun, harm.verb))
+        is_charged = (harm.noun, harm.verb) in told
+        if harm.origins is not None:  # healthy runs have it too, so it counts only once a clear harm is over
+            end = min(last.time, verdict.faults.periods[-1].repaired)
+            own = sum([first.time <= origin <= end for origin in harm.origins])
+            is_charged = (verdict.has_explained_gap or verdict.resolved_fork is not None) and not verdict.is_harmed
+        if is_charged and own > normal:
             text = f"{plural(own, harm.noun)} {harm.verb}" + (f" instead of {normal:,}" if normal else "")
             yield Setback("fraud" if are_frauds else "failed work", own - normal, text)
 
