@@ -18,6 +18,7 @@ from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import counters
 from scenarios.raft.queries.cluster import can_commit, current_leader, is_recognized, log_rank, servers, servers_ever
 from scenarios.raft.queries.counters import commits_by_term, leaders_by_term, outage_start
+from scenarios.raft.queries.electorate import could_win
 from scenarios.raft.queries.requests import open_arrivals
 from scenarios.raft.queries.run import RaftRun
 
@@ -64,6 +65,8 @@ class RaftMetrics(Scenario):
     def count_election(self, sim: RaftRun, noted: Noted[notes.Stands]) -> None:
         if not noted.data.tentative:
             leaders_by_term(sim).setdefault(noted.data.term, (NOBODY,))
+            if could_win(sim, one_of(Server, sim, noted.agent)):
+                counters.winnable_terms(sim)[noted.data.term] = ()
 
     @hears(notes.Elected)
     def count_leader(self, sim: RaftRun, noted: Noted[notes.Elected]) -> None:

@@ -1,4 +1,4 @@
-"""The states that hold up the work of a Raft cluster, and the response that a lasting fault repeats."""
+"""The states that hold up the work of a Raft cluster, and the responses that a lasting fault repeats."""
 
 from __future__ import annotations
 
@@ -8,27 +8,33 @@ from functools import partial
 from engine.base.plural import list_names, plural
 from engine.declarations.obstacles import Obstacle, Pattern, Reach
 from engine.views.stopped import running
-from scenarios.raft.commentary.why import clients, replication, status
+from scenarios.raft.commentary.why import agents, clients, replication, status
 from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.rules import QUORUM, quorum_size
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
-from scenarios.raft.queries.counters import count_new_leaders
+from scenarios.raft.queries.counters import count_new_leaders, winnable_terms
 from scenarios.raft.queries.electorate import (
     are_votes_late,
     best_connected_loser,
     could_win,
+    count_failed_elections,
     count_reachable,
     disruptors,
+    is_election_due,
     latest_winner,
     running_voters,
 )
 from scenarios.raft.queries.run import RaftRun
 
 TOO_MANY_CANDIDATES = 6  # With this many at once, nearly every vote is split.
+REPEATED_FAILURES = 2  # of elections in a row. A single split vote is normal.
 
-# It counts only the elections that were won, because a server that is cut off starts many that depose no leader.
-PATTERNS = (Pattern("Leaders keep falling", "new leader", count_new_leaders),)
+# Neither counts the elections of a server that is cut off, which starts many that disturb nobody.
+PATTERNS = (
+    Pattern("Leaders keep falling", "new leader", count_new_leaders),
+    Pattern("Elections keep repeating", "election", lambda sim: len(winnable_terms(sim))),
+)
 
 
 def obstacles(sim: RaftRun) -> Iterator[Obstacle]:
@@ -55,6 +61,13 @@ def _obstacles_despite(sim: RaftRun, leader: Server) -> Iterator[Obstacle]:
             partial(clients.cut_off, client=cut_off[0], leader=leader),
             agents=tuple([client.id for client in cut_off]),
         )
+    elif stopped := cluster.stopped_clients(sim):
+        yield Obstacle(
+            Reach.SOME,
+            partial(_stopped_client_texts, len(running_clients), len(stopped)),
+            partial(agents.stopped_agent, agent=stopped[0]),
+            agents=tuple([client.id for client in stopped]),
+        )
     if deaf := disruptors(sim, leader):
         reason = partial(status.next_election, followers=deaf[:1])
         yield Obstacle(Reach.SLOWS, partial(_disruptor_texts, deaf[0], leader), reason)
@@ -63,7 +76,7 @@ def _obstacles_despite(sim: RaftRun, leader: Server) -> Iterator[Obstacle]:
 def _no_leader_texts(sim: RaftRun) -> tuple[str, ...]:
     if best := best_connected_loser(sim):
         brief, shortage = "No leader can be elected", _describe_shortage(sim, best)
-        return f"{brief}: {shortage}, and {describe_quorum(best)}", f"{brief}: {shortage}", brief
+        return f"{brief}: {shortage}, and {_describe_quorum(best)}", f"{brief}: {shortage}", brief
     brief = "No running leader" if cluster.current_leader(sim) else "No leader"
     with_term = f"{brief} · term {max([server.term for server in running_voters(sim)]):,}"
     advice = cluster.slow_network_advice(sim)
@@ -75,22 +88,23 @@ def _no_leader_texts(sim: RaftRun) -> tuple[str, ...]:
     deposed = latest_winner(sim)
     if deposed and could_win(sim, deposed) and (deaf := disruptors(sim, deposed)):
         return f"{brief}: {deaf[0].name} forces elections", brief
-    return *[f"{brief} · {text}" for text in _election_texts(sim)], with_term, brief
+    texts = _failure_texts(sim, brief) or (with_term, brief)
+    if (candidates := len(cluster.running_candidates(sim))) >= TOO_MANY_CANDIDATES:
+        return f"{brief} · {candidates} candidates at once: widen election_timeout", *texts
+    return texts
 
 
-def _election_texts(sim: RaftRun) -> Iterator[str]:
-    """Yield the wordings of the election in progress, longest first."""
-    if candidates := cluster.running_candidates(sim):
-        front_runner = cluster.leading_candidate(candidates)
-        granted, _, needed = cluster.vote_counts(sim, front_runner)
-        text = f"{front_runner.name} is a candidate in term {front_runner.term}: {granted} of {needed} votes"
-        if len(candidates) >= TOO_MANY_CANDIDATES:
-            yield f"{text} · {len(candidates)} candidates at once: widen election_timeout"
-        yield text
+def _failure_texts(sim: RaftRun, state: str) -> tuple[str, ...]:
+    """Return the wordings of elections that keep failing in this `state`, or none if they do not."""
+    count = count_failed_elections(sim)
+    failures = f"{count:,} elections have failed"
+    return (f"{state}: {failures}", failures) if count >= REPEATED_FAILURES else ()
 
 
 def _no_quorum_texts(sim: RaftRun, leader: Server) -> tuple[str, ...]:
     """Say whether the leader lacks a majority for its requests, for their replies, or for its term."""
+    if is_election_due(sim) and (failures := _failure_texts(sim, f"The {QUORUM} has no leader")):
+        return failures
     supporting = cluster.supporters(sim, leader)
     voters = set(leader.members.voters_without_quorum(supporting) or ())
     needed = quorum_size(len(voters))
@@ -118,6 +132,11 @@ def _cut_off_texts(sim: RaftRun, cut_off: list[Client], leader: Server) -> tuple
     )
 
 
+def _stopped_client_texts(active: int, stopped: int) -> tuple[str, ...]:
+    share = f"{active:,} of {active + stopped:,} clients"
+    return f"Requests come from only {share}", f"Requests from {share}"
+
+
 def _disruptor_texts(server: Server, leader: Server) -> tuple[str, ...]:
     return f"{server.name} cannot hear {leader.name}, so it forces elections", f"{server.name} forces elections"
 
@@ -127,7 +146,7 @@ def describe_reach(sim: RaftRun, server: Server) -> str:
     return f"{count_reachable(sim, server):,} of {plural(len(server.members.voters), 'server')}"
 
 
-def describe_quorum(server: Server) -> str:
+def _describe_quorum(server: Server) -> str:
     """Return a clause on the voters that `server` needs, as in `a majority needs 3`."""
     if server.members.old:
         return f"joint consensus needs a {QUORUM} of both configurations"

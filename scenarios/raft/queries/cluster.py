@@ -101,6 +101,12 @@ def cut_off_clients(sim: RaftRun, leader: Server) -> list[Client]:
     return [client for client in running(sim, Client) if not can_exchange(sim, client.id, leader.id)]
 
 
+def stopped_clients(sim: RaftRun) -> list[Client]:
+    """Return the clients that have crashed or are frozen."""
+    clients = [agent for agent in sim.agents if isinstance(agent, Client) and agent.id not in sim.lifecycle.left]
+    return [client for client in clients if not sim.lifecycle.is_up(client.id)]
+
+
 def supporters(sim: RaftRun, leader: Server) -> set[int]:
     """Return the ids of the reachable members that would accept entries from `leader`."""
     return {server.id for server in reachable_members(sim, leader) if server.term <= leader.term}

@@ -37,6 +37,11 @@ def count_new_leaders(sim: RaftRun) -> int:
     return max(0, sum([leader != NOBODY for (leader,) in leaders_by_term(sim).values()]) - 1)
 
 
+def winnable_terms(sim: RaftRun) -> dict[int, tuple[int, ...]]:
+    """Return a table whose keys are the terms in which a server that could reach a majority started an election."""
+    return sim.meters.tables.setdefault("winnable terms", {})
+
+
 def commits_by_term(sim: RaftRun) -> dict[int, tuple[int, ...]]:
     """Return a table that maps each term to the index and term of the last entry committed during it."""
     return sim.meters.tables.setdefault("commits", {})

@@ -18,7 +18,7 @@ from scenarios.raft.queries.cluster import (
     servers,
     servers_ever,
 )
-from scenarios.raft.queries.counters import leaders_by_term
+from scenarios.raft.queries.counters import leaders_by_term, winnable_terms
 from scenarios.raft.queries.run import RaftRun
 
 
@@ -30,6 +30,12 @@ def latest_winner(sim: RaftRun) -> Server | None:
     """Return the winner of the latest election that had one. It may have stopped or stepped down."""
     wins = [(term, winner) for term, (winner,) in leaders_by_term(sim).items() if winner != NOBODY]
     return one_of(Server, sim, max(wins)[1]) if wins else None
+
+
+def count_failed_elections(sim: RaftRun) -> int:
+    """Count the winnable elections since the latest win, except for the newest, which may yet be won."""
+    won = max([term for term, (winner,) in leaders_by_term(sim).items() if winner != NOBODY], default=0)
+    return max(0, sum([term > won for term in winnable_terms(sim)]) - 1)
 
 
 def _faults_and_voters(sim: RaftRun) -> object:

@@ -26,13 +26,17 @@ def check_history(sim, told):
     def before(kind, name=None):
         return [note.data for note in _noted(sim, kind, name) if note.time <= told.time]
 
-    if found := re.search(r"(s\d+), the leader of term (\d+), ", text):
-        assert before(notes.Elected, found[1])[-1].term == int(found[2])
+    if found := re.search(r"The leader (s\d+) ", text):
+        assert before(notes.Elected, found[1])
+    if found := re.search(r"(\d+) elections failed", text):
+        last_won = max([won.term for won in before(notes.Elected)], default=0)
+        terms = {one.term for one in before(notes.Stands) if one.term > last_won and not one.tentative}
+        assert len(terms) > int(found[1])
     if found := re.search(r"(s\d+) started (an election|a pre-vote) for term (\d+)", text):
         assert notes.Stands(int(found[3]), found[2] == "a pre-vote") in before(notes.Stands, found[1])
     if found := re.search(r"(s\d+) won term (\d+) with (\d+) of (\d+)", text):
         assert notes.Elected(*map(int, found.groups()[1:])) in before(notes.Elected, found[1])
-    if found := re.search(r"no candidate had won terms? (\d+)(?: to (\d+))?", text):
+    if found := re.search(r"terms? (\d+)(?: to (\d+))? had no winner", text):
         assert not any(int(found[1]) <= won.term <= int(found[2] or found[1]) for won in before(notes.Elected))
     if found := re.search(r"(s\d+) returned as the leader of term (\d+), .* not heard of term (\d+)", text):
         terms = [note.data.term for note in _noted(sim, notes.NewTerm, found[1]) if note.time < told.time]
@@ -45,7 +49,7 @@ def check_history(sim, told):
         assert int(found[2]) in [step.term for step in before(notes.StepsDown, found[1])]
     if found := re.search(r"(s\d+) deleted (\d+) conflicting entr\w+ from index (\d+)", text):
         assert (int(found[2]), int(found[3])) in [(one.count, one.first) for one in before(notes.Overwrites, found[1])]
-    if found := re.search(r"(s\d+) accepted entry (\d+) as the leader of term (\d+), but could not commit", text):
+    if found := re.search(r"(s\d+) accepted entry (\d+) in term (\d+), but could not commit", text):
         commits = [note for note in _noted(sim, notes.Committed, found[1]) if note.data.term == int(found[3])]
         assert all(note.data.last < int(found[2]) for note in commits if note.time < _end_of_faults(sim, told))
     if text.startswith("Elections repeat, because") and _end_of_faults(sim, told) > told.time + SECOND:
@@ -65,13 +69,14 @@ def _end_of_faults(sim, told):
 def check_claims(sim, told):
     """Check the claims of a stop that the run has just reached against the state of the servers."""
     text = told.stop.text
-    if found := re.search(r"(s\d+) started .* during its ([\d.]+) s timeout", text):
+    if found := re.search(r"(s\d+) started .* no leader for ([\d.]+) s", text):
         heard = _server(sim, found[1]).last_leader_contact
         assert float(found[2]) * SECOND <= _server(sim, found[1]).ctx.steady - heard + ROUNDING_US
     if found := re.search(r"^(s\d+).* committed entry (\d+)\b", text):
         leader, index = _server(sim, found[1]), int(found[2])
         copies = [one.id for one in cluster.servers(sim) if one.log.last >= index]
-        assert leader.members.is_quorum(copies)
+        stated = re.search(r"(\d+) of \d+ servers? stored it", text)
+        assert leader.members.is_quorum(copies) and (not stated or int(stated[1]) <= len(copies))
     if found := re.search(r"(s\d+) accepted entry (\d+) .* got only (\d+) of (\d+)", text):
         leader, index = _server(sim, found[1]), int(found[2])
         copies = [one for one in cluster.servers(sim) if one.log.term_at(index) == leader.term]

@@ -11,24 +11,32 @@ from engine.runtime.events import MESSAGE
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange
-from scenarios.raft.commentary.obstacles import describe_reach
+from scenarios.raft.commentary.obstacles import REPEATED_FAILURES, describe_reach
 from scenarios.raft.commentary.stories.subject import (
     GUARANTEE,
-    STORED_BY_QUORUM,
     RaftStory,
     conclude,
     conclude_with_harm,
+    describe_commit,
     server_of,
 )
-from scenarios.raft.commentary.stories.timeouts import Silence, silence_of, tell_repetition, tell_timeout
+from scenarios.raft.commentary.stories.timeouts import Silence, describe_loss, silence_of, tell_repetition, tell_timeout
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.messages import TimeoutNow
-from scenarios.raft.protocol.rules import LOG_BEHIND, QUORUM
+from scenarios.raft.protocol.rules import QUORUM, QUORUMS
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import leaders_by_term
-from scenarios.raft.queries.electorate import could_win, disruptors, is_election_due, latest_winner, running_voters
+from scenarios.raft.queries.electorate import (
+    could_win,
+    count_failed_elections,
+    count_reachable,
+    disruptors,
+    is_election_due,
+    latest_winner,
+    running_voters,
+)
 from scenarios.raft.queries.run import RaftRun
 
 STALE_REQUEST_TIMEOUTS = 2  # request timeouts for which a story waits for a client to reach the old leader
@@ -114,19 +122,34 @@ class Election(RaftStory):
         if step is None:
             return self.pass_on(sim) if self.notes(notes.Elected) or self.has_waited(sim) else None
         self.server = step.agent
-        return self.tell_step_down(sim, step, "A higher term deposes even a healthy leader.")
+        return self.tell_step_down(sim, step, "That deposes even a healthy leader.")
 
     @stage("Wait for the vote", f"No candidate won a {QUORUM}")
     def vote(self, sim: RaftRun) -> StoryStop | None:
         elected = self.first(notes.Elected)
         if elected is None:
-            return self._give_up(sim, "No candidate had won", f"the votes of a {QUORUM}")
+            return self._tell_failures(sim) or self._give_up(sim, "No candidate had won", "votes")
         won, name = elected.data, sim.names[elected.agent]
         votes, circumstance = f"{won.votes:,} of {plural(won.voters, 'vote')}", self._describe_rivals(sim, elected)
-        rule = "A server votes once per term" + ("" if circumstance else ", so a term has at most one leader")
+        rule = "A server votes once per term" + ("" if circumstance else ", and never for a log behind its own")
         self.server, self.term = elected.agent, won.term
         text = f"{name} won term {won.term:,} with {votes}{circumstance}. {rule}."
         return StoryStop(text, f"{name} won term {won.term:,} with a {QUORUM}: {votes}.", elected)
+
+    def _tell_failures(self, sim: RaftRun) -> StoryStop | None:
+        """Return the conclusion if several elections in a row have failed while the network loses messages."""
+        if self.candidate == NOBODY or (count := count_failed_elections(sim)) < REPEATED_FAILURES:
+            return None
+        candidate = server_of(sim, self.candidate)
+        if not (loss := describe_loss(sim, candidate)):
+            return None
+        needed = candidate.members.quorum_size
+        votes = f"{'all ' if count_reachable(sim, candidate) == needed else ''}{needed:,} votes"
+        return conclude_with_harm(
+            sim,
+            f"{count:,} elections failed at {loss}: a candidate needs {votes}, and each takes a request and a reply.",
+            f"{count:,} elections failed: a winner needs {votes} at {loss}.",
+        )
 
     def _describe_rivals(self, sim: RaftRun, elected: Noted[notes.Elected]) -> str:
         """Return a clause on an old leader or an earlier candidate, which follows a comma, or an empty string."""
@@ -136,7 +159,7 @@ class Election(RaftStory):
                 return f", while {old.name} led the old term {old.term:,}"
         if 0 < earlier < term and leaders_by_term(sim).get(earlier) == (NOBODY,):
             terms = f"term {earlier:,}" if earlier + 1 == term else f"terms {earlier:,} to {term - 1:,}"
-            return f", after no candidate had won {terms}"
+            return f", after {terms} had no winner"
         is_overtaken = earlier and elected.agent != self.candidate
         return f", although {sim.names[self.candidate]} had started first" if is_overtaken else ""
 
@@ -144,18 +167,14 @@ class Election(RaftStory):
     def commit(self, sim: RaftRun) -> StoryStop | None:
         commit = self.first_commit
         if commit is None:
-            return self._give_up(sim, "No new leader had committed", f"the acks of a {QUORUM}")
-        name, index = sim.names[commit.agent], commit.data.last
-        event = f"{name} committed entry {index:,} of term {commit.data.term:,} once a {QUORUM} had stored it"
+            return self._give_up(sim, "No leader had committed", "acks")
+        event, acks = describe_commit(sim, commit)
+        text = f"{event}: {acks}. Only an entry of its own term commits older ones."
         if commit.data.term != self.term:
-            event = f"{name}, the leader of the later term {commit.data.term:,}, committed entry {index:,}"
+            text = f"{event} as the leader of the later term {commit.data.term:,}, once {acks}."
         self.server, self.term = commit.agent, commit.data.term
-        self.mark_entry(index, f"first commit of term {self.term:,}")
-        return StoryStop(
-            f"{event}. Only an entry of the leader's own term commits those before it.",
-            f"{name} committed its own entry {index:,}, and with it all before.",
-            commit,
-        )
+        self.mark_entry(commit.data.last, f"first commit of term {self.term:,}")
+        return StoryStop(text, f"{event}, because {acks}.", commit)
 
     @stage("Check the outcome", "The election did not end")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
@@ -164,20 +183,20 @@ class Election(RaftStory):
         candidate = leader if self.candidate == NOBODY else server_of(sim, self.candidate)
         return tell_repetition(sim, candidate, self.silence, leader) or conclude(
             sim,
-            f"{STORED_BY_QUORUM}, and no server votes for a log {LOG_BEHIND} its own",
-            f"{GUARANTEE}: an outdated log cannot win.",
+            f"every voting {QUORUM} overlaps every {QUORUM} that stored one",
+            f"{GUARANTEE}: any two {QUORUMS} overlap.",
         )
 
     def _give_up(self, sim: RaftRun, failure: str, replies: str) -> StoryStop | None:
         """Return the conclusion if the elections keep failing for lack of these `replies`."""
         if not self.has_waited(sim):
             return None
-        rule = f"Elections repeat until {replies} arrive in time."
-        cause = f". {GUARANTEE}"
+        rule = f"Elections repeat until the {replies} come in time."
+        cause = ""
         if cluster.slow_network_advice(sim):
-            cause = ", because round trips outlasted the timeouts"
+            cause = ": the round trip was too long"
         elif self.silence is Silence.LOST or sim.network.default_link.loss:
-            cause = ", because too many messages were lost"
+            cause = ": too many messages were lost"
         return conclude_with_harm(sim, f"{failure}{cause}. {rule}", rule)
 
 
@@ -195,10 +214,10 @@ class LeaderStops(Election):
     def open(self, sim: RaftRun) -> StoryStop:
         leader, lifecycle = server_of(sim, self.server), sim.lifecycle
         verb = "left" if leader.id in lifecycle.left else "crashed" if lifecycle.is_down(leader.id) else "froze"
+        event = f"The leader {leader.name} {verb}"
         return StoryStop(
-            f"{leader.name}, the leader of term {leader.term:,}, {verb}. Its heartbeats stopped, and they are what "
-            "keeps the followers from starting an election.",
-            f"The leader {leader.name} {verb}, so its heartbeats stopped.",
+            f"{event}. Only a leader can commit, and only its heartbeats reset the election timers.",
+            f"{event}, and nothing commits without a leader.",
         )
 
 
@@ -221,8 +240,7 @@ class LeaderCutOff(Election):
             self.plan = ["step_down", *Election.usual_plan]  # its heartbeats prevent a timeout until then
         reach, needed = describe_reach(sim, leader), f"a commit needs {leader.members.quorum_size:,}"
         return StoryStop(
-            f"The leader {leader.name} lost its {QUORUM}: it could get acks from {reach}, including itself, and "
-            f"{needed}.",
+            f"The leader {leader.name} lost its {QUORUM}: it kept {reach}, including itself, and {needed}.",
             f"The leader {leader.name} kept {reach}, but {needed}.",
         )
 
@@ -239,8 +257,8 @@ class LeaderCutOff(Election):
             return None
         self.server, self.entry = old.id, 0
         return StoryStop(
-            f"{old.name} acted as the leader of term {old.term:,}, because it had not heard of term {self.term:,}. "
-            f"A leader without a {QUORUM} commits nothing.",
+            f"{old.name} acted as the leader of term {old.term:,}, unaware of term {self.term:,}. Without a {QUORUM}, "
+            "a leader commits nothing.",
             f"{old.name} acted as a leader, because it had not heard of term {self.term:,}.",
         )
 
@@ -261,12 +279,8 @@ class Disruption(Election):
 
     def open(self, sim: RaftRun) -> StoryStop:
         self.server, leader = self.disruptors[0], server_of(sim, self.old)
-        event = f"{sim.names[self.server]} stopped hearing"
-        return StoryStop(
-            f"{event} the leader {leader.name}, so no heartbeat reset its election timer. Its own messages could reach "
-            "other servers.",
-            f"{event} {leader.name}, so no heartbeat reset its timer.",
-        )
+        event = f"{sim.names[self.server]} stopped hearing {leader.name}, so no heartbeat reset its timer."
+        return StoryStop(f"{event} Its own messages could reach other servers.", event)
 
 
 def _leader_to_replace(sim: RaftRun) -> Server | None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from engine.base.plural import list_names, plural
-from engine.declarations.stories import StoryStop, fitting_brief, stage
+from engine.base.plural import plural
+from engine.declarations.stories import StoryStop, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from engine.views.stopped import running
@@ -16,6 +16,7 @@ from scenarios.raft.commentary.stories.subject import (
     RaftStory,
     conclude,
     conclude_with_harm,
+    describe_commit,
     server_of,
 )
 from scenarios.raft.commentary.why.attacks import RESTART_MODES
@@ -39,7 +40,7 @@ class FollowerLoss(RaftStory):
         super().__init__(sim)
         self.leader, self.server, self.name = leader.id, lost[0].id, lost[0].name
         self.last = leader.log.last
-        self.lost = list_names([server.name for server in lost])
+        self.lost = self.name if len(lost) == 1 else plural(len(lost), "follower")
 
     @classmethod
     def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> FollowerLoss | None:
@@ -53,7 +54,7 @@ class FollowerLoss(RaftStory):
     def open(self, sim: RaftRun) -> StoryStop:
         leader = server_of(sim, self.leader)
         margin = f"kept {describe_reach(sim, leader)}, and a commit needs only {leader.members.quorum_size:,}"
-        text = f"The leader {leader.name} lost contact with {self.lost}, but {margin}."
+        text = f"The leader {leader.name} lost {self.lost}, but {margin}."
         return StoryStop(text, f"{leader.name} {margin}.")
 
     @stage("Wait for a commit", "No new entry was committed")
@@ -64,16 +65,17 @@ class FollowerLoss(RaftStory):
             has_clients = any(sim.network.is_open(client.id, self.leader) for client in running(sim, Client))
             return self.pass_on(sim) if self.has_waited(sim) or (not has_clients and self.has_waited(sim, 1)) else None
         self.mark_entry(commit.data.last, f"committed without {self.name}")
-        event = f"{sim.names[self.leader]} committed entry {commit.data.last:,} without {self.name}"
-        text = f"{event}, because a leader waits only for a {QUORUM}, and never for all followers."
-        return StoryStop(text, f"{event}: a {QUORUM} is enough.", commit)
+        event, acks = describe_commit(sim, commit)
+        text = f"{event} without {self.name}: {acks}. A leader waits only for a {QUORUM}."
+        return StoryStop(text, f"{event} without {self.name}: a {QUORUM} is enough.", commit)
 
     @stage("Check the outcome", "The leader did not respond")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         leader = server_of(sim, self.leader)
         spare = count_reachable(sim, leader) - leader.members.quorum_size
-        margin = plural(spare, "server") if spare > 0 else "no server"
-        reason = f"{STORED_BY_QUORUM}. The {QUORUM} of {leader.name} had {margin} to spare"
+        reason = (
+            f"{STORED_BY_QUORUM}. {leader.name} had {plural(spare, 'server') if spare > 0 else 'no server'} to spare"
+        )
         return conclude(sim, reason, f"{GUARANTEE}: {STORED_BY_QUORUM}.")
 
 
@@ -122,25 +124,23 @@ class Rejoin(RaftStory):
         if self.change.has_restarted(sim, self.server) and server.mode in RESTART_MODES:
             kept = f"in term {server.term:,} and with {plural(len(server.log), 'entry')} in its log"
             brief = f"{name} restarted from a faulty disk ({server.mode})"
-            return StoryStop(f"{brief}, {kept}. It {lacked}.", f"{brief}.")
+            return StoryStop(f"{brief}, {kept}.", f"{brief}.")
         if self.change.has_restarted(sim, self.server):
-            return StoryStop(
-                f"{name} restarted as a follower, with the term and the log from its disk. It {lacked}.",
-                fitting_brief(f"{name} restarted from its disk, and {lacked}.", f"{name} restarted from its disk."),
-            )
+            text = f"{name} restarted as a follower, with the term and the log from its disk. It {lacked}."
+            return StoryStop(text, f"{name} restarted as a follower, with the log from its disk.")
         if server.raft_state == "leader":
             reason = f"it had not heard of term {leader.term:,}"
-            text = f"{name} returned as the leader of term {server.term:,}, because {reason}. It {lacked}."
+            text = f"{name} returned as the leader of term {server.term:,}, because {reason}."
             return StoryStop(text, f"{name} returned as a leader: {reason}.")
         if server.term > leader.term:
             event = f"{name} returned in term {server.term:,}"
-            text = f"{event}, because each failed election had raised the term on its side. It {lacked}."
+            text = f"{event}, because each failed election had raised the term on its side."
             return StoryStop(text, f"{event}, because of failed elections.")
         if self.missing:
             text = f"{name} returned, and {lacked}, because a {QUORUM} commits without the absent servers."
             return StoryStop(text, f"{name} returned, and had missed {entries}.")
         event = f"{leader.name} reached {describe_reach(sim, leader)} again"
-        text = f"{event}, as the leader of term {leader.term:,}. A heartbeat resets a follower's election timer."
+        text = f"{event}, as the leader of term {leader.term:,}. Its heartbeats reset the election timers."
         return StoryStop(text, f"{event}, with its heartbeats.")
 
     @stage("Wait for the step-down", "No leader stepped down")
@@ -149,7 +149,7 @@ class Rejoin(RaftStory):
         step = self.first(notes.StepsDown, lambda note: note.agent == self.server or not is_outdated_leader)
         if is_outdated_leader and server_of(sim, self.server).mode == "clings-to-power":
             brief = f"{self.name} did not step down, because it ignores higher terms"
-            rule = f"{brief} (clings-to-power). The other servers reject the entries of its old term."
+            rule = f"{brief} (clings-to-power). Others reject its entries."
             return conclude_with_harm(sim, rule, f"{brief}.")
         if step is None:
             return self.pass_on(sim) if self.has_waited(sim) else None
@@ -165,14 +165,13 @@ class Rejoin(RaftStory):
             return self.pass_on(sim) if self.has_waited(sim) else None
         if installed := self.first(notes.Installed, lambda note: note.agent == self.server):
             event, reason = f"{self.name} installed a snapshot", "the leader had compacted"
-            text = f"{event} up to entry {installed.data.index:,}, because {reason} the entries that it lacked."
+            text = f"{event} up to entry {installed.data.index:,}, because {reason} the missing entries."
             return StoryStop(text, f"{event}: {reason} its log.", installed)
         if deleted := self._deletion():
             self.mark_entry(deleted.data.first, f"replaced on {self.name}")
             return StoryStop(
                 f"{self.name} deleted {plural(deleted.data.count, 'conflicting entry')} from index "
-                f"{deleted.data.first:,}, and copied the log of {leader.name}, because the leader's log wins every "
-                "conflict.",
+                f"{deleted.data.first:,}, because the log of the leader {leader.name} wins every conflict.",
                 f"{self.name} deleted {plural(deleted.data.count, 'entry')}: the leader's log wins a conflict.",
                 deleted,
             )
@@ -180,7 +179,7 @@ class Rejoin(RaftStory):
             return self.pass_on(sim)
         return StoryStop(
             f"{self.name} copied {plural(self.missing, 'missed entry')} from {leader.name}. A leader finds the last "
-            "entry on which two logs agree, and sends the rest.",
+            "common entry, and sends the rest.",
             f"{self.name} copied {plural(self.missing, 'entry')}: a leader sends what a log lacks.",
         )
 
@@ -195,7 +194,7 @@ class Rejoin(RaftStory):
     @stage("Check the outcome", "{name} did not catch up")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         if self._deletion():
-            reason = f"{self.name} deleted only uncommitted entries, and a leader answers a write only after its commit"
+            reason = f"{self.name} deleted only uncommitted ones, which no client saw"
             return conclude(sim, reason, "The deletion was safe: those entries were never committed.")
-        reason = "a leader has all of them, and copies its log to each follower that it reaches"
+        reason = "a leader has all of them, and copies them to its followers"
         return conclude(sim, reason, f"{GUARANTEE}: a leader has all of them.")

@@ -8,7 +8,7 @@ from engine.base.duration import format_span
 from engine.declarations.stories import Effect, Story, StoryStop, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
-from scenarios.raft.commentary.obstacles import describe_quorum, describe_reach
+from scenarios.raft.commentary.obstacles import describe_reach
 from scenarios.raft.commentary.stories.subject import (
     GUARANTEE,
     RaftStory,
@@ -20,7 +20,7 @@ from scenarios.raft.commentary.stories.subject import (
 from scenarios.raft.commentary.stories.timeouts import describe_candidacy, silence_of, tell_timeout
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY
-from scenarios.raft.protocol.rules import QUORUM
+from scenarios.raft.protocol.rules import QUORUM, QUORUMS
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.electorate import (
     are_votes_late,
@@ -33,7 +33,6 @@ from scenarios.raft.queries.electorate import (
 from scenarios.raft.queries.run import RaftRun
 
 ATTEMPT_TIMEOUTS = 3  # request timeouts for which a story waits for a server to try to commit or to be elected
-TIMELESS_SAFETY = "log's safety never depends on timing"
 
 
 class NoMajority(RaftStory):
@@ -55,11 +54,12 @@ class NoMajority(RaftStory):
         best = best_connected_loser(sim)
         assert best is not None
         shortage = f"At most {describe_reach(sim, best)} could work together"
+        needed = f"two {QUORUMS}" if best.members.old else f"a {QUORUM} of {best.members.quorum_size:,}"
         if not running_voters(sim):
             shortage = "No server was running"
             self.omit("attempt")
         return StoryStop(
-            f"{shortage}, and {describe_quorum(best)}. Every election and every commit needs one.",
+            f"{shortage}, but every election and every commit needs {needed}.",
             f"{shortage}: no {QUORUM}.",
             tone="warn",
         )
@@ -117,7 +117,7 @@ class SlowNetwork(RaftStory):
     def open(self, sim: RaftRun) -> StoryStop:
         event, timeouts = f"A round trip took {format_span(self.round_trip)}", describe_timeouts(running_voters(sim)[0])
         return StoryStop(
-            f"{event}, but Raft needs it to be much shorter than the election timeout ({timeouts}).",
+            f"{event}, but it must be far shorter than the election timeout ({timeouts}).",
             f"{event}, longer than any election timeout.",
         )
 
@@ -138,8 +138,8 @@ class SlowNetwork(RaftStory):
             if not first.data.tentative and second.data.term == term + 1 and waited < self.round_trip:
                 name, round_trip = sim.names[self.server], format_span(self.round_trip)
                 return StoryStop(
-                    f"{name} gave up on term {term:,} after {format_span(waited)}, because the votes needed a round "
-                    f"trip of {round_trip}. Late votes do not count.",
+                    f"{name} gave up on term {term:,} after {format_span(waited)}, because the votes needed "
+                    f"{round_trip}. Late votes do not count.",
                     f"{name} gave up after {format_span(waited)}, because the votes needed {round_trip}.",
                     second,
                 )
@@ -148,12 +148,13 @@ class SlowNetwork(RaftStory):
     @stage("Check the outcome", "The servers did not respond")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         if self.server == NOBODY:
-            return conclude(sim, f"the {TIMELESS_SAFETY}", f"{GUARANTEE}: delays cannot harm the log.")
+            return conclude(
+                sim, "the log's safety never depends on timing", f"{GUARANTEE}: delays cannot harm the log."
+            )
         round_trip = format_span(self.round_trip)
         longest = format_span(server_of(sim, self.server).max_election_timeout)
         return conclude_with_harm(
             sim,
-            f"Elections repeat, because votes take {round_trip}, and a candidate waits at most {longest}. "
-            f"The {TIMELESS_SAFETY}.",
+            f"Elections repeat, because votes take {round_trip}, and a candidate waits at most {longest}.",
             f"Elections repeat: votes take {round_trip}, and timeouts {longest}.",
         )

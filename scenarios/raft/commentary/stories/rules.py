@@ -21,7 +21,7 @@ from scenarios.raft.queries import cluster
 from scenarios.raft.queries.electorate import best_connected_loser, could_win, is_election_due, quorum_round_trip
 from scenarios.raft.queries.run import RaftRun
 
-EXECUTED_ONCE = "Servers execute a repeated request only once, by its sequence number."
+EXECUTED_ONCE = "Servers execute a retried request only once."
 SHORTEST_ROUND_TRIP_US = 10 * MILLISECOND  # that a sentence states
 
 
@@ -30,35 +30,35 @@ def _silence(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop |
         if could_win(sim, leader) or is_election_due(sim) or best_connected_loser(sim):
             return None
         event = f"{leader.name} could not commit, but its heartbeats"
-        cure = f"With check_quorum=yes, a leader steps down if no {QUORUM} answers it."
+        cure = "With check_quorum=yes, it steps down."
         return StoryStop(f"{event} prevented an election. {cure}", f"{event} kept it the leader.", tone="warn")
     for client in cluster.cut_off_clients(sim, leader):
         brief = f"{client.name} lost contact with {leader.name}, and only the leader can answer."
-        text = f"{brief} After {format_span(client.request_timeout)} without an answer, a client tries a random server."
+        text = f"{brief} It tries a random server every {format_span(client.request_timeout)}."
         if sim.network.is_open(client.id, leader.id):
-            text = f"{client.name} could reach the leader {leader.name}, but not hear its answers. {EXECUTED_ONCE}"
+            text = f"{client.name} could reach the leader {leader.name}, but not hear it. {EXECUTED_ONCE}"
         return StoryStop(text, brief, tone="warn")
     if any(isinstance(sim.agents[agent], Client) and not sim.lifecycle.is_up(agent) for agent in change.agents):
         text = "No server waited for the stopped client, because a client has no vote and stores no entry."
-        return StoryStop(text, "No server waits for a client, which has no vote and no log.")
+        return StoryStop(text, "No server waits for a client, which has no vote and no log.", tone="warn")
     brief = "Only the leader's links carry entries and answers."
-    return StoryStop(f"{leader.name} reached {describe_reach(sim, leader)}, and every running client. {brief}", brief)
+    return StoryStop(f"{leader.name} reached {describe_reach(sim, leader)}, and the clients. {brief}", brief)
 
 
 def _loss(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     brief = f"A leader resends lost entries, and needs only {plural(leader.members.quorum_size, 'ack')} each."
     for client in running(sim, Client):
         if sim.network.link_settings(client.id, leader.id).loss or sim.network.link_settings(leader.id, client.id).loss:
-            retry = f"A lost request or answer makes its client retry after {format_span(client.request_timeout)}."
+            retry = f"A client retries after {format_span(client.request_timeout)}."
             return StoryStop(f"{brief} {retry}", brief, tone="warn")
-    return StoryStop(f"{brief} A follower waits a whole election timeout for a heartbeat.", brief)
+    return StoryStop(f"{brief} A follower tolerates a few lost heartbeats.", brief)
 
 
 def _delay(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     links = [sim.network.link_settings(leader.id, peer) for peer in leader.members.voters if peer != leader.id]
     if any(link.reorder for link in links):
         brief = "A follower rejects an entry that overtakes its predecessor."
-        return StoryStop(f"{brief} The leader then resends both, so the logs keep their order.", brief)
+        return StoryStop(f"{brief} The leader then resends both in order.", brief)
     interval = leader.heartbeat_interval * leader.ctx.slowness // NORMAL_SLOWNESS
     if links and interval > leader.min_election_timeout:
         event = f"{leader.name} sent a heartbeat only every {format_span(interval)}"
@@ -68,7 +68,6 @@ def _delay(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     text = f"{brief}."
     if SHORTEST_ROUND_TRIP_US <= round_trip < NEVER and not any(link.bandwidth for link in links):
         text = f"{brief}, whose round trip took {format_span(round_trip)}."
-    text += " Late heartbeats start no election while their gaps stay short."
     return StoryStop(text, f"{brief}.", tone="warn" if round_trip > leader.min_election_timeout else "plain")
 
 
@@ -80,10 +79,10 @@ def _duplicates(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StorySto
 def _clock(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     brief = "Raft orders entries by term and index, and never by a clock."
     if not any(sim.agents[agent].ctx.drift for agent in change.agents):
-        return StoryStop(f"{brief} Its timers use a monotonic clock, which does not jump.", brief)
+        return StoryStop(f"{brief} Its timers use a monotonic clock.", brief)
     if sim.params.reads == "lease":
         return StoryStop("A lease assumes equal clock rates, so a read can be stale.", tone="warn")
-    return StoryStop(f"{brief} A wrong rate only changes when timers run out.", brief)
+    return StoryStop(f"{brief} A wrong rate affects only its timers.", brief)
 
 
 def _lies(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop | None:
@@ -91,12 +90,12 @@ def _lies(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop | No
     if agent is None:
         return None
     rule, _ = BROKEN_RULES[agent.mode]
-    rule = f"this rule: {rule[0].lower()}{rule[1:]}"
+    rule = f"the rule: {rule[0].lower()}{rule[1:]}"
     if agent.id in sim.lifecycle.yet_to_act:
-        event = f"{agent.name} had found no occasion to break"
-        return StoryStop(f"{event} {rule}", f"{event} a rule.", tone="warn")
+        brief = f"{agent.name} had found no occasion to break a rule."
+        return StoryStop(f"{agent.name} had not broken {rule}", brief, tone="warn")
     brief = "No invariant had failed, but Raft cannot tolerate this fault."
-    return StoryStop(f"No invariant had failed, although {agent.name} ignores {rule}", brief, tone="warn")
+    return StoryStop(f"{agent.name} ignores {rule}", brief, tone="warn")
 
 
 def _repair(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
@@ -107,7 +106,7 @@ def _repair(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
         if change.reconnects(client.id, leader.id) and can_exchange(sim, client.id, leader.id):
             event = f"{client.name} regained contact with the leader {leader.name}"
             return StoryStop(f"{event}. {EXECUTED_ONCE}", f"{event}, so retries work.")
-    led = f"{leader.name} led term {leader.term:,} with {describe_reach(sim, leader)}"
+    led = f"{leader.name} led {describe_reach(sim, leader)}"
     return StoryStop(f"{GUARANTEE}, because {STORED_BY_QUORUM}. {led}.", f"{GUARANTEE}: {STORED_BY_QUORUM}.")
 
 

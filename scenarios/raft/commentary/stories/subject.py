@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from engine.base.duration import format_span
+from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Story, StoryStop, violation_stop
 from engine.runtime.events import SOURCE
@@ -52,12 +53,9 @@ class RaftStory(Story):
         event, message = f"{sim.names[step.agent]} stepped down", sim.trace.raw_event(step.index)
         if message and self.first(notes.NewTerm, lambda note: note.index == step.index):
             sender, term = sim.names[message[SOURCE]], f"the higher term {step.data.term:,}"
-            text = f"{event}, because a message from {sender} had {term}. {remark}".rstrip()
-            return StoryStop(text, f"{event}, because {sender} had {term}.", step)
-        brief, leader = f"{event}: {step.data.why}.", server_of(sim, step.agent)
-        if sim.params.check_quorum and count_reachable(sim, leader) < leader.members.quorum_size:
-            return StoryStop(f"{brief} With CheckQuorum, a leader that cannot commit makes way.", brief, step)
-        return StoryStop(brief, note=step)
+            brief = f"{event}, because {sender} had {term}."
+            return StoryStop(f"{brief} {remark}".rstrip(), brief, step)
+        return StoryStop(f"{event}: {step.data.why}.", note=step)
 
     def tell_stuck_entry(self, sim: RaftRun, leader: Server) -> StoryStop | None:
         """Return the stop for the first new entry of a `leader` without a majority, once all whom it reaches have it.
@@ -73,8 +71,8 @@ class RaftStory(Story):
         self.server = leader.id
         self.mark_entry(index, f"{leader.name} could not commit it")
         return StoryStop(
-            f"{leader.name} accepted entry {index:,} as the leader of term {leader.term:,}, but could not commit it: "
-            f"it got only {acks:,} of {needed:,} necessary acks.",
+            f"{leader.name} accepted entry {index:,} in term {leader.term:,}, but could not commit it: it got only "
+            f"{acks:,} of {needed:,} necessary acks.",
             f"{leader.name} could not commit entry {index:,}: it got {acks:,} of {needed:,} acks.",
         )
 
@@ -91,6 +89,14 @@ def conclude_with_harm(sim: RaftRun, rule: str, brief: str) -> StoryStop:
 
 def server_of(sim: RaftRun, agent: int) -> Server:
     return one_of(Server, sim, agent)
+
+
+def describe_commit(sim: RaftRun, commit: Noted[notes.Committed]) -> tuple[str, str]:
+    """Return the clauses for a leader's commit, and for the servers that it had to wait for."""
+    leader = server_of(sim, commit.agent)
+    members = leader.members
+    quorum = f"a {QUORUM}" if members.old else f"{members.quorum_size:,} of {plural(len(members.voters), 'server')}"
+    return f"{leader.name} committed entry {commit.data.last:,}", f"{quorum} stored it"
 
 
 def describe_timeouts(server: Server) -> str:

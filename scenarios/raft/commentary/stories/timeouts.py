@@ -9,7 +9,7 @@ from engine.base.duration import NEVER, format_span
 from engine.base.plural import plural
 from engine.declarations.stories import StoryStop
 from engine.runtime.trace.trace import Noted
-from scenarios.raft.commentary.stories.subject import GUARANTEE, conclude_with_harm, describe_timeouts
+from scenarios.raft.commentary.stories.subject import conclude_with_harm, describe_timeouts
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries.electorate import disruptors, quorum_round_trip
@@ -52,9 +52,9 @@ def tell_timeout(sim: RaftRun, stands: Noted[notes.Stands], silence: Silence, ti
         text = f"{in_term}, because a fast clock shortens the election timeout."
         return StoryStop(text, f"{event}, because its clock ran fast.", stands)
     if silence is Silence.NO_LEADER:
-        wait = f"its {format_span(timeout)} timeout" if timeout else "its timeout"
-        text = f"{in_term}, because it heard no leader during {wait}. Random timeouts usually let one go first."
-        return StoryStop(text, f"{event}: no heartbeat in {wait}.", stands)
+        wait = format_span(timeout) if timeout else "too long"
+        text = f"{event}: it heard no leader for {wait}. Timeouts are random to avoid split votes."
+        return StoryStop(text, f"{event} first, because timeouts are random.", stands)
     text = f"{in_term}, because {silence} heartbeats look like a crashed leader."
     return StoryStop(text, f"{event}: {silence} heartbeats look like a crash.", stands)
 
@@ -65,30 +65,29 @@ def tell_repetition(sim: RaftRun, server: Server, silence: Silence, leader: Serv
         name = deaf[0].name
         return conclude_with_harm(
             sim,
-            f"{name} deposes each leader that it cannot hear, because every timeout raises its term. "
-            "PreVote (prevote=yes) prevents that.",
+            f"{name} deposes each leader that it cannot hear, since each timeout raises its term. PreVote prevents it.",
             f"{name} deposes leaders, because each timeout raises its term.",
         )
-    if silence is Silence.LOST and (loss := _highest_loss(sim, leader)):
+    if silence is Silence.LOST and (loss := describe_loss(sim, leader)):
         timeout = (server.min_election_timeout + server.max_election_timeout) // 2
         misses = plural(max(1, timeout // server.heartbeat_interval), "lost heartbeat")
         return conclude_with_harm(
             sim,
-            f"With {100 * loss / MILLION:g}% loss, elections can repeat, because a follower times out after about "
-            f"{misses} in a row. {GUARANTEE}.",
+            f"At {loss}, elections can repeat: a follower times out after about {misses} in a row.",
             f"A follower times out after about {misses} in a row.",
         )
     if silence is Silence.LATE and server.min_election_timeout < (round_trip := quorum_round_trip(sim, server)) < NEVER:
         return conclude_with_harm(
             sim,
-            f"Elections can repeat, because {server.name} needs a round trip of {format_span(round_trip)} for votes, "
-            f"but times out after {describe_timeouts(server)}.",
+            f"Elections can repeat: {server.name} needs a round trip of {format_span(round_trip)} for votes, but times "
+            f"out after {describe_timeouts(server)}.",
             f"Elections can repeat: votes take {format_span(round_trip)}, and {server.name} may time out.",
         )
     return None
 
 
-def _highest_loss(sim: RaftRun, leader: Server) -> int:
-    """Return the highest loss (millionths) on the open links from `leader` to its followers."""
-    peers = [peer for peer in leader.members.voters if peer != leader.id and sim.network.is_open(leader.id, peer)]
-    return max([sim.network.link_settings(leader.id, peer).loss or 0 for peer in peers], default=0)
+def describe_loss(sim: RaftRun, server: Server) -> str:
+    """Return the highest loss on the open links from `server` to other voters, as in `40% loss`, or an empty string."""
+    peers = [peer for peer in server.members.voters if peer != server.id and sim.network.is_open(server.id, peer)]
+    loss = max([sim.network.link_settings(server.id, peer).loss or 0 for peer in peers], default=0)
+    return f"{100 * loss / MILLION:g}% loss" if loss else ""

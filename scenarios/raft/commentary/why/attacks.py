@@ -45,7 +45,7 @@ BROKEN_RULES = {
         "ignores higher terms while it leads, and never lets its lease expire",
     ),
     "changes-at-once": (
-        f"{QUORUMS.capitalize()} overlap only if each membership change commits before the next starts.",
+        f"{QUORUMS.capitalize()} overlap only if membership changes commit one at a time.",
         "does not wait for that",
     ),
 }

@@ -1,4 +1,4 @@
-"""Checks that Raft's obstacles hold exactly while the work is held up, and what its pattern counts."""
+"""Checks that Raft's obstacles hold exactly while the work is held up, and what its patterns count."""
 
 import pytest
 
@@ -34,7 +34,6 @@ def reaches(driver, start_s, end_s):
         ("", {}),
         ("crash 2 of state:follower", {}),
         ("partition s2 | *", {}),
-        ("crash c-1", {}),
         ("partition * > s2", {"prevote": True}),
         ("partition * > s2", {"check_quorum": True}),
     ],
@@ -68,9 +67,18 @@ def test_no_request_is_answered_during_an_obstacle_to_all_work(fault):
     assert set(reaches(driver, 1.2, 3)) == {Reach.ALL} and ANSWERED.value(driver.sim) == answered
 
 
-@pytest.mark.parametrize("cut", ["c-1 | *", "c-1 > *", "* > c-1"])
-def test_a_cut_off_client_is_an_obstacle_until_the_heal(cut):
-    driver = start_demo("raft", 7, f"at 0.6s partition {cut}; at 1.5s heal")
+@pytest.mark.parametrize(
+    ("fault", "repair"),
+    [
+        ("partition c-1 | *", "heal"),
+        ("partition c-1 > *", "heal"),
+        ("partition * > c-1", "heal"),
+        ("crash c-1", "restart *"),
+        ("freeze c-1", "thaw *"),
+    ],
+)
+def test_a_client_that_is_cut_off_or_stopped_is_an_obstacle_until_the_repair(fault, repair):
+    driver = start_demo("raft", 7, f"at 0.6s {fault}; at 1.5s {repair}")
     assert set(reaches(driver, 0.61, 1.5)) == {Reach.SOME}
     assert obstacle_of(driver.sim).agents == (driver.sim.ids["c-1"],)
     assert set(reaches(driver, 1.51, 2)) == {Reach.NONE}
@@ -83,7 +91,15 @@ def test_a_server_that_forces_elections_is_an_obstacle_without_gaps(seed):
     assert PATTERNS[0].count(driver.sim) > 5
 
 
-def test_the_elections_of_an_isolated_server_are_no_falling_leaders():
+def test_the_elections_of_an_isolated_server_are_no_pattern():
     driver = start_demo("raft", 101, "at 0.7s partition s2 | *")
     driver.go_to_time(3 * SECOND)
-    assert len(leaders_by_term(driver.sim)) > 5 and PATTERNS[0].count(driver.sim) == 0
+    assert len(leaders_by_term(driver.sim)) > 5 and [one.count(driver.sim) for one in PATTERNS] == [0, 1]
+
+
+def test_failed_elections_are_counted_and_replace_a_leader_that_cannot_commit():
+    driver = start_demo("raft", 63094, "at 0.3s loss 40%; at 0.6s partition s1,s2 | *")
+    assert set(reaches(driver, 0.61, 1.5)) == {Reach.ALL}
+    new_leaders, elections = [pattern.count(driver.sim) for pattern in PATTERNS]
+    assert new_leaders == 0 and elections == len(leaders_by_term(driver.sim)) > 3
+    assert obstacle_of(driver.sim).texts()[-1] == f"{elections - 2} elections have failed"

@@ -72,7 +72,7 @@ def checked(driver, arrivals):
     told = []
     for arrival in arrivals:
         assert arrival.told.number <= MAX_STOPS and not arrival.told.is_missed and len(arrival.offer) <= 27
-        check_stop(arrival.told.stop)
+        check_stop(arrival.told.stop, is_main_demo=True)
         check_claims(driver.sim, arrival.told)
         told.append(arrival)
     for arrival in told:
@@ -205,7 +205,7 @@ def test_a_leader_whose_heartbeats_still_arrive_prevents_an_election():
 
 def test_with_check_quorum_that_leader_steps_down_and_is_replaced():
     _, story, stops = shown(3, "at 0.6s partition * > leader", 2.5, check_quorum=True, prevote=True)
-    assert story is LeaderCutOff and "CheckQuorum" in stops[1].text and stops[-1].tone == "good"
+    assert story is LeaderCutOff and stops[-1].tone == "good"
     assert notes_of(stops[1:-1]) == [notes.StepsDown, notes.Stands, notes.Elected, notes.Committed]
 
 
@@ -250,9 +250,9 @@ def test_votes_that_arrive_after_the_timeout_are_the_story_of_a_slow_network():
 @pytest.mark.parametrize(
     ("fault", "cause", "rule"),
     [
-        ("loss 45%", "lost heartbeats", "With 45% loss"),
-        ("loss 60% leader - *", "lost heartbeats", "With 60% loss"),
-        ("loss 95%", "lost heartbeats", "too many messages were lost"),
+        ("loss 45%", "lost heartbeats", "45% loss"),
+        ("loss 60% leader - *", "lost heartbeats", "60% loss"),
+        ("loss 95%", "lost heartbeats", "95% loss"),
         ("latency 400ms s1 - *", "late heartbeats", "s1 needs a round trip of 0.8 s"),
     ],
 )
@@ -262,6 +262,13 @@ def test_a_lasting_fault_is_told_as_its_first_election_and_the_rule_that_repeats
     assert story is Election and cause in first.text and cause in first.brief
     assert rule in stops[-1].text and stops[-1].tone == "warn"
     assert max(times_of(sim, notes.Stands)) > sim.fault_log.stories.stops[-1].time / SECOND
+
+
+def test_a_majority_that_needs_every_vote_under_loss_is_told_by_its_failed_elections():
+    sim, story, stops = shown(63094, "at 0.3s loss 40%; at 0.6s partition s1,s2 | *", 1.5)
+    assert story is LeaderCutOff and notes_of(stops[-2:]) == [notes.Stands, None] and stops[-1].tone == "warn"
+    assert all("all 3 votes" in text and "40% loss" in text for text in (stops[-1].text, stops[-1].brief))
+    assert max(times_of(sim, notes.Elected)) < 0.3
 
 
 @pytest.mark.parametrize("fault", ["slow leader 10x", "skew s2 +500%"])
@@ -296,17 +303,17 @@ def test_a_single_server_elects_itself():
 @pytest.mark.parametrize(
     ("fault", "params", "rule", "tone"),
     [
-        ("crash c-1", {}, "a client has no vote", "plain"),
-        ("crash client", {}, "No committed entry was lost", "warn"),
+        ("crash c-1", {}, "a client has no vote", "warn"),
+        ("crash client", {}, "a client has no vote", "warn"),
         ("loss 100% s1 - s2", {}, "Only the leader's links", "plain"),
-        ("loss 5%", {}, "retry after 0.3 s", "warn"),
+        ("loss 5%", {}, "retries after 0.3 s", "warn"),
         ("latency 30ms", {}, "round trip took 0.06 s", "plain"),
         ("latency 400ms", {"prevote": True}, "round trip took 0.8 s", "warn"),
         ("duplicate 30%", {}, "A duplicate changes nothing", "plain"),
         ("skew leader +1s", {"reads": "lease"}, "monotonic clock", "plain"),
         ("skew leader +10%", {"reads": "lease"}, "a read can be stale", "warn"),
-        ("byzantine s2 forgets-vote", {}, "s2 had found no occasion", "warn"),
-        ("byzantine leader answers-alone", {}, "s3 ignores this rule: a read is current", "warn"),
+        ("byzantine s2 forgets-vote", {}, "s2 had not broken", "warn"),
+        ("byzantine leader answers-alone", {}, "s3 ignores the rule: a read is current", "warn"),
     ],
 )
 def test_a_fault_without_an_election_ends_with_its_rule(fault, params, rule, tone):
