@@ -5,29 +5,25 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.obstacles import Obstacle, Pattern, Reach
-from engine.runtime.observers.fault_kinds import FaultKind
 from scenarios.common.silence import can_exchange, describe_isolation
 from scenarios.scaling.commentary.why import status
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.queries import arrivals, cluster, counters
 from scenarios.scaling.queries.run import ScalingRun
 
-MIN_IDLE_SHARE = 0.25  # of a task's mean service time; a shorter wait for the next task costs little capacity
-
 PATTERNS = (
-    Pattern("Live workers keep losing their leases", "false failure", counters.FALSE_DEATHS.value),
+    Pattern("Live workers lose leases", "false failure", counters.FALSE_DEATHS.value),
     Pattern("Results keep timing out", "timeout", counters.OVERDUE_RETRIES.value),
-    Pattern("Tasks and results keep getting lost", "resend", counters.RESENDS.value),
-    Pattern("Live workers keep being suspected", "false alarm", counters.FALSE_SUSPICIONS.value),
+    Pattern("Tasks keep being resent", "resend", counters.RESENDS.value),
+    Pattern("Live workers are suspected", "false alarm", counters.FALSE_SUSPICIONS.value),
 )
 
 
 def obstacles(sim: ScalingRun) -> Iterator[Obstacle]:
     """Yield the states that hold up tasks, the worst first."""
-    for find in (coordinator_obstacle, client_obstacle, _empty_pool, _overload, _slow_network):
+    for find in (coordinator_obstacle, client_obstacle, _empty_pool, _overload):
         if obstacle := find(sim):
             yield obstacle
 
@@ -99,33 +95,15 @@ def _overload(sim: ScalingRun) -> Obstacle | None:
         return None
     managers = cluster.managers(sim)
     if any(manager.sizing.degraded for manager in managers):
-        reach, effect, brief = Reach.SOME, "sheds tasks", "The full pool sheds tasks"
-    elif arrivals.exceeds_largest_pool(sim) and all(one.sizer.desired >= cluster.size_limit(one) for one in managers):
-        reach, effect, brief = Reach.SLOWS, "cannot keep up", "The full pool cannot keep up"
-    else:
-        return None
-    return Obstacle(
-        reach,
-        lambda: (f"At its limit of {plural(cluster.desired_size(sim), 'worker')}, the pool {effect}", brief),
-        status.full_pool,
+        texts = "The coordinator sheds low-priority tasks", "The coordinator sheds tasks"
+        return Obstacle(Reach.SOME, lambda: texts, status.full_pool)
+    if arrivals.exceeds_largest_pool(sim) and all(one.sizer.desired >= cluster.size_limit(one) for one in managers):
+        return Obstacle(Reach.SLOWS, partial(_describe_excess, sim), status.full_pool)
+    return None
+
+
+def _describe_excess(sim: ScalingRun) -> tuple[str, ...]:
+    return (
+        f"The load is too high for the limit of {plural(cluster.desired_size(sim), 'worker')}",
+        "The pool cannot keep up",
     )
-
-
-def _slow_network(sim: ScalingRun) -> Obstacle | None:
-    """Return the obstacle if the latency of all links makes each worker wait between two tasks."""
-    if not idles_workers(sim) or cluster.is_finished(sim):
-        return None
-    brief = "Workers idle between tasks"
-    return Obstacle(
-        Reach.SLOWS,
-        lambda: (f"{brief}, for a round trip of {format_span(2 * sim.network.median_delay)}", brief),
-        status.slow_network,
-    )
-
-
-def idles_workers(sim: ScalingRun) -> bool:
-    """Return whether a round trip is so long that a worker notably waits for its next task from the central queue."""
-    dispatcher = cluster.managers(sim)[0].dispatcher
-    if not dispatcher.has_central_queue or not sim.fault_log.spans.active(FaultKind.LATENCY):
-        return False
-    return 2 * sim.network.median_delay > max(dispatcher.slack, MIN_IDLE_SHARE * SECOND / sim.params.service_rate)

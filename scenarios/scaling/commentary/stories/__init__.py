@@ -5,7 +5,7 @@ from __future__ import annotations
 from engine.declarations.stories import Stories
 from scenarios.scaling.commentary.obstacles import PATTERNS, obstacles
 from scenarios.scaling.commentary.stories.load import Burst, Overload
-from scenarios.scaling.commentary.stories.network import LostTasks, SlowNetwork
+from scenarios.scaling.commentary.stories.network import FalseRemoval, LostTasks, NetworkRepair, SlowNetwork
 from scenarios.scaling.commentary.stories.outages import CatchUp, Outage
 from scenarios.scaling.commentary.stories.pool import GUARANTEE
 from scenarios.scaling.commentary.stories.rules import RULES
@@ -22,7 +22,19 @@ def _response_time(sim: ScalingRun) -> int:
 
 
 STORIES = Stories(
-    responses=(Outage, CatchUp, Overload, Burst, LostTasks, SlowNetwork, SilentWorker, LateWorker, ReturningWorker),
+    responses=(
+        Outage,
+        CatchUp,
+        Overload,
+        Burst,
+        FalseRemoval,
+        LostTasks,
+        SlowNetwork,
+        SilentWorker,
+        LateWorker,
+        ReturningWorker,
+        NetworkRepair,
+    ),
     rules=RULES,
     guarantee=GUARANTEE,
     role=lambda sim, agent: sim.names[agent] if sim.names[agent] in ("coordinator", "clients") else "",

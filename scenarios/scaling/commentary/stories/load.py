@@ -42,11 +42,10 @@ def tell_scale_up(sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
         cause = f"utilization exceeded {sim.params.target:.0%}"
     else:
         cause = "the forecast needed more" if grows.data.policy == "predictive" else "too many tasks were open"
-    change = f"The autoscaler scaled up from {sizes}"
     reasons = () if grows.data.policy == "predictive" else (grows.data.why, *calculation[:1])  # a forecast is too long
-    texts = [f"{change}: {reason}." for reason in reasons]
+    texts = [f"The autoscaler scaled up to {grows.data.wanted:,}: {reason}." for reason in reasons]
     return StoryStop(
-        concise_text(*texts, f"{change}, because {cause}."),
+        concise_text(*texts, f"The autoscaler scaled up from {sizes}, because {cause}."),
         fitting_brief(f"Scaled up from {sizes}, because {cause}.", f"Scaled up, because {cause}."),
         grows,
     )
@@ -55,9 +54,8 @@ def tell_scale_up(sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
 def _tell_shedding(sim: ScalingRun, saturated: Noted[notes.Degraded]) -> StoryStop:
     workers, limit = plural(saturated.data.workers, "worker"), int(sim.params.shed * max(1, saturated.data.workers))
     return StoryStop(
-        f"The coordinator began to shed low-priority tasks, because the pool could not grow beyond {workers}, and "
-        f"over {limit:,} tasks were queued.",
-        "Shedding began, because the full pool could not keep up.",
+        f"Shedding of low-priority tasks began: over {limit:,} were queued, and the pool had a limit of {workers}.",
+        f"Shedding began: the pool could not grow beyond {workers}.",
         saturated,
         "warn",
     )
@@ -125,8 +123,7 @@ class Burst(SpikeStory):
             return StoryStop(f"{brief} A worker runs one task at a time.", brief)
         if sim.now < self.end:
             return None
-        brief = "The burst ended without lengthening the queue much."
-        return self.conclude(sim, StoryStop(brief, brief))
+        return self.conclude(sim, StoryStop("The burst ended without lengthening the queue much."))
 
     @stage("Wait for the autoscaler", "The autoscaler added no worker")
     def scale_up(self, sim: ScalingRun) -> StoryStop | None:
@@ -143,8 +140,7 @@ class Burst(SpikeStory):
         elif is_capped and sizer.desired >= sizer.max_affordable_size(coordinator.sizing.observe_pool()):
             cause = f"the budget allowed {workers}"
         elif sim.now >= self.end and not cluster.count_queued(sim):
-            brief = "No worker was added, because the queue emptied first."
-            return self.conclude(sim, StoryStop(brief, brief))
+            return self.conclude(sim, StoryStop("No worker was added, because the queue emptied first."))
         else:
             return None
         self.new_ids = [record.id for record in cluster.starting_workers(sim)]
@@ -160,9 +156,9 @@ class Burst(SpikeStory):
         if not ready:
             return self.pass_on(sim)
         workers, start = plural(len(ready), "new worker"), f"a start takes {sim.params.startup:g} s"
-        when = "only after the burst" if sim.now > self.end else "during the burst"
+        when = "after the burst" if sim.now > self.end else "during the burst"
         return StoryStop(
-            f"{workers} became ready {when}. The autoscaler reacts to past load, and {start}.",
+            f"{workers} became ready {when}. Scaling reacts to past load, and {start}.",
             f"{workers} helped after a delay: {start}." if sim.now <= self.end else f"{workers} came late: {start}.",
         )
 
@@ -175,11 +171,11 @@ class Burst(SpikeStory):
         self.plan.insert(self.stops - 1, "shedding")
         return self.shedding.find(self, sim)
 
-    @stage("Wait for the pool's limit", "The coordinator did not shed tasks")
+    @stage("Wait for the shedding", "The coordinator did not shed tasks")
     def shedding(self, sim: ScalingRun) -> StoryStop | None:
         return _tell_shedding(sim, self.notes(notes.Degraded)[0])
 
-    @stage("Wait for the load to fall", "The load did not fall")
+    @stage("Wait for the autoscaler", "The load did not fall")
     def hold(self, sim: ScalingRun) -> StoryStop | None:
         if shedding := self._tell_first_shedding(sim):
             return shedding
@@ -192,8 +188,8 @@ class Burst(SpikeStory):
             )
         workers, window = plural(held.data.at, "worker"), format_span(cluster.coordinator(sim).sizer.window.down_window)
         return StoryStop(
-            f"The autoscaler kept {workers} although it needed {held.data.recommended:,}, because it waits {window} in "
-            "case the load returns: the stabilization window.",
+            f"The autoscaler kept {workers} although it needed {held.data.recommended:,}: it waits {window} in case "
+            "the load returns.",
             f"The autoscaler kept {workers}, in case the load returns.",
             held,
         )
@@ -219,7 +215,7 @@ class Burst(SpikeStory):
         if sizer.policy == "budget" and sizer.is_capped:
             cause = "the budget ran low"
         elif sizer.window.down_window:
-            cause = f"less sufficed for {format_span(sizer.window.down_window)}"
+            cause = f"fewer sufficed for {format_span(sizer.window.down_window)}"
         else:
             cause = "fewer workers sufficed"
         brief = f"Scaled down from {sizes}, because {cause}."
@@ -257,16 +253,16 @@ class Overload(SpikeStory):
         grows = self.first(notes.Grows)
         return tell_scale_up(sim, grows) if grows else self._end_without_shedding(sim)
 
-    @stage("Wait for the pool's limit", "The coordinator did not shed tasks")
+    @stage("Wait for the shedding", "The coordinator did not shed tasks")
     def shedding(self, sim: ScalingRun) -> StoryStop | None:
         saturated = self.first(notes.Degraded)
         return _tell_shedding(sim, saturated) if saturated else self._end_without_shedding(sim)
 
     def _end_without_shedding(self, sim: ScalingRun) -> StoryStop | None:
-        brief = "No task was shed, because the pool was never saturated."
-        return self.conclude(sim, StoryStop(brief, brief)) if self.has_finished_tasks(sim) else None
+        stop = StoryStop("No task was shed, because the pool was never saturated.")
+        return self.conclude(sim, stop) if self.has_finished_tasks(sim) else None
 
-    @stage("Wait for the spike's end", "The coordinator did not stop shedding")
+    @stage("Wait until shedding stops", "The coordinator did not stop shedding")
     def relief(self, sim: ScalingRun) -> StoryStop | None:
         if sim.now < self.end or cluster.coordinator(sim).sizing.degraded:
             return self.conclude(sim) if self.is_out_of_time(sim) else None
@@ -274,8 +270,7 @@ class Overload(SpikeStory):
         if relieved is None:
             return self.pass_on(sim)
         return StoryStop(
-            "The coordinator accepted every priority again, because the queue had fallen to half the length at which "
-            "shedding begins.",
+            "The coordinator stopped shedding, because the queue fell to half the length that starts it.",
             "Shedding stopped, because the queue fell to half its limit.",
             relieved,
         )

@@ -38,13 +38,13 @@ class Outage(Story):
     def open(self, sim: ScalingRun) -> StoryStop:
         if not sim.lifecycle.is_up(COORDINATOR):
             brief = f"The coordinator {describe_stop(sim, COORDINATOR)}, and it has no standby."
-            rule = "Only the coordinator assigns tasks, accepts results and scales the pool."
+            rule = "Only it assigns tasks and scales the pool."
         elif coordinator_obstacle(sim):
             brief = "The coordinator lost contact with all its workers."
-            rule = "It keeps each accepted task until a result or its last retry."
+            rule = "It keeps each task until its last retry."
         else:
             brief = f"The clients {describe_stop(sim, cluster.clients(sim).id)}, and only they submit tasks."
-            rule = "The autoscaler cannot see load that does not arrive."
+            rule = "The autoscaler cannot see their load."
         return StoryStop(f"{brief} {rule}", brief, tone="warn")
 
     @stage("Follow a new task", "The clients resent no task")
@@ -55,8 +55,8 @@ class Outage(Story):
         if task is None:
             return None
         return StoryStop(
-            f"The clients kept task {task}, because no answer came within {format_span(timeout)}. They resend a task "
-            "until the coordinator answers.",
+            f"The clients kept task {task}, because no answer came within {format_span(timeout)}. They resend it until "
+            "one comes.",
             f"The clients kept task {task}, because no answer came.",
         )
 
@@ -84,12 +84,11 @@ class CatchUp(PoolStory):
     def open(self, sim: ScalingRun) -> StoryStop:
         if self.change.has_restarted(sim, COORDINATOR):
             return StoryStop(
-                "The coordinator restarted with its queue and its list of workers, because both are on disk. Leases "
-                "are not, so it granted new ones.",
+                "The coordinator restarted with its queue and worker list, which are on disk, and granted new leases.",
                 "The coordinator restarted with its queue, which is on disk.",
             )
         brief = "The clients and the coordinator regained contact."
-        return StoryStop(f"{brief} The clients keep every task until the coordinator has accepted it.", brief)
+        return StoryStop(f"{brief} The clients resend each task until it is accepted.", brief)
 
     @stage("Wait for the clients", "The clients' tasks did not arrive")
     def submission(self, sim: ScalingRun) -> StoryStop | None:
@@ -97,7 +96,7 @@ class CatchUp(PoolStory):
         if any(one.arrived <= self.start and one.task not in accepted for one in pending):
             return None
         brief = "The held-up tasks arrived, because the clients had kept them."
-        return StoryStop(f"{brief} The coordinator admits a resent task only once.", brief)
+        return StoryStop(f"{brief} A resent task is admitted only once.", brief)
 
     @stage("Wait for the autoscaler", "The autoscaler made no decision")
     def growth(self, sim: ScalingRun) -> StoryStop | None:

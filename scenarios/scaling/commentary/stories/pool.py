@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from engine.base.plural import plural
-from engine.declarations.stories import Story, StoryStop, fitting_text, stage, violation_stop
+from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.views.parts.countdowns import timer_countdown
 from scenarios.scaling.queries import cluster, counters, waiting
 from scenarios.scaling.queries.run import ScalingRun
 
 GUARANTEE = "No task was counted twice: only its first result counts."
 MAX_WORDS = 25  # in a stop
+MAX_CELLS = 102  # one row of 120 columns, after the stop's number and time
 
 
 class PoolStory(Story):
@@ -28,23 +29,20 @@ class PoolStory(Story):
         if violation := violation_stop(sim):
             return violation
         dead_letters = counters.LOST.value(sim)
+        fact = "No accepted task was lost."
         if dead_letters:
-            text, brief = f"{GUARANTEE} A task that has used all its retries is dead-lettered.", GUARANTEE
+            fact = "No task was counted twice."
+            text, brief = f"{GUARANTEE} One without retries left is dead-lettered.", GUARANTEE
         elif cluster.coordinator(sim).sizing.shed > self._shed_before:
-            text = (
-                "The full pool shed some tasks, but no accepted task was lost, because tasks are shed only on arrival."
-            )
+            fact = "Only new tasks were shed."
+            text = "Some tasks were shed, but no accepted task was lost, because tasks are shed only on arrival."
             brief = "No accepted task was lost: tasks are shed only on arrival."
         else:
-            text = (
-                "No accepted task was lost or counted twice, because the coordinator keeps each until its first result."
-            )
+            text = "No accepted task was lost or counted twice, because the coordinator keeps each until its result."
             brief = "No accepted task was lost: each is kept until its result."
-        stop = StoryStop(text, brief, tone="warn" if dead_letters else "good", is_ending=True)
-        if event is None:
-            return stop
-        text = concise_text(f"{event.text} {brief}", f"{event.brief} {brief}", event.text)
-        return stop._replace(text=text, brief=event.brief, note=event.note)
+        if event:
+            text, brief = concise_text(f"{event.text} {fact}", event.text), event.brief or event.text
+        return StoryStop(text, brief, event.note if event else None, "warn" if dead_letters else "good", is_ending=True)
 
     @stage("Check the guarantee", "The story did not end")
     def outcome(self, sim: ScalingRun) -> StoryStop | None:
@@ -53,7 +51,7 @@ class PoolStory(Story):
 
 def concise_text(*texts: str) -> str:
     """Return the first of `texts` that has few enough words and cells for a stop, or else the last."""
-    return fitting_text(*[text for text in texts[:-1] if len(text.split()) <= MAX_WORDS], texts[-1])
+    return next((text for text in texts if len(text) <= MAX_CELLS and len(text.split()) <= MAX_WORDS), texts[-1])
 
 
 def tell_decision(sim: ScalingRun) -> StoryStop | None:
@@ -63,11 +61,8 @@ def tell_decision(sim: ScalingRun) -> StoryStop | None:
     if not sizer.calculation or timer is None or timer.duration - timer.remaining > sim.fault_log.stories.interval:
         return None
     choice = f"The autoscaler chose {plural(sizer.desired, 'worker')}"
-    text = f"{choice}, because it sees only heartbeats, and not the queue"
-    return StoryStop(
-        concise_text(f"{text}: {sizer.calculation[0]}.", f"{text}. A silent worker reports no load."),
-        f"{choice}: it cannot see the queue.",
-    )
+    text = f"{choice}: it sees only heartbeats, and a silent worker reports no load."
+    return StoryStop(text, f"{choice}: it cannot see the queue.")
 
 
 def describe_stop(sim: ScalingRun, agent: int) -> str:

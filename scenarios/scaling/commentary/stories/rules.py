@@ -33,7 +33,10 @@ def _silence(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
 def _loss(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     if cluster.clients(sim).id in change.agents:
         return StoryStop(tasks.client_resend_rule(sim.params), "The clients resend a task that has no answer.")
-    return StoryStop(tasks.resend_rule(cluster.managers(sim)[0]), "A lost task or result is sent again.")
+    return StoryStop(
+        "The coordinator resends an overdue task once the worker's heartbeats show that it is missing.",
+        "A lost task or result is sent again.",
+    )
 
 
 def _delay(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
@@ -48,7 +51,7 @@ def _duplicates(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
 
 def _clock(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
     brief = "No agent compares its clock with another's."
-    return StoryStop(f"{brief} Heartbeats and leases measure only durations, on a monotonic clock.", brief)
+    return StoryStop(f"{brief} Heartbeats and leases measure only durations.", brief)
 
 
 def _pace(sim: ScalingRun, change: FaultOrRepair) -> StoryStop | None:
@@ -67,7 +70,7 @@ def _lies(sim: ScalingRun, change: FaultOrRepair) -> StoryStop | None:
     if worker.mode == "duplicator":
         return StoryStop(attacks.RESULT_RULE)
     if worker.mode == "liar" and manager.sizer.policy in UTILIZATION_POLICIES:
-        effect = "A false 100% makes it ask for more workers than the load needs."
+        effect = "A false 100% adds workers."
         brief = "The autoscaler cannot check a report, so it believes a lie."
         return StoryStop(f"{autoscaler.REPORT_RULE} {effect}", brief, tone="warn")
     if worker.mode == "liar":

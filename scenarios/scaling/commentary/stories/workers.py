@@ -9,7 +9,7 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import list_names, noun_for, plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.decorators import one_of
-from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, stage
+from engine.declarations.stories import Effect, Story, StoryStop, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange, is_silent
@@ -25,7 +25,7 @@ from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.run import ScalingRun
 
 NO_TASK = 0  # tasks are numbered from 1
-MAX_NAMES = 3  # of tasks or workers, in one stop
+MAX_NAMES = 3  # of tasks, in one stop
 
 
 class Attempt(NamedTuple):
@@ -130,7 +130,7 @@ class WorkerStory(PoolStory):
     def is_about_worker(self, note: Noted[Any]) -> bool:
         return bool(note.data.worker == self.name)
 
-    @stage("Wait for the retry", "No worker finished task {task}")
+    @stage("Wait for the task's result", "No worker finished task {task}")
     def retry(self, sim: ScalingRun) -> StoryStop | None:
         if not self.task:
             return self.pass_on(sim)
@@ -142,14 +142,11 @@ class WorkerStory(PoolStory):
         if self.result.time < sim.fault_log.stories.stops[-1].time - sim.fault_log.stories.interval:
             return self.pass_on(sim)  # the result came before the latest stop
         finisher, task = sim.names[self.result.data.worker], self.task
-        if finisher != self.name:
-            brief = f"{finisher} took over task {task}, because {self.name} returned no result."
-        elif self.change.has_restarted(sim, self.worker):
-            brief = f"{finisher} reran task {task}, because the crash had erased it."
-        else:
+        if finisher == self.name and not self.change.has_restarted(sim, self.worker):
             return StoryStop(f"{finisher} returned task {task} after all: the first result counts.", note=self.result)
-        rule = "A retry starts from the beginning, so a task's side effects can occur twice."
-        return StoryStop(f"{brief} {rule}", brief, self.result)
+        event, risk = f"{finisher} retried task {task}", "side effects can occur twice"
+        text = f"{event} from the start. Only its first result counts, but {risk}."
+        return StoryStop(text, f"{event}, so its {risk}.", self.result)
 
     def _tell_replacement_first(self, sim: ScalingRun) -> StoryStop | None:
         """Return the stop about the replacement if it is due before the retry, and then exchange the two stages."""
@@ -171,7 +168,7 @@ class WorkerStory(PoolStory):
         name, record = sim.names[self.replacement], coordinator.records.get(self.replacement)
         if ready := self.first(notes.Ready, lambda note: note.data.worker == name):
             return StoryStop(
-                f"{name} replaced {self.name}, because the autoscaler had found the pool below its desired size. A "
+                f"{name} replaced {self.name}, because the autoscaler found the pool below its desired size. A "
                 f"start takes {sim.params.startup:g} s.",
                 f"{name} replaced {self.name}, because the pool had too few workers.",
                 ready,
@@ -223,19 +220,16 @@ class SilentWorker(WorkerStory):
         super().follow(sim)
 
     def open(self, sim: ScalingRun) -> StoryStop:
-        names = [sim.names[worker] for worker in _separated_workers(sim, self.change)]
-        who = list_names(names) if len(names) <= MAX_NAMES else plural(len(names), "worker")
-        event = f"{who} {describe_stop(sim, self.worker)}"
+        count = len(_separated_workers(sim, self.change))
+        event = f"{self.name if count == 1 else plural(count, 'worker')} {describe_stop(sim, self.worker)}"
         if self.task and sim.lifecycle.is_down(self.worker):
             return StoryStop(
-                f"{event}, but task {self.task} survived, because the coordinator keeps a copy until its result.",
-                fitting_brief(
-                    *[f"{one}, but the coordinator kept task {self.task}." for one in (event, f"{self.name} crashed")]
-                ),
+                f"{event}, losing the work on task {self.task}. The coordinator keeps each task until its result.",
+                f"{event}, but the coordinator kept task {self.task}.",
             )
-        briefs = [f"{one}; only missing heartbeats reveal that." for one in (event, f"{self.name} fell silent")]
         return StoryStop(
-            f"{event}. The coordinator can learn of that only from missing heartbeats.", fitting_brief(*briefs)
+            f"{event}. The coordinator can learn of that only from missing heartbeats.",
+            f"{event}; only missing heartbeats reveal that.",
         )
 
     @stage("Wait for the suspicion", "The coordinator did not suspect {name}")
@@ -243,14 +237,15 @@ class SilentWorker(WorkerStory):
         suspected = self.first(notes.Suspected, self.is_about_worker)
         if suspected is None:
             return self.pass_on(sim) if self.worker not in cluster.coordinator(sim).records else None
-        silence, effect = format_span(suspected.data.silence), ", and stopped sending it tasks."
+        silence = format_span(suspected.data.silence)
+        text = f"After {silence} without a heartbeat, the coordinator suspected {self.name}, and sent it no new tasks."
         if tasks := _unfinished_tasks(sim, self.worker):
-            effect = f". It left {_name_tasks(tasks)} there, in case {self.name} was only slow."
-        return StoryStop(
-            f"After {silence} without a heartbeat, the coordinator suspected {self.name}{effect}",
-            f"{self.name} was suspected, because no heartbeat came for {silence}.",
-            suspected,
-        )
+            event, kept = (
+                f"Suspected after {silence} of silence, {self.name}",
+                f"kept {_name_tasks(tasks)} in case it was slow",
+            )
+            text = concise_text(f"{event} got no new tasks, but {kept}.", f"{event} {kept}.")
+        return StoryStop(text, f"{self.name} was suspected, because no heartbeat came for {silence}.", suspected)
 
     @stage("Wait for the autoscaler", "The autoscaler made no decision")
     def decision(self, sim: ScalingRun) -> StoryStop | None:
@@ -264,11 +259,12 @@ class SilentWorker(WorkerStory):
         if dead is None:
             return StoryStop(f"{self.name} was removed as surplus before its lease expired.")
         lease = f"{cluster.coordinator(sim).health.rule.lease / SECOND:g} s lease"
-        tasks = f", and took back {_name_tasks(dead.data.reclaimed)}" if dead.data.reclaimed else ""
-        text = f"The coordinator declared {self.name} dead{tasks}, because no heartbeat renewed its {lease}."
-        alive = f" {self.name} was in fact running." if sim.lifecycle.is_up(self.worker) else ""
-        brief = f"{self.name} was declared dead, because its {lease} expired."
-        return StoryStop(concise_text(text + alive, text), brief, dead)
+        tasks = f" and took back {_name_tasks(dead.data.reclaimed)}" if dead.data.reclaimed else ""
+        event = (
+            f"The coordinator declared {'the live ' if sim.lifecycle.is_up(self.worker) else ''}{self.name} dead{tasks}"
+        )
+        text = concise_text(f"{event}: no heartbeat renewed its {lease}.", f"{event}: its lease expired.")
+        return StoryStop(text, f"{self.name} was declared dead, because its {lease} expired.", dead)
 
 
 class ReturningWorker(WorkerStory):
@@ -300,7 +296,7 @@ class ReturningWorker(WorkerStory):
     def open(self, sim: ScalingRun) -> StoryStop:
         if self.change.has_restarted(sim, self.worker):
             brief = f"{self.name} restarted without its tasks: it keeps none on disk."
-            return StoryStop(f"{brief} It needs {sim.params.startup:g} s to start, and must then register.", brief)
+            return StoryStop(f"{brief} It needs {sim.params.startup:g} s to start, and must register.", brief)
         if self.was_in_pool:
             return StoryStop(f"{self.name} came back with its state, before its lease expired.")
         brief = f"{self.name} came back, but the coordinator had removed it."
@@ -314,7 +310,7 @@ class ReturningWorker(WorkerStory):
                 return StoryStop(f"{self.name} registered in time, so it kept its place in the pool.", note=ready)
             brief = f"{self.name} rejoined, because the pool had room for it."
             is_surplus = len(cluster.ready_workers(sim)) > cluster.desired_size(sim)
-            rule = " The autoscaler removes surplus workers at each decision." if is_surplus else ""
+            rule = " The autoscaler removes surplus workers later." if is_surplus else ""
             return StoryStop(brief + rule, brief, ready)
         if unwanted := self.first(notes.Unwanted, self.is_about_worker):
             return StoryStop(f"{self.name} was told to leave, because the pool was full.", note=unwanted)
@@ -354,7 +350,7 @@ class LateWorker(WorkerStory):
         else:
             fault = "began to hoard tasks"
         return StoryStop(
-            f"{self.name} {fault}. The failure detector cannot notice that, because it watches only heartbeats.",
+            f"{self.name} {fault}. The failure detector cannot notice that: it watches only heartbeats.",
             f"{self.name} {fault}, which heartbeats do not show.",
         )
 
@@ -373,7 +369,7 @@ class LateWorker(WorkerStory):
         cause = "had not finished it" if task.id in worker.held else "had not received it"
         return StoryStop(
             f"Task {task.id} became overdue, because {self.name} {cause} after the expected "
-            f"{format_span(task.end - task.start)}. The coordinator times every result.",
+            f"{format_span(task.end - task.start)}.",
             f"Task {task.id} became overdue, because {self.name} {cause}.",
         )
 
@@ -387,22 +383,22 @@ class LateWorker(WorkerStory):
                 f"A scale-down chose {self.name} before its ejection. That was luck: a scale-down ignores speed.",
                 f"By luck, a scale-down chose {self.name} before it could be ejected.",
             )
-        cause, brief_cause = _describe_ejection(sim, ejected.data)
+        cause, brief_cause = describe_ejection(sim, ejected.data)
         return StoryStop(
-            f"The coordinator ejected {self.name} for good, because {cause}.",
+            f"The coordinator ejected {self.name}, because {cause}.",
             f"{self.name} was ejected, because {brief_cause}.",
             ejected,
         )
 
 
-def _describe_ejection(sim: ScalingRun, ejected: notes.Ejected) -> tuple[str, str]:
+def describe_ejection(sim: ScalingRun, ejected: notes.Ejected) -> tuple[str, str]:
     """Return the reason for an ejection as a clause, and a shorter one."""
     limit = f"{sim.params.eject:g}×"
     if ejected.why == "slow":
         pace = f"its tasks took {format_decimal(ejected.pace / 1000)}×"
-        return f"{pace} the expected time on average, and the limit is {limit}", f"{pace} as long"
+        return f"{pace} the expected time, and the limit is {limit}", f"{pace} as long"
     if ejected.why == "link":
-        return f"its heartbeats took {limit} as long as another worker's while tasks waited", "its link was too slow"
+        return f"its heartbeats took {limit} as long as another worker's", "its link was too slow"
     if ejected.why == "flaps":
         return f"{MAX_DEATH_STREAK} of its leases in a row had expired", "its leases kept expiring"
     limit = format_span(cluster.coordinator(sim).health.overdue_limit)

@@ -89,13 +89,6 @@ def full_pool(evidence: ScalingEvidence) -> Points:
         yield by_rule(load.shedding_rule(evidence))
 
 
-def slow_network(evidence: ScalingEvidence) -> Points:
-    """Yield why a slow network leaves the workers idle."""
-    sim = evidence.sim
-    delays = list(network_delays(evidence, max(0, sim.now - sim.meters.window), sim.now))
-    yield from delays or [by_rule(delay_rule(cluster.managers(sim)[0]))]
-
-
 def overdue_results(evidence: ScalingEvidence, plans: Sequence[WorkerPlan]) -> Points:
     """Yield why the results of the workers of `plans` are overdue, and how the pool keeps up."""
     worker = min(plans, key=_urgency).id

@@ -50,7 +50,7 @@ def test_a_healthy_run_has_no_obstacle(params: dict) -> None:
         ("partition * > coordinator", "heal", Reach.ALL),
         ("partition clients > *", "heal", Reach.ALL),
         ("freeze w-1,w-2,w-3", "thaw *", Reach.ALL),
-        ("latency 500ms", "latency default", Reach.SLOWS),
+        ("latency 500ms", "latency default", Reach.NONE),
         ("partition w-1,w-2 | *", "heal", Reach.NONE),
     ],
 )

@@ -12,7 +12,7 @@ from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from scenarios.scaling.commentary.stories.load import Burst, Overload
-from scenarios.scaling.commentary.stories.network import LostTasks, SlowNetwork
+from scenarios.scaling.commentary.stories.network import FalseRemoval, LostTasks, NetworkRepair, SlowNetwork
 from scenarios.scaling.commentary.stories.outages import Outage
 from scenarios.scaling.commentary.stories.workers import LateWorker, ReturningWorker, SilentWorker
 from scenarios.scaling.protocol import notes
@@ -58,11 +58,11 @@ def check_claims(sim, text):
         claims.append(found)
         return found
 
-    if found := claim(r"suspected (w-\d+)\. It left tasks? ([\d, and]+) there"):
+    if found := claim(r"silence, (w-\d+) .*kept tasks? ([\d, and]+) in case"):
         assert set(map(int, re.findall(r"\d+", found[2]))) <= set(coordinator.plans[sim.ids[found[1]]].tasks)
     if claim("removes surplus workers"):
         assert len(cluster.ready_workers(sim)) > coordinator.sizer.desired
-    if found := claim(r"scaled up from \d+ to (\d+):.* ([\d.]+)% × (\d+) workers? ÷ target (\d+)% rounds up to (\d+)"):
+    if found := claim(r"scaled up to (\d+):.* ([\d.]+)% × (\d+) workers? ÷ target (\d+)% rounds up to (\d+)"):
         assert ceil(round(float(found[2]) * int(found[3]) / int(found[4]), 6)) == int(found[5])
         assert int(found[1]) == coordinator.sizer.desired
         assert f"{found[2]}% × {found[3]} worker" in views.timelines(sim).caption
@@ -77,29 +77,29 @@ def check_claims(sim, text):
         assert int(found[1]) == coordinator.sizer.desired
     if found := claim(r"Task (\d+) became overdue, because (w-\d+) had not (received|finished) it"):
         assert (int(found[1]) in sim.agents[sim.ids[found[2]]].held) == (found[3] == "finished")
-    if found := claim(r"(\d+) new workers? became ready (only after|during)"):
+    if found := claim(r"(\d+) new workers? became ready (after|during)"):
         story = sim.fault_log.stories.latest
         assert int(found[1]) <= len(cluster.ready_workers(sim)) and (found[2] == "during") == (sim.now <= story.end + 1)
     if found := claim(r"kept (\d+) workers? although it needed (\d+)"):
         assert coordinator.sizer.desired == int(found[1]) > int(found[2])
     if found := claim(r"caled down from (\d+) to (\d+)"):
         assert latest(sim, notes.Shrinks, lambda note: (note.before, note.wanted) == (int(found[1]), int(found[2])))
-    if found := claim(r"could not grow beyond (\d+) workers?, and over (\d+) tasks"):
+    if found := claim(r"over (\d+) were queued, and the pool had a limit of (\d+)"):
         saturated = latest(sim, notes.Degraded).data
-        assert saturated.workers == int(found[1]) and saturated.waiting > int(found[2])
-    if found := claim(r"(w-\d+) crashed, but task (\d+) survived"):
+        assert saturated.workers == int(found[2]) and saturated.waiting > int(found[1])
+    if found := claim(r"(w-\d+) crashed, losing the work on task (\d+)"):
         assert int(found[2]) in coordinator.open
-    if found := claim(r"suspected (w-\d+)"):
+    if found := claim(r"(?:suspected|of silence,) (w-\d+)"):
         assert latest(sim, notes.Suspected, lambda note: note.worker == found[1])
-    if found := claim(r"declared (w-\d+) dead, and took back tasks? (\d+)"):
+    if found := claim(r"declared (?:the live )?(w-\d+) dead and took back tasks? (\d+)"):
         assert int(found[2]) in latest(sim, notes.Dead, lambda note: note.worker == found[1]).data.reclaimed
-    if found := claim(r"(w-\d+) (?:took over|reran) task (\d+)"):
+    if found := claim(r"(w-\d+) retried task (\d+)"):
         assert latest(sim, notes.Done, lambda note: note.task == int(found[2])).data.worker == sim.ids[found[1]]
     if found := claim(r"(w-\d+) replaced (w-\d+)"):
         assert (
             sim.lifecycle.joined[sim.ids[found[1]]] == latest(sim, notes.Reconciled, lambda n: found[2] in n.lost).time
         )
-    if found := claim(r"ejected (w-\d+)"):
+    if found := claim(r"ejected (?:the live )?(w-\d+)"):
         assert sim.ids[found[1]] in coordinator.health.ejected
     if found := claim(r"clients kept task (\d+)"):
         assert int(found[1]) in cluster.clients(sim).pending
@@ -111,7 +111,7 @@ def check_claims(sim, text):
 
 def check_stop(sim, told):
     """Check the rules of all stops, and that the stop has the time of its note. Return the number of its claims."""
-    assert broken_rules(told.stop) == [], told.stop
+    assert broken_rules(told.stop, is_main_demo=True) == [], told.stop
     if told.stop.note and not told.is_last:
         assert told.time - told.stop.note.time <= MAX_LAG_INTERVALS * sim.fault_log.stories.interval, told.stop
     return check_claims(sim, told.stop.text)
@@ -157,13 +157,13 @@ def test_the_story_is_the_same_after_rewinds(seed):
 
 def test_a_thawed_worker_is_not_said_to_redo_its_task():
     story = " ".join(stops_of("at 4.05s freeze 1 of state:busy; at 9.8s thaw *", 20, seed=18268))
-    assert "came back" in story and not re.search("reran|crash|restart", story)
+    assert "came back" in story and not re.search(rf"{story.split()[0]} retried|crash|restart", story)
 
 
 def test_a_restart_keeps_the_task_of_the_crash():
     crash, *_, retry, _ = stops_of("at 8s crash w-1; at 8.5s restart w-1", 40)
     task = re.search(r"task (\d+)", crash)[1]
-    assert f"task {task}," in retry
+    assert f"retried task {task} " in retry
 
 
 def test_a_task_without_retries_is_not_reported_as_safe():
@@ -259,10 +259,19 @@ def test_a_burst_that_sheds_tasks_says_so_at_the_time_and_at_its_end():
 @pytest.mark.parametrize(("fault", "story"), [("loss 30%", LostTasks), ("latency 500ms", SlowNetwork)])
 def test_a_lasting_fault_is_told_as_one_instance_and_its_rule(fault, story):
     driver = start_demo("scaling", 3, f"at 10s {fault}")
-    stops = [(one, check_stop(driver.sim, one.told)) for one in play_through(driver, 65)]
+    stops = [(one, check_stop(driver.sim, one.told)) for one in play_through(driver, 20)]
     assert [(type(one.story), claims) for one, claims in stops] == [(story, 0), (story, 1), (story, 0)]
     last, _ = stops[-1]
-    assert last.told.is_last and last.told.time < 20 * SECOND
+    assert last.told.is_last
+
+
+def test_lasting_loss_tells_the_ejection_of_a_live_worker_and_its_repair_tells_the_scale_up():
+    driver = start_demo("scaling", 74126, "at 4s loss 40%; at 18s loss 0%")
+    noted = []
+    for told, story, _ in play_through(driver, 40):
+        check_stop(driver.sim, told)
+        noted.append((type(story), told.stop.note and type(told.stop.note.data)))
+    assert noted.index((FalseRemoval, notes.Ejected)) < noted.index((NetworkRepair, notes.Grows))
 
 
 @pytest.mark.parametrize("seed", range(4))
@@ -275,14 +284,14 @@ def test_a_pool_sheds_tasks_only_at_its_maximum_and_not_at_the_rate_limit(seed, 
     sim.run_to(25 * SECOND)
     assert set(sizes) == {20}
     if teams == 1:  # teams have no story
-        assert any("could not grow beyond 20 workers" in one.stop.text for one in sim.fault_log.stories.stops)
+        assert any("a limit of 20 workers" in one.stop.text for one in sim.fault_log.stories.stops)
 
 
 @pytest.mark.parametrize(
     ("script", "phrases"),
     [
-        ("at 10s freeze w-2", ["froze", "suspected w-2", "declared w-2 dead", "side effects can occur twice"]),
-        ("at 10s partition w-2 > *", ["w-2 was in fact running", "because w-2 returned no result"]),
+        ("at 10s freeze w-2", ["froze", "Suspected", "declared w-2 dead", "side effects can occur twice"]),
+        ("at 10s partition w-2 > *", ["declared the live w-2 dead", "retried task"]),
         ("at 10s partition * > w-2", ["stopped receiving tasks", "had not received it", "ejected w-2"]),
         ("at 10s byzantine w-2 hoarder", ["began to hoard", "ejected w-2"]),
         ("at 10s partition w-1,w-2,w-3 | *", ["sees only heartbeats"]),
