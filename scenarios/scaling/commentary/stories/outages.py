@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import ClassVar
+
 from engine.base.duration import format_span
 from engine.declarations.stories import Effect, Story, StoryStop, stage
 from engine.runtime.stories.change import FaultOrRepair
@@ -65,7 +67,7 @@ class CatchUp(PoolStory):
     """After an outage of the coordinator or the clients, the pool gets the tasks that had to wait."""
 
     hears = (notes.Grows,)
-    usual_plan = ("submission", "growth", "outcome")
+    usual_plan: ClassVar[tuple[str, ...]] = ("submission", "growth", "outcome")
 
     def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
