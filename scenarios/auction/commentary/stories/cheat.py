@@ -151,11 +151,11 @@ class Cheat(TaskStory):
         loss = f"{self.name} lost {record.task.id}"
         full_loss = f"{loss} to {sim.names[record.winner]}'s {reasons.amount(record.winner):.2f}"
         if self.cheat in manager.reputation.barred and reasons.is_ignored(self.cheat):
-            trust = format_trust(manager.reputation.trust[self.cheat])
+            percent = format_trust(manager.reputation.trust[self.cheat])
             return StoryStop(
-                f"{full_loss} despite the {ranking.best} bid, because it was barred: {trust} trust is below "
+                f"{full_loss} despite the {ranking.best} bid, because it was barred: {percent} trust is below "
                 f"{MIN_TRUST:.0%}.",
-                f"{loss}, because it was barred at {trust} trust.",
+                f"{loss}, because it was barred at {percent} trust.",
                 award,
             )
         if self.cheat not in record.trust:
