@@ -40,7 +40,12 @@ CLAIMS = {
 }
 """The phrases that state a rule, by the field of `Observed` that must then be true."""
 LONGER_WINS = r"longer (branch|chain|one)|longest chain|(gets|becomes|one branch) longer"
-OTHER_WORK = ("ctx.work", "before.work", "totals.work")  # the engine's timers, and its count of completed work
+OTHER_WORK = (
+    "repair.work",
+    "ctx.work",
+    "before.work",
+    "totals.work",
+)  # the engine's timers, and its count of completed work
 
 each_choice = pytest.mark.parametrize("setting", every_choice(PowParams), ids=name_of)
 each_choice_of_both = pytest.mark.parametrize(
