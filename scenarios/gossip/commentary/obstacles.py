@@ -9,19 +9,29 @@ from engine.base.plural import plural
 from engine.declarations.obstacles import Obstacle, Reach
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.stopped import STOP_KINDS
-from scenarios.gossip.commentary.why.status import explain_spread
+from scenarios.gossip.commentary.why.status import explain_division, explain_freeze, explain_spread
 from scenarios.gossip.queries import counters, propagation
-from scenarios.gossip.queries.reach import awaiting, running_ids
+from scenarios.gossip.queries.reach import awaiting, is_divided, running_ids
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.tally import Tracked, tally_of
 
 
 def obstacles(sim: GossipRun) -> Iterator[Obstacle]:
-    """Yield the updates that some agents have missed for good, or cannot get until a repair."""
-    tracked = tally_of(sim).tracked
-    if not sim.disturbed or not tracked or counters.DELETIONS.value(sim):
+    """Yield the updates that some agents cannot get, and then the faults that would hold back a new one."""
+    if not sim.disturbed:
         return
-    latest = tracked[-1]
+    if tally_of(sim).tracked and not counters.DELETIONS.value(sim):
+        yield from _missing_updates(sim)
+    if sim.fault_log.spans.active() and is_divided(sim):
+        answer = "heal" if sim.network.cuts else ""
+        yield Obstacle(Reach.SOME, partial(_describe_division, sim), explain_division, answer=answer)
+    if frozen := tuple(sim.lifecycle.frozen_queues):
+        yield Obstacle(Reach.SOME, partial(_describe_frozen, sim, frozen), explain_freeze, frozen)
+
+
+def _missing_updates(sim: GossipRun) -> Iterator[Obstacle]:
+    """Yield the updates that some agents have missed for good, or cannot get until a repair."""
+    latest = tally_of(sim).tracked[-1]
     if missed := _missed_for_good(sim, latest):
         yield _obstacle(sim, _describe_missed, latest, missed)
     if blocked := propagation.blocked_update(sim):
@@ -59,6 +69,17 @@ def _missed_for_good(sim: GossipRun, update: Tracked) -> set[int]:
 
 def _name(sim: GossipRun, agents: Collection[int]) -> str:
     return sim.names[min(agents)] if len(agents) == 1 else plural(len(agents), "agent")
+
+
+def _describe_division(sim: GossipRun) -> tuple[str, ...]:
+    agents = running_ids(sim)
+    if any(not cut.one_way and agents <= set().union(*cut.groups) for cut in sim.network.cuts):
+        return "No update can cross the partition", "No update can cross over"
+    return "Some updates cannot reach all agents", "Updates cannot reach all"
+
+
+def _describe_frozen(sim: GossipRun, agents: Collection[int]) -> tuple[str, ...]:
+    return (f"{_name(sim, agents)} cannot get new updates",)
 
 
 def _describe_missed(sim: GossipRun, update: Tracked, agents: Collection[int]) -> tuple[str, ...]:

@@ -57,24 +57,36 @@ def beyond_reach(sim: GossipRun, update: Tracked) -> set[int]:
 
 def awaiting(sim: GossipRun, update: Tracked) -> set[int]:
     """Return the agents to which a message with `update` is in flight."""
-    return {
-        event[TARGET]
-        for event in sim.calendar
-        if event[KIND] == Kind.DELIVER
-        for entry in getattr(event[MESSAGE], "entries", ())
-        if update.includes(Version(entry.key, entry.version, entry.origin))
-    }
+    return {event[TARGET] for event in sim.calendar if event[KIND] == Kind.DELIVER and carries(event[MESSAGE], update)}
 
 
-def confined_publishers(sim: GossipRun) -> set[int]:
-    """Return the running agents whose own updates would not reach all running agents."""
-    agents = running_ids(sim)
-    return {agent for agent in agents if within_reach(sim, [agent]) != agents}
+def carries(message: object, update: Tracked) -> bool:
+    """Return whether `message` has `update` among its entries."""
+    return any(update.includes(Version(one.key, one.version, one.origin)) for one in getattr(message, "entries", ()))
+
+
+def has_died_out(sim: GossipRun, update: Tracked) -> bool:
+    """Return whether `update` is a rumour that running agents have, and that none of them will spread any further."""
+    if sim.params.protocol != "rumour" or not (holders := helpers(sim, update.receipts)):
+        return False
+    key, agents = update.version.key, [agent for agent in running(sim, Gossiper) if agent.id in holders]
+    if any(key in agent.hot or key in agent.deferred for agent in agents):
+        return False
+    return not awaiting(sim, update) & running_ids(sim)
 
 
 def _state_of_links(sim: GossipRun) -> object:
     versions = [agent.ctx.protocol_version for agent in sim.agents]
     return sim.restores, sim.fault_log.spans.changes, sim.current_params.mode, versions
+
+
+@memoize(_state_of_links)
+def is_divided(sim: GossipRun) -> bool:
+    """Return whether a new update of some agent that passes updates on would not reach all running agents."""
+    agents = running_ids(sim)
+    if len(sim.agents) > MAX_AGENTS:
+        return len(sim.reachability().groups) > 1
+    return any(within_reach(sim, [agent]) != agents for agent in helpers(sim, agents))
 
 
 @memoize(_state_of_links)

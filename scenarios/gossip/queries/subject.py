@@ -46,6 +46,7 @@ class SubjectStory(Story):
                 self.rival, self.keeps_view = version, False
             else:
                 update.is_superseded = True
+                self.keeps_view &= not self.is_over
 
 
 def latest_story(sim: GossipRun) -> SubjectStory | None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.declarations.stories import Effect, Rule, StoryStop, fitting_text
+from engine.declarations.stories import Effect, Rule, StoryStop
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.gossip.commentary.why import exchanges
 from scenarios.gossip.commentary.why.attacks import UNSIGNED_RULE
@@ -26,42 +26,48 @@ def has_detour(sim: GossipRun, change: FaultOrRepair) -> bool:
 
 def _spreading(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
     if len(running_ids(sim)) < 2:
-        return StoryStop("No update can spread, because an exchange needs two running agents.", tone="warn")
+        return StoryStop("An exchange needs two running agents, so no update spread.", tone="warn")
     if sim.params.protocol == "rumour":
-        brief = "A rumour can die out before it reaches every agent."
-        return StoryStop(fitting_text(f"{brief} {exchanges.interest_rule(sim)}", brief), brief, tone="warn")
+        return StoryStop("A rumour can die out before it reaches every agent.", tone="warn")
     if has_detour(sim, change):
-        brief = "An update has no fixed route, so it can go around a faulty link."
-        return StoryStop(f"{brief} Its ends still exchange updates with other peers.", brief)
+        return StoryStop(
+            "An update can go around a faulty link, because each end of the link has other peers.",
+            "An update has no fixed route, so it goes around a faulty link.",
+            tone="good",
+        )
     return StoryStop(
-        "Every exchange compares all updates, so an agent that has missed one can get it from any peer that has it.",
-        "Every exchange compares all updates, so a missed one can come later.",
+        "Every exchange compares all updates, so an agent can get a missed one from any peer that has it.",
+        "Each exchange compares all updates, so a missed one can come.",
     )
 
 
 def _lies(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
     if helpers(sim, change.agents) or not running_ids(sim).issuperset(change.agents):
         return StoryStop(UNSIGNED_RULE, "Updates are not signed, so no agent can recognize a false one.", tone="warn")
-    return StoryStop(exchanges.SILENCE_RULE, tone="warn")
+    return StoryStop(exchanges.SILENCE_RULE, "A silent agent takes updates, but passes none on.", tone="warn")
 
 
 def _duplicates(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
     if sim.params.protocol == "rumour" and stop_rule(sim.current_params).counts_duplicates:
         return StoryStop(exchanges.RECOUNT_RULE, "Duplicates can make a rumour die out sooner.", tone="warn")
-    return StoryStop(exchanges.COPY_RULE, "A duplicate changes nothing: an agent keeps the newest version.")
+    return StoryStop(exchanges.COPY_RULE, "A duplicate changes nothing: agents keep the newest version.", tone="good")
 
 
 def _clock(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
     if sim.params.death_certificates and sim.params.certificate_ttl:
         brief = "A wrong clock changes when a death certificate expires."
-        return StoryStop(f"{exchanges.expiry_rule(sim)} {brief}", brief, tone="warn")
-    brief = "A wrong clock cannot make an older version win."
-    return StoryStop(f"{precedence.CLOCK_RULE} {brief}", brief)
+        return StoryStop(exchanges.expiry_rule(sim), brief, tone="warn")
+    return StoryStop(
+        f"A wrong clock does no harm. {precedence.CLOCK_RULE}",
+        "A wrong clock does no harm: versions have numbers, not times.",
+    )
 
 
 def _pace(sim: GossipRun, change: FaultOrRepair) -> StoryStop:
-    brief = "No agent waits for a peer before it starts its next exchange."
-    return StoryStop(f"An agent's speed changes how often it starts an exchange. {brief}", brief)
+    return StoryStop(
+        "An agent's speed changes only how often it starts an exchange, because no peer waits for it.",
+        "No agent waits for a peer, so a peer's speed holds up nobody.",
+    )
 
 
 RULES: dict[Effect, Rule] = {

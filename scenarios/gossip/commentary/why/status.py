@@ -10,6 +10,7 @@ from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import running
+from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip.commentary.why import exchanges
 from scenarios.gossip.commentary.why.attacks import explain_attack
 from scenarios.gossip.commentary.why.obstacles import describe_obstacles
@@ -38,6 +39,18 @@ def explain_spread(evidence: GossipEvidence, update: Tracked) -> Points:
             yield by_rule(exchanges.HEAL_RULE, f"The partition ended at {format_moment(healed)}.")
         else:
             yield from exchanges.disturbed_deliveries(evidence, update, missing)
+
+
+def explain_division(evidence: GossipEvidence) -> Points:
+    """Yield why a new update would not reach every running agent."""
+    faults = describe_spans(evidence, evidence.sim.fault_log.spans.active())
+    yield by_rule("An update travels only over open links between running agents.", faults)
+
+
+def explain_freeze(evidence: GossipEvidence) -> Points:
+    """Yield why the frozen agents would not get a new update."""
+    frozen = evidence.sim.fault_log.spans.active(FaultKind.FREEZE)
+    yield by_rule(exchanges.FREEZE_RULE, describe_spans(evidence, frozen))
 
 
 def describe_progress(evidence: GossipEvidence, update: Tracked) -> Statement:
