@@ -11,7 +11,7 @@ from scenarios.gossip.commentary.why.hooks import REASONS
 STORIES = Stories(
     responses=(Lie, Invention, Absence, Partition, Loss, Delay, LieEnded, Restart, Heal, Repair),
     rules=RULES,
-    guarantee="No agent accepted a false update, or went back to an older version.",
+    guarantee="No agent accepted a false update, or went back a version.",
     obstacles=obstacles,
     reasons=REASONS,
 )

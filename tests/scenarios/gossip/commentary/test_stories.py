@@ -46,8 +46,13 @@ def running(sim):
     return [agent for agent in sim.agents if sim.lifecycle.is_up(agent.id)]
 
 
+def entry_of(agent, key):
+    """Return the agent's entry, even if it takes effect only in the next round."""
+    return agent.deferred.get(key) or agent.facts.get(key)
+
+
 def holders(sim, key, version):
-    return [agent for agent in live(sim) if key in agent.facts and agent.facts[key].version >= int(version)]
+    return [agent for agent in live(sim) if (entry := entry_of(agent, key)) and entry.version >= int(version)]
 
 
 def receipts(sim, key, version):
@@ -56,7 +61,7 @@ def receipts(sim, key, version):
 
 
 def count_misled(sim, key, version=1):
-    return sum(", says" in agent.facts[key].text for agent in holders(sim, key, version) if agent.mode == "honest")
+    return sum(", says" in entry_of(agent, key).text for agent in holders(sim, key, version) if agent.mode == "honest")
 
 
 def check_words(told, story):
@@ -109,7 +114,7 @@ def check_stop(sim, told, story):
         heard = [note for note in receipts(sim, found[2], found[3]) if sim.names[note.agent] == found[1]]
         claims.append(any(note.data.text.endswith(found[4]) for note in heard))
     if found := re.search(r"(\d+) of \d+ held the invented", text):
-        fooled = [agent for agent in live(sim) if agent.mode == "honest" and story.update.version.key in agent.facts]
+        fooled = [agent for agent in holders(sim, story.update.version.key, 1) if agent.mode == "honest"]
         claims.append(len(fooled) == int(found[1]))
     if found := re.search(r"Only (a-\d+) had (f\d+) v(\d+)", text):
         claims.append(list(story.update.receipts) == [sim.ids[found[1]]])
@@ -154,7 +159,7 @@ def test_a_crash_and_its_restart_reach_their_last_stops(seeds):
 @pytest.mark.parametrize("seeds", SEEDS)
 def test_stacked_faults_get_true_stops_with_other_parameters_too(seeds):
     variants = [{}, {"mode": "push", "interval": 0.5}, {"fanout": 2, "timing": "poisson"}, {"update_interval": 2.0}]
-    variants += [{"mode": "pull"}, {"topology": "ring"}, {"topology": "tree"}, {"agents": 40}]
+    variants += [{"mode": "pull"}, {"topology": "ring"}, {"topology": "tree"}, {"agents": 40}, {"timing": "rounds"}]
     variants = [{"protocol": "rumour"}, *variants, {"protocol": "rumour", "k": 1, "feedback": False}]
     for seed in seeds:
         choices = random.Random(seed)
