@@ -9,7 +9,7 @@ from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.statements import Statement, by_rule
-from engine.views.stopped import running
+from engine.views.stopped import STOP_KINDS, running
 from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip.commentary.why import exchanges
 from scenarios.gossip.commentary.why.attacks import explain_attack
@@ -43,8 +43,17 @@ def explain_spread(evidence: GossipEvidence, update: Tracked) -> Points:
 
 def explain_division(evidence: GossipEvidence) -> Points:
     """Yield why a new update would not reach every running agent."""
-    faults = describe_spans(evidence, evidence.sim.fault_log.spans.active())
-    yield by_rule("An update travels only over open links between running agents.", faults)
+    spans = evidence.sim.fault_log.spans
+    cuts = [
+        f"A partition has closed links since {format_moment(one.start.time)}."
+        for one in spans.active(FaultKind.PARTITION)
+    ]
+    yield by_rule(
+        "An update travels only over open links between running agents.",
+        "Some agents have no such path to each other.",
+        *cuts[-1:],
+        describe_spans(evidence, spans.active(*STOP_KINDS)),
+    )
 
 
 def explain_freeze(evidence: GossipEvidence) -> Points:

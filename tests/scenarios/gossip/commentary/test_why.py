@@ -116,7 +116,7 @@ def test_a_restarted_agent_catches_up_in_later_exchanges():
 
 @pytest.mark.parametrize("repair", [[], ["at 8s byzantine a-05 honest"]])
 def test_a_violation_names_the_liar_and_the_first_receiver(repair):
-    moment = moment_when(run_of(3, ["at 3s byzantine a-05 liar", *repair]), published(3))
+    moment = moment_when(run_of(3, ["at 3s byzantine a-05 liar", *repair]), 29)
     first = next(one for one in notes_of(moment, notes.Heard) if "says" in one.data.text)
     assert (
         moment.status()
