@@ -66,7 +66,7 @@ class LostTasks(NetworkStory):
         self.worker, self.task, name = sim.ids[resent.data.worker], resent.data.task, resent.data.worker
         has_run = self.task in one_of(Worker, sim, self.worker).finished
         cause = "its result was lost" if has_run else "its assignment was lost"
-        text = f"The coordinator resent task {self.task} to {name}, because {cause}. Two heartbeats had omitted it."
+        text = f"The coordinator resent task {self.task} to {name}, because {cause}. Heartbeats had omitted it."
         return StoryStop(text, f"Task {self.task} was resent, because {cause}.", resent)
 
     @stage("See why it repeats", "The loss did not repeat")
