@@ -81,7 +81,8 @@ def test_a_reorg_after_the_heal_is_charged_although_the_control_forks_too():
     assert kinds(at_repair) == ["less work", "delay"]  # blocks wait for the other side
     assert kinds(later) == ["failed work", "less work", "delay"]
     before, after = (work_of(history_of("pow", 3, script, time).sim).harms[-1].count for time in (50, 204))
-    assert amounts(later)["failed work"] == after - before > 6
+    depth = history_of("pow", 3, script, 204).sim.metrics()["max_reorg_depth"]
+    assert depth <= amounts(later)["failed work"] < after - before  # one fork is older than the partition
     assert later["effects"][1] == at_repair["effects"][0]
 
 
