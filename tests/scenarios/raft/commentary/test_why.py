@@ -129,10 +129,13 @@ def test_an_election_in_progress_starts_with_the_timeout_that_came_before_it():
     assert votes.endswith("has only its own.")
 
 
-@pytest.mark.parametrize(("seed", "fault"), [(5, "crash leader"), (6, "freeze leader"), (7, "partition leader | *")])
-def test_an_outage_passes_through_the_timeout_the_election_and_the_retry(seed, fault):
+@pytest.mark.parametrize(
+    ("seed", "fault", "wait"), [(5, "crash leader", 0.8), (6, "freeze leader", 0.8), (7, "partition leader | *", 1.3)]
+)
+def test_an_outage_passes_through_the_timeout_the_election_and_the_retry(seed, fault, wait):
+    """After `wait` seconds, the status line reports the outage that has ended."""
     moment = moment_of(
-        seed, [f"at 1s {fault}"], After(notes.Elected, plus=1.3, since=1), election_timeout="200ms-350ms"
+        seed, [f"at 1s {fault}"], After(notes.Elected, plus=wait, since=1), election_timeout="200ms-350ms"
     )
     campaign = next(note for note in notes_of(moment.sim, notes.Stands) if note.time > SECOND)
     elected, leader = notes_of(moment.sim, notes.Elected)[-1], cluster.current_leader(moment.sim)
