@@ -6,11 +6,11 @@ from engine.base.duration import format_span
 from engine.declarations.stories import Effect, Rule, Story, StoryStop
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.pbft.checks.faults import slow_delay
+from scenarios.pbft.checks.recommendations import REQUEST_DELAYS
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.repair import describe_outvoted
 from scenarios.pbft.commentary.stories.subject import tell_overlap
 from scenarios.pbft.commentary.why import attacks
-from scenarios.pbft.commentary.why.requests import REQUEST_DELAYS
 from scenarios.pbft.protocol.client import request_timeout
 from scenarios.pbft.protocol.replica import Replica, status_interval
 from scenarios.pbft.queries import cluster, waiting
