@@ -40,7 +40,7 @@ class Obstacle(NamedTuple):
     answer: str = ""
 
 
-class Pattern(NamedTuple):
+class Repetition(NamedTuple):
     """A response that a lasting fault provokes again and again. The judge counts it in the run and in its control.
 
     It reports one that the run has clearly more often, as in "Leaders keep falling: 18 elections, against 1 without

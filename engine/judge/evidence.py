@@ -21,7 +21,7 @@ from engine.judge.faults import (
     ComparedFaults,
     is_intermittent,
 )
-from engine.judge.judgement import MIN_OUTAGE_STEPS, Condition, Judgement, Scale
+from engine.judge.judgement import MIN_OUTAGE_STEPS, Judgement, RunCondition, Scale
 from engine.judge.readings import (
     MIN_BACKLOG,
     MIN_DEVIATIONS,
@@ -56,7 +56,7 @@ def slower_ratio(work: Work, kinds: Set[FaultKind]) -> float:
     return MIN_DELAY_RATIO if slows_all else SLOWER_RATIO
 
 
-class Evidence:
+class HarmEvidence:
     """What the `recent` readings show. `state` has the last of them, and still has the condition of the one before."""
 
     def __init__(self, state: Judgement, recent: Readings, faults: ComparedFaults, scale: Scale) -> None:
@@ -75,57 +75,57 @@ class Evidence:
 
     # The choice of a harm
 
-    def harm(self) -> Condition | None:
+    def harm(self) -> RunCondition | None:
         """Return the worst harm that applies, or the last one if that is recent and still true; None without a harm."""
         if self._state.outages.start is not None:
-            return Condition.STOPPED
+            return RunCondition.STOPPED
         if self._now.own.obstacle == Reach.ALL:  # which explains every symptom
-            return Condition.HINDERED
+            return RunCondition.HINDERED
         if self._has_fork:
-            return Condition.FORKED
+            return RunCondition.FORKED
         hold = (WINDOW if self._is_intermittent else HOLD_STEPS) * self._scale.step
-        is_symptom = self._last.is_harm and self._last is not Condition.HINDERED
+        is_symptom = self._last.is_harm and self._last is not RunCondition.HINDERED
         if is_symptom and self._now.time - self._state.since < hold and self.is_true(self._last):
             return self._last
         if symptom := self._symptom() if self._scale.has_control else None:
             return symptom
-        return Condition.HINDERED if self._now.own.obstacle or self.pattern else None
+        return RunCondition.HINDERED if self._now.own.obstacle or self.pattern else None
 
-    def _symptom(self) -> Condition | None:
+    def _symptom(self) -> RunCondition | None:
         if self._is_stuck_for(WINDOW) and not (self._now.own.waiting >= MIN_BACKLOG and self._has_backlog):
-            return Condition.DELAYED
+            return RunCondition.DELAYED
         if self._has_backlog:
-            return Condition.CATCHING_UP if self._is_draining else Condition.BACKLOG
+            return RunCondition.CATCHING_UP if self._is_draining else RunCondition.BACKLOG
         if self._has_stuck_work:
-            return Condition.BACKLOG
+            return RunCondition.BACKLOG
         if self._is_slower and not (self._is_only_waiting or self._mostly_fails):
-            return Condition.SLOWER
+            return RunCondition.SLOWER
         if self._keeps_failing:
-            return Condition.FAILING
-        return Condition.LESS_WORK if self._does_less else None
+            return RunCondition.FAILING
+        return RunCondition.LESS_WORK if self._does_less else None
 
-    def is_true(self, condition: Condition) -> bool:
+    def is_true(self, condition: RunCondition) -> bool:
         """Return whether the sentence of `condition`, which was the last one, is still true."""
         now, state = self._now, self._state
         match condition:
-            case Condition.STOPPED:
+            case RunCondition.STOPPED:
                 return state.outages.start is not None
-            case Condition.FORKED:
+            case RunCondition.FORKED:
                 return now.own.fork > 0
-            case Condition.DELAYED:
+            case RunCondition.DELAYED:
                 return self._is_stuck_for(WINDOW)
-            case Condition.CATCHING_UP:
+            case RunCondition.CATCHING_UP:
                 return now.own.waiting > 1 and self._is_draining
-            case Condition.BACKLOG:
+            case RunCondition.BACKLOG:
                 return now.own.waiting > 1 and not self._is_draining
-            case Condition.SLOWER:
+            case RunCondition.SLOWER:
                 ratio = 1 + VISIBLE_SHARE * (slower_ratio(self._work, self._kinds) - 1)
                 return bool(self._kinds) and now.latency_ratio(state.base) > ratio
-            case Condition.FAILING:
+            case RunCondition.FAILING:
                 return self._keeps_failing
-            case Condition.LESS_WORK:
+            case RunCondition.LESS_WORK:
                 return bool(self._kinds) and state.gap > 0
-            case Condition.HINDERED:
+            case RunCondition.HINDERED:
                 return bool(now.own.obstacle or self.pattern)
         return not now.own.obstacle and (state.is_final or state.disturbed < now.time or not condition.is_well)
 
@@ -180,11 +180,11 @@ class Evidence:
             return False
         spans = self._faults.between(self._earlier(1).time, self._now.time)
         is_explained = self._work.fork_length is not None and any(span.kind in FORKING_KINDS for span in spans)
-        return self._last is Condition.FORKED or is_explained or fork >= max(MIN_FORK, 2 * self._state.normal_fork)
+        return self._last is RunCondition.FORKED or is_explained or fork >= max(MIN_FORK, 2 * self._state.normal_fork)
 
     @property
     def has_new_fork(self) -> bool:
-        return self._last not in (Condition.STOPPED, Condition.FORKED) and self._has_fork
+        return self._last not in (RunCondition.STOPPED, RunCondition.FORKED) and self._has_fork
 
     # Waiting work
 
@@ -217,7 +217,7 @@ class Evidence:
     @property
     def _is_overdue(self) -> bool:
         """Whether a unit of a queue has waited far longer than any in the control, and not by bad luck on a link."""
-        ratio = 1 if self._last is Condition.DELAYED else OVERDUE_RATIO
+        ratio = 1 if self._last is RunCondition.DELAYED else OVERDUE_RATIO
         is_old = self._now.own.longest_open > ratio * self._state.normal_delay > 0
         return self._scale.has_queue and not self._is_intermittent and is_old
 
@@ -257,11 +257,11 @@ class Evidence:
         if self._work.is_broadcast:  # each new update raises the count for a while
             return not self._kinds
         peak = max([0, *[one.own.waiting for one in readings.latest(self._recent, WINDOW)[:-1]]])
-        if last is Condition.CATCHING_UP:
+        if last is RunCondition.CATCHING_UP:
             is_recent = now.time - self._state.since < self._scale.window
             return now.own.waiting < peak + (NOTICEABLE if is_recent else 0)
         fall = max(NOTICEABLE, math.sqrt(peak)) if self._kinds else 1
-        return last is Condition.STOPPED or peak - now.own.waiting >= fall
+        return last is RunCondition.STOPPED or peak - now.own.waiting >= fall
 
     # Latency and pace
 
@@ -279,7 +279,7 @@ class Evidence:
         if not self._kinds or self._is_split or self._state.is_final or samples < NOTICEABLE:
             return False
         ratio = slower_ratio(self._work, self._kinds)
-        if self._last is Condition.SLOWER or (self._is_intermittent and self._state.harms):
+        if self._last is RunCondition.SLOWER or (self._is_intermittent and self._state.harms):
             ratio = (1 + ratio) / 2
         return min(self._now.latency_ratio(self._state.base), self._recent_latency_ratio) > ratio
 
@@ -299,7 +299,7 @@ class Evidence:
     @property
     def _does_less(self) -> bool:
         """Whether the run is behind by more than luck, and has recently lost further work."""
-        state, now, continues = self._state, self._now, self._last is Condition.LESS_WORK
+        state, now, continues = self._state, self._now, self._last is RunCondition.LESS_WORK
         if state.gap <= 0 or not self._kinds or self._is_split:
             return False
         if self._work.hash_power is not None:  # luck alone can halve the number of blocks
@@ -332,7 +332,7 @@ class Evidence:
     @cached_property
     def _keeps_failing(self) -> bool:
         """Whether work has just failed, and has done so repeatedly. A single failure is a cost, and no condition."""
-        is_final, is_lasting = self._state.is_final, self._is_intermittent or self._last is Condition.FAILING
+        is_final, is_lasting = self._state.is_final, self._is_intermittent or self._last is RunCondition.FAILING
         kinds = readings.recent_failures(self._recent) if is_final else self.failures(self._state)
         look = LONG_LOOK_STEPS if self._is_intermittent else WINDOW
         middle = self._earlier(look // 3 if is_lasting else 1)
@@ -344,7 +344,7 @@ class Evidence:
     @property
     def has_late_failure(self) -> bool:
         """Whether work has just failed under a fault that had seemed harmless."""
-        is_open = bool(self._kinds) and self._last is not Condition.RECOVERED
+        is_open = bool(self._kinds) and self._last is not RunCondition.RECOVERED
         return is_open and bool(readings.recent_failures(self._recent))
 
     @property
@@ -419,7 +419,7 @@ class Evidence:
 
     def may_be_called_well(self, *, has_cost: bool) -> bool:
         """Return whether no active fault can start or renew a harm. One that has done none yet may be intermittent."""
-        stays_behind = bool(self._kinds) and Condition.LESS_WORK in self._state.harms and self._state.gap > 0
+        stays_behind = bool(self._kinds) and RunCondition.LESS_WORK in self._state.harms and self._state.gap > 0
         may_renew = self._state.has_relapsed or stays_behind or (self._is_intermittent and has_cost)
         return not may_renew and self._kinds.isdisjoint(LATENT_KINDS)
 

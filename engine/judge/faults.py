@@ -59,11 +59,6 @@ class ComparedFaults(NamedTuple):
         started = [span for span in self.spans if span.start.time <= time]
         return [span for span in started if span.end_time > time or span.kind is FaultKind.DEPARTURE]
 
-    def last_change_by(self, time: int) -> int:
-        """Return the latest start or end of a fault up to `time`."""
-        changes = [change for span in self.spans for change in (span.start.time, span.end_time) if change <= time]
-        return max(changes, default=self.first.start.time)
-
     def has_fault_between(self, start: int, end: int) -> bool:
         """Return whether a fault was injected after `start`, and by `end`."""
         return any(start < time <= end for period in self.periods for time in period.fault_times)

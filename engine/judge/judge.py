@@ -11,9 +11,9 @@ from msgspec.structs import replace
 
 from engine.base.duration import NEVER
 from engine.declarations.obstacles import Reach
-from engine.judge.evidence import Evidence
+from engine.judge.evidence import HarmEvidence
 from engine.judge.faults import ComparedFaults
-from engine.judge.judgement import Condition, Judgement, Outages, Scale
+from engine.judge.judgement import Judgement, OutageLog, RunCondition, Scale
 from engine.judge.readings import MIN_BACKLOG, RECENT_STEPS, WINDOW, PairedReading
 from engine.runtime.observers.work_trail import MAX_STEPS, WorkPoint
 
@@ -75,18 +75,18 @@ class Judge:
         state, evidence = self._read(earlier, reading, faults)
         if evidence.is_true(state.condition) and not evidence.has_new_fork and state.outages.start is None:
             return state
-        return _with_condition(state, evidence.harm() or Condition.UNDECIDED)
+        return _with_condition(state, evidence.harm() or RunCondition.UNDECIDED)
 
     def advance(
         self, earlier: Sequence[Judgement], reading: PairedReading, faults: ComparedFaults, *, is_end: bool = False
     ) -> Judgement:
         """Return the state at `reading`, which follows the `earlier` ones. With `is_end`, the run is over there."""
         state, evidence = self._read(earlier, reading, faults)
-        harm, now = Condition.STOPPED if evidence.starts_outage else evidence.harm(), reading.time
+        harm, now = RunCondition.STOPPED if evidence.starts_outage else evidence.harm(), reading.time
         if state.is_final and (harm is not None or evidence.has_late_failure):
             first = max(state.stop_index, len(earlier) - LOOK_BACK_STEPS)
             has_relapsed = state.has_relapsed or (
-                state.condition is Condition.RECOVERED and state.disturbed < state.since
+                state.condition is RunCondition.RECOVERED and state.disturbed < state.since
             )
             state = replace(self._with_reading(self._new_chart(earlier, first), reading), has_relapsed=has_relapsed)
         if harm is None and state.harms and state.caught_up_at == NEVER and evidence.has_caught_up:
@@ -98,20 +98,20 @@ class Judge:
         if harm is not None:
             return self._with_harm(state, harm)
         if not evidence.is_normal(is_end=is_end):
-            return _with_condition(state, Condition.UNDECIDED)
+            return _with_condition(state, RunCondition.UNDECIDED)
         state = replace(state, has_longer_latency=evidence.has_longer_latency)
         has_cost = bool(state.harms or state.outages.count or failures) or state.has_longer_latency
         if not evidence.may_be_called_well(has_cost=has_cost):
-            return _with_condition(state, Condition.UNDECIDED)
+            return _with_condition(state, RunCondition.UNDECIDED)
         if not state.condition.is_well:
-            state = _with_condition(state, Condition.RECOVERED if has_cost else Condition.UNHARMED)
-        if evidence.may_stop_chart and (state.condition is Condition.RECOVERED or evidence.is_calm_for(WINDOW)):
+            state = _with_condition(state, RunCondition.RECOVERED if has_cost else RunCondition.UNHARMED)
+        if evidence.may_stop_chart and (state.condition is RunCondition.RECOVERED or evidence.is_calm_for(WINDOW)):
             return replace(state, stop_index=len(earlier), is_over=faults.are_repaired_at(now))
         return state
 
     def _read(
         self, earlier: Sequence[Judgement], reading: PairedReading, faults: ComparedFaults
-    ) -> tuple[Judgement, Evidence]:
+    ) -> tuple[Judgement, HarmEvidence]:
         """Return the last state with the facts of `reading`, and the evidence for its next condition."""
         last, now = earlier[-1], reading.time
         has_fault = faults.has_fault_between(last.reading.time, now)
@@ -125,11 +125,11 @@ class Judge:
             paced_from = reading if has_repair else state.paced_from
             state = replace(state, disturbed=now, paced_from=paced_from, has_relapsed=False)
         recent = [*[one.reading for one in earlier[-RECENT_STEPS:]], reading]
-        return state, Evidence(state, recent, faults, self.scale)
+        return state, HarmEvidence(state, recent, faults, self.scale)
 
-    def _with_harm(self, state: Judgement, harm: Condition) -> Judgement:
+    def _with_harm(self, state: Judgement, harm: RunCondition) -> Judgement:
         reading, outages = state.reading, state.outages
-        if harm is Condition.STOPPED and outages.start is None:
+        if harm is RunCondition.STOPPED and outages.start is None:
             outages = replace(outages, start=reading.own.paused_since)
         is_load = self.scale.has_queue and reading.backlog >= MIN_BACKLOG + 2 * max(0, reading.gap)
         is_lag = harm.holds_back_work or not state.is_level
@@ -140,7 +140,7 @@ class Judge:
             disturbed=reading.time,
             paced_from=reading if harm.holds_back_work else state.paced_from,
             caught_up_at=NEVER if is_lag else state.caught_up_at,
-            has_extra_load=state.has_extra_load or (harm is Condition.BACKLOG and is_load),
+            has_extra_load=state.has_extra_load or (harm is RunCondition.BACKLOG and is_load),
         )
 
     def _with_reading(self, last: Judgement, reading: PairedReading) -> Judgement:
@@ -162,7 +162,7 @@ class Judge:
             has_other_hash_power=last.has_other_hash_power or reading.relative_hash_power != 1,
         )
 
-    def _outages_at(self, last: Judgement, reading: PairedReading) -> Outages:
+    def _outages_at(self, last: Judgement, reading: PairedReading) -> OutageLog:
         """Return the outages at the next `reading`. The first completion ends one.
 
         A pause in which an obstacle has held up all work is an outage, even if it ends before a reading shows it.
@@ -176,7 +176,7 @@ class Judge:
             is_long = (end if has_completed else reading.time) - before.paused_since >= self.scale.shortest_outage
             start = before.paused_since if is_long else None
         if start is not None and has_completed:
-            return Outages(outages.count + 1, max(outages.longest, end - start))
+            return OutageLog(outages.count + 1, max(outages.longest, end - start))
         return outages if start == outages.start else replace(outages, start=start)
 
     def _new_chart(self, earlier: Sequence[Judgement], first: int) -> Judgement:
@@ -190,5 +190,5 @@ class Judge:
         )
 
 
-def _with_condition(state: Judgement, condition: Condition) -> Judgement:
+def _with_condition(state: Judgement, condition: RunCondition) -> Judgement:
     return state if condition is state.condition else replace(state, condition=condition, since=state.reading.time)

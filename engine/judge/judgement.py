@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 MIN_OUTAGE_STEPS = 2  # the messages in flight can complete work for a while after a fault
 
 
-class Condition(Enum):
+class RunCondition(Enum):
     """How a run is doing after a fault. The harms come first, the worst one first."""
 
     STOPPED = auto()
@@ -40,16 +40,16 @@ class Condition(Enum):
 
     @property
     def is_harm(self) -> bool:
-        return self.value < Condition.UNDECIDED.value
+        return self.value < RunCondition.UNDECIDED.value
 
     @property
     def is_well(self) -> bool:
-        return self.value > Condition.UNDECIDED.value
+        return self.value > RunCondition.UNDECIDED.value
 
     @property
     def holds_back_work(self) -> bool:
         """Whether work waits unusually long, which explains the latency for as long as it does."""
-        return self in (Condition.STOPPED, Condition.DELAYED, Condition.CATCHING_UP, Condition.BACKLOG)
+        return self in (RunCondition.STOPPED, RunCondition.DELAYED, RunCondition.CATCHING_UP, RunCondition.BACKLOG)
 
 
 class Scale(NamedTuple):
@@ -94,7 +94,7 @@ class Scale(NamedTuple):
         return 0 if self.has_queue else min(round(self.work.longest_gap * SECOND), self.window)
 
 
-class Outages(Struct, frozen=True):
+class OutageLog(Struct, frozen=True):
     """The `count` and the `longest` of the outages that have ended, and the `start` of a present one, in µs."""
 
     count: int = 0
@@ -116,7 +116,7 @@ class Judgement(Struct, frozen=True):
         since: The time since which the run has been in its `condition`.
         harms: The harmful conditions of the chart.
         failures: The kinds of failed work of which the chart has clearly more than the control.
-        pattern: The noun of the `Pattern` that a lasting fault repeats at present; empty if there is none.
+        pattern: The noun of the `Repetition` that a lasting fault repeats at present; empty if there is none.
         has_blocked_pause: Whether an obstacle has held up all work since the latest completion.
         has_relapsed: Whether a harm has followed a recovery, although the faults have stayed the same.
         caught_up_at: The reading at which the gap and the backlog of the latest harm were gone; NEVER before it.
@@ -139,12 +139,12 @@ class Judgement(Struct, frozen=True):
     paced_from: PairedReading
     disturbed: int
     base_index: int = 0
-    condition: Condition = Condition.UNDECIDED
+    condition: RunCondition = RunCondition.UNDECIDED
     since: int = 0
-    harms: frozenset[Condition] = frozenset()
+    harms: frozenset[RunCondition] = frozenset()
     failures: frozenset[HarmKind] = frozenset()
     pattern: str = ""
-    outages: Outages = Outages()
+    outages: OutageLog = OutageLog()
     has_blocked_pause: bool = False
     has_relapsed: bool = False
     caught_up_at: int = NEVER

@@ -67,7 +67,7 @@ class PairedReading(NamedTuple):
         )
 
     def repeats_since(self, earlier: PairedReading, noun: str) -> tuple[int, int]:
-        """Return how often the run and the control have had the `Pattern` with that `noun` since `earlier`."""
+        """Return how often the run and the control have had the `Repetition` with that `noun` since `earlier`."""
         return (
             self.own.repeats.get(noun, 0) - earlier.own.repeats.get(noun, 0),
             self.normal.repeats.get(noun, 0) - earlier.normal.repeats.get(noun, 0),

@@ -10,11 +10,11 @@ from typing import NamedTuple
 from engine.base.duration import MILLISECOND, SECOND, format_moment, format_span
 from engine.base.plural import abbreviate_list, join_with_and, plural
 from engine.base.viewdata.formatting import NO_VALUE
-from engine.declarations.obstacles import Pattern
+from engine.declarations.obstacles import Repetition
 from engine.declarations.work import Harm, Work, delay_names, waiting_name
 from engine.judge.faults import ABSENT_KINDS, INTERMITTENT_KINDS, name_faults
 from engine.judge.harms import Measure, ReportedHarm
-from engine.judge.judgement import Condition
+from engine.judge.judgement import RunCondition
 from engine.judge.readings import NOTICEABLE
 from engine.judge.verdict import Verdict
 from engine.runtime.observers.work_trail import Latency
@@ -26,7 +26,7 @@ Texts = tuple[str, ...]
 """A sentence without a full stop at several lengths, the longest first."""
 
 
-class Finding(Enum):
+class VerdictKind(Enum):
     """What a sentence of the judge says about a run, the most urgent first."""
 
     STOPPED = auto()
@@ -42,14 +42,14 @@ class Finding(Enum):
 
     @property
     def is_good(self) -> bool:
-        return self in (Finding.RECOVERED, Finding.UNHARMED)
+        return self in (VerdictKind.RECOVERED, VerdictKind.UNHARMED)
 
 
 class Sentence(NamedTuple):
     """The `texts` of a verdict, what they say, and the `harm` that they measure."""
 
     texts: Texts
-    finding: Finding
+    kind: VerdictKind
     harm: ReportedHarm | None = None
 
 
@@ -58,7 +58,7 @@ def describe_run(verdict: Verdict) -> Sentence | None:
     if verdict.violations:
         name, time = next(iter(verdict.violations.items()))
         texts = f"{name} violated at {format_moment(time)}", f"{name} violated"
-        return Sentence(texts, Finding.HARMED, ReportedHarm(Measure.VIOLATION, invariant=name))
+        return Sentence(texts, VerdictKind.HARMED, ReportedHarm(Measure.VIOLATION, invariant=name))
     if sentence := _describe_symptom(verdict):
         return sentence
     if verdict.has_recovered:
@@ -80,30 +80,30 @@ def summarize(verdict: Verdict) -> str:
 def _describe_symptom(verdict: Verdict) -> Sentence | None:
     work, reading, base = verdict.work, verdict.latest.reading, verdict.chart.base
     match verdict.condition:
-        case Condition.STOPPED:
+        case RunCondition.STOPPED:
             return describe_outage(work, verdict.latest.present_outage)
-        case Condition.FORKED:
+        case RunCondition.FORKED:
             return _harmed(Measure.FORK, f"Fork: a branch of {plural(reading.own.fork, 'block')}", "Fork")
-        case Condition.DELAYED:
+        case RunCondition.DELAYED:
             age = format_stall_duration(reading.own.longest_open)
             return _harmed(Measure.BACKLOG, f"Delayed: the oldest {work.noun} has waited for {age}", "Delayed")
-        case Condition.CATCHING_UP | Condition.BACKLOG:
-            label = "Backlog" if verdict.condition is Condition.BACKLOG else "Catching up"
+        case RunCondition.CATCHING_UP | RunCondition.BACKLOG:
+            label = "Backlog" if verdict.condition is RunCondition.BACKLOG else "Catching up"
             measure = Measure.WORK if work.is_broadcast else Measure.BACKLOG
             return _harmed(measure, f"{label}: {reading.own.waiting:,} {waiting_name(work)}", label)
-        case Condition.SLOWER:
+        case RunCondition.SLOWER:
             own, normal = map(format_latency, reading.latencies_since(base))
             return _slower(Measure.DELAY, f"mean {delay_names(work)[0]} is {own}", normal)
-        case Condition.FAILING if failures := verdict.failures:
-            return Sentence((f"Failing: {_count(failures[0])}", "Failing"), Finding.HARMED, _reported(failures[0]))
-        case Condition.LESS_WORK:
+        case RunCondition.FAILING if failures := verdict.failures:
+            return Sentence((f"Failing: {_count(failures[0])}", "Failing"), VerdictKind.HARMED, _reported(failures[0]))
+        case RunCondition.LESS_WORK:
             done, usual = reading.done_since(base)
             return _slower(Measure.WORK, work.describe(max(0, done)), f"{usual:,}")
     return None
 
 
 def _harmed(measure: Measure, *texts: str) -> Sentence:
-    return Sentence(texts, Finding.HARMED, ReportedHarm(measure))
+    return Sentence(texts, VerdictKind.HARMED, ReportedHarm(measure))
 
 
 def _slower(measure: Measure, own: str, normal: str) -> Sentence:
@@ -114,10 +114,10 @@ def describe_outage(work: Work, duration: int) -> Sentence:
     """Return the sentence about an outage that has lasted for `duration` (µs) so far."""
     length = format_pause(work, duration)
     texts = f"No {work.noun} {work.verb} for {length}", f"Stalled for {length}"
-    return Sentence(texts, Finding.STOPPED, ReportedHarm(Measure.OUTAGE))
+    return Sentence(texts, VerdictKind.STOPPED, ReportedHarm(Measure.OUTAGE))
 
 
-def describe_pattern(verdict: Verdict, patterns: Sequence[Pattern]) -> Texts:
+def describe_pattern(verdict: Verdict, patterns: Sequence[Repetition]) -> Texts:
     """Return the texts about the response that the faults keep repeating, which is one of the `patterns`, if any."""
     pattern = next((one for one in patterns if one.noun == verdict.latest.pattern), None)
     if pattern is None:
@@ -158,7 +158,7 @@ def _describe_cost(verdict: Verdict) -> Sentence | None:
 
 
 def _cost(harm: ReportedHarm, *texts: str) -> Sentence:
-    return Sentence(texts, Finding.COST, harm._replace(is_past=True))
+    return Sentence(texts, VerdictKind.COST, harm._replace(is_past=True))
 
 
 def _describe_recovery(verdict: Verdict) -> Sentence:
@@ -168,7 +168,7 @@ def _describe_recovery(verdict: Verdict) -> Sentence:
     full = f"Recovered {'despite' if is_about_lasting_fault else 'after'} {text}"
     failures = verdict.failures
     texts = _with_failures(full, failures)[: -1 if failures else None] + _with_failures("Recovered", failures[:1])
-    return Sentence(texts, Finding.RECOVERED, harm._replace(is_past=True))
+    return Sentence(texts, VerdictKind.RECOVERED, harm._replace(is_past=True))
 
 
 def _with_failures(text: str, failures: Sequence[Harm]) -> Texts:
@@ -193,7 +193,7 @@ def _past_harm(verdict: Verdict) -> tuple[str, ReportedHarm]:
     if chart.has_longer_latency and chart.longest_delay and not chart.has_extra_load:
         worst = format_latency(Latency(chart.longest_delay))
         return f"a slowdown: the worst {delay_names(work)[0]} was {worst}", ReportedHarm(Measure.DELAY)
-    if not (work.is_broadcast or chart.harms.isdisjoint((Condition.BACKLOG, Condition.CATCHING_UP))):
+    if not (work.is_broadcast or chart.harms.isdisjoint((RunCondition.BACKLOG, RunCondition.CATCHING_UP))):
         return f"a backlog of {plural(chart.most_waiting, work.noun)}", ReportedHarm(Measure.BACKLOG)
     if chart.gap >= NOTICEABLE and verdict.has_explained_gap and not work.is_broadcast:
         faults += f", with {plural(chart.gap, f'fewer {work.noun}')} {work.verb}"
@@ -218,12 +218,12 @@ def describe_normal_work(verdict: Verdict) -> Sentence:
     """Return the sentence about a run without a harm, which names the faults that it tolerates."""
     active, brief = verdict.active, "Working normally"
     if any(span.kind in INTERMITTENT_KINDS for span in active):  # the next lost message may start an election
-        return Sentence((f"No harm from {name_faults(active)} so far", "No harm so far"), Finding.UNHARMED)
+        return Sentence((f"No harm from {name_faults(active)} so far", "No harm so far"), VerdictKind.UNHARMED)
     if not active:
-        return Sentence((brief,), Finding.UNHARMED)
+        return Sentence((brief,), VerdictKind.UNHARMED)
     if all(span.kind in ABSENT_KINDS for span in active):
-        return Sentence((f"{brief} without {abbreviate_list(verdict.down)}", brief), Finding.UNHARMED)
-    return Sentence((f"{brief} despite {name_faults(active)}", brief), Finding.UNHARMED)
+        return Sentence((f"{brief} without {abbreviate_list(verdict.down)}", brief), VerdictKind.UNHARMED)
+    return Sentence((f"{brief} despite {name_faults(active)}", brief), VerdictKind.UNHARMED)
 
 
 # Figures

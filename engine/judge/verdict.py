@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from engine.declarations.work import ChainFork, Harm, Work
 from engine.judge.faults import FORKING_KINDS, ComparedFaults
-from engine.judge.judgement import Condition, Judgement
+from engine.judge.judgement import Judgement, RunCondition
 from engine.judge.readings import NOTICEABLE
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
@@ -43,7 +43,7 @@ class Verdict(NamedTuple):
         return self.states[min(self.latest.stop_index, len(self.states) - 1) or -1]
 
     @property
-    def condition(self) -> Condition:
+    def condition(self) -> RunCondition:
         return self.latest.condition
 
     @property
@@ -93,12 +93,12 @@ class Verdict(NamedTuple):
 
     @property
     def has_recovered(self) -> bool:
-        return self.is_well and self.condition is Condition.RECOVERED
+        return self.is_well and self.condition is RunCondition.RECOVERED
 
     @property
     def has_had_effect(self) -> bool:
         """Whether the faults have made a difference during the chart that luck does not explain."""
-        return bool(self.chart.harms or self.chart.failures) or self.condition is Condition.RECOVERED
+        return bool(self.chart.harms or self.chart.failures) or self.condition is RunCondition.RECOVERED
 
     # The cost
 
@@ -144,16 +144,16 @@ class Verdict(NamedTuple):
     def has_had_unusual_fork(self) -> bool:
         """Whether the chart has had a fork that is worth reporting. The control has had none of that length."""
         chart = self.chart
-        return Condition.FORKED in chart.harms and chart.longest_fork >= max(NOTICEABLE, chart.normal_fork + 1)
+        return RunCondition.FORKED in chart.harms and chart.longest_fork >= max(NOTICEABLE, chart.normal_fork + 1)
 
     @property
     def has_explained_gap(self) -> bool:
         """Whether a gap has another cause than luck: an outage, a lag or a change of the hash power."""
-        has_lagged = any(harm.holds_back_work or harm is Condition.LESS_WORK for harm in self.chart.harms)
+        has_lagged = any(harm.holds_back_work or harm is RunCondition.LESS_WORK for harm in self.chart.harms)
         return has_lagged or self.chart.has_other_hash_power
 
     @property
     def differs_by_luck(self) -> bool:
         """Whether luck decides the counts of both runs, because the faults explain neither a gap nor a fork."""
-        may_fork = Condition.FORKED in self.chart.harms or any(span.kind in FORKING_KINDS for span in self.spans)
+        may_fork = RunCondition.FORKED in self.chart.harms or any(span.kind in FORKING_KINDS for span in self.spans)
         return bool(self.luck) and not (self.has_explained_gap or (may_fork and self.work.fork_length is not None))

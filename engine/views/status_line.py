@@ -23,7 +23,7 @@ from engine.base.viewdata.status_text import (
 )
 from engine.base.viewdata.story_lines import StoryHeadline
 from engine.judge.harms import Measure, ReportedHarm
-from engine.judge.sentences import SEPARATOR, Finding
+from engine.judge.sentences import SEPARATOR, VerdictKind
 from engine.runtime.liveness.stalls import stall_of, stuck_invariant, unmet_invariants
 from engine.views.fault_notes import fault_index
 from engine.views.frame_inputs import FrameInputs
@@ -164,7 +164,7 @@ def with_live_verdict(sim: Simulation, candidates: Sequence[Headline], inputs: F
 
 def is_stall(headline: Headline) -> bool:
     """Return whether `headline` says that the run makes no progress."""
-    is_outage = isinstance(headline, VerdictHeadline) and headline.finding is Finding.STOPPED
+    is_outage = isinstance(headline, VerdictHeadline) and headline.kind is VerdictKind.STOPPED
     return is_outage or isinstance(headline, StallHeadline)
 
 
@@ -175,9 +175,9 @@ def _age_s(sim: Simulation, time: int, speed: float) -> float:
 
 def _is_worth_showing(sim: Simulation, verdict: VerdictHeadline, candidates: Sequence[Headline], speed: float) -> bool:
     """Return whether `verdict` reports a present harm, or is recent. Good news never hides a present warning."""
-    if verdict.finding in (Finding.STOPPED, Finding.HINDERED, Finding.HARMED):
+    if verdict.kind in (VerdictKind.STOPPED, VerdictKind.HINDERED, VerdictKind.HARMED):
         return True
-    is_contradicted = verdict.finding.is_good and any(map(is_present_warning, candidates))
+    is_contradicted = verdict.kind.is_good and any(map(is_present_warning, candidates))
     return not is_contradicted and _age_s(sim, verdict.since, speed) <= VERDICT_DISPLAY_TIME_S
 
 
@@ -194,7 +194,7 @@ def _with_explanation(sim: Simulation, verdict: VerdictHeadline, candidates: Seq
 
     The cause is the scenario's warning that the verdict would hide. A fork has none, since such a warning repeats it.
     """
-    is_symptom = verdict.finding is Finding.HARMED and verdict.harm != ReportedHarm(Measure.FORK)
+    is_symptom = verdict.kind is VerdictKind.HARMED and verdict.harm != ReportedHarm(Measure.FORK)
     if not (is_stall(verdict) or is_symptom):
         return verdict
     has_cause = verdict.has_obstacle or SEPARATOR in verdict.texts[0]

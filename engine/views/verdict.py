@@ -11,12 +11,12 @@ from engine.declarations.obstacles import Obstacle, Reach
 from engine.declarations.stories import obstacle_of, patterns_of, screen_time
 from engine.judge.alone import verdict_without_control
 from engine.judge.harms import Measure, ReportedHarm
-from engine.judge.judgement import Condition
+from engine.judge.judgement import RunCondition
 from engine.judge.sentences import (
     SEPARATOR,
-    Finding,
     Sentence,
     Texts,
+    VerdictKind,
     describe_cause,
     describe_normal_work,
     describe_outage,
@@ -37,13 +37,13 @@ class VerdictHeadline(Headline, frozen=True):
     """The verdict of the judge. Its `rank` says only which other headlines come before it.
 
     Attributes:
-        finding: What it says.
+        kind: What it says.
         since: The virtual time (µs) from which it ages. While a fault lasts, only a recovery ages.
         harm: The harm that it measures, if any.
         has_obstacle: Whether it names the run's present obstacle.
     """
 
-    finding: Finding = Finding.HARMED
+    kind: VerdictKind = VerdictKind.HARMED
     since: int = 0
     harm: ReportedHarm | None = None
     has_obstacle: bool = False
@@ -60,39 +60,39 @@ def verdict_headline(sim: Simulation, verdict: Verdict | None = None) -> Verdict
     parts = [part for part in _parts(verdict, obstacle, sentence, pattern) if part]
     if not parts:
         return None
-    finding = sentence.finding if sentence else Finding.HINDERED
+    kind = sentence.kind if sentence else VerdictKind.HINDERED
     if obstacle and obstacle.reach is Reach.ALL:
-        finding = Finding.STOPPED
-    elif (obstacle or pattern) and finding is not Finding.STOPPED:
-        finding = Finding.HINDERED
+        kind = VerdictKind.STOPPED
+    elif (obstacle or pattern) and kind is not VerdictKind.STOPPED:
+        kind = VerdictKind.HINDERED
     harm = sentence.harm if sentence else None
     return VerdictHeadline(
-        _joined(parts, keeps_second=sentence is not None and sentence.finding is Finding.STOPPED),
-        tone_of(finding),
-        _rank(sim, finding, harm),
-        obstacle.answer if obstacle else "heal" if finding is Finding.STOPPED and sim.network.cuts else "",
-        finding=finding,
-        since=verdict.latest.since if verdict and (finding is Finding.RECOVERED or not verdict.active) else sim.now,
+        _joined(parts, keeps_second=sentence is not None and sentence.kind is VerdictKind.STOPPED),
+        tone_of(kind),
+        _rank(sim, kind, harm),
+        obstacle.answer if obstacle else "heal" if kind is VerdictKind.STOPPED and sim.network.cuts else "",
+        kind=kind,
+        since=verdict.latest.since if verdict and (kind is VerdictKind.RECOVERED or not verdict.active) else sim.now,
         harm=harm,
         has_obstacle=obstacle is not None,
     )
 
 
-def tone_of(finding: Finding) -> Tone:
-    """Return the tone of a sentence with `finding`."""
-    return "bad" if finding is Finding.STOPPED else "good" if finding.is_good else "warn"
+def tone_of(kind: VerdictKind) -> Tone:
+    """Return the tone of a sentence with `kind`."""
+    return "bad" if kind is VerdictKind.STOPPED else "good" if kind.is_good else "warn"
 
 
 def _sentence_about_work(sim: Simulation, verdict: Verdict | None, obstacle: Obstacle | None) -> Sentence | None:
     """Return the measure of the work that belongs beside `obstacle`. A violation has a headline of its own."""
     sentence = describe_run(verdict._replace(violations={})) if verdict else None
-    if sentence and sentence.finding is Finding.STOPPED:
+    if sentence and sentence.kind is VerdictKind.STOPPED:
         return sentence
     if stall := None if end_reason(sim) else stall_of(sim):  # one that no fault has caused
         return describe_outage(stall.work, stall.duration)
     if verdict is None or sentence is None or (obstacle and _says_enough(obstacle, verdict)):
         return None
-    if not sentence.finding.is_good:
+    if not sentence.kind.is_good:
         return sentence
     if obstacle or not verdict.is_well:
         return None
@@ -105,7 +105,7 @@ def _sentence_about_work(sim: Simulation, verdict: Verdict | None, obstacle: Obs
 def _says_enough(obstacle: Obstacle, verdict: Verdict) -> bool:
     """Return whether `obstacle` holds up all work, or counts the branches or the agents that a symptom would count."""
     is_broadcast_backlog = verdict.work.is_broadcast and verdict.condition.holds_back_work
-    return obstacle.reach is Reach.ALL or verdict.condition is Condition.FORKED or is_broadcast_backlog
+    return obstacle.reach is Reach.ALL or verdict.condition is RunCondition.FORKED or is_broadcast_backlog
 
 
 def _parts(
@@ -114,7 +114,7 @@ def _parts(
     """Yield the parts of the line, the most important first."""
     yield obstacle.texts() if obstacle else ()
     measure = sentence.texts if sentence else ()
-    yield from (measure, pattern) if sentence and sentence.finding is Finding.STOPPED else (pattern, measure)
+    yield from (measure, pattern) if sentence and sentence.kind is VerdictKind.STOPPED else (pattern, measure)
     is_less_work = sentence and sentence.harm == ReportedHarm(Measure.WORK)
     if verdict and is_less_work and not obstacle and (cause := describe_cause(verdict)):
         yield (cause,)
@@ -131,13 +131,13 @@ def _joined(parts: list[Texts], *, keeps_second: bool) -> Texts:
     return *[f"{start}{SEPARATOR}{second}" for second in seconds for start in starts], *first
 
 
-def _rank(sim: Simulation, finding: Finding, harm: ReportedHarm | None) -> int:
+def _rank(sim: Simulation, kind: VerdictKind, harm: ReportedHarm | None) -> int:
     """Return the rank of a verdict. A scenario describes a fork and the gain of an attack better than a count does."""
     measure = harm.measure if harm else None
-    if finding is Finding.STOPPED and measure is Measure.OUTAGE and not end_reason(sim):
+    if kind is VerdictKind.STOPPED and measure is Measure.OUTAGE and not end_reason(sim):
         return STALLED
-    if finding in (Finding.STOPPED, Finding.HINDERED):
+    if kind in (VerdictKind.STOPPED, VerdictKind.HINDERED):
         return SPLIT
-    if measure is Measure.FAILURES and sim.lifecycle.misbehaved and not finding.is_good:
+    if measure is Measure.FAILURES and sim.lifecycle.misbehaved and not kind.is_good:
         return WAITING
-    return SPLIT if finding is Finding.HARMED and measure is not Measure.FORK else VERDICT
+    return SPLIT if kind is VerdictKind.HARMED and measure is not Measure.FORK else VERDICT

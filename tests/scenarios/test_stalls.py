@@ -7,7 +7,7 @@ import pytest
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.judge.harms import Measure, ReportedHarm
-from engine.judge.sentences import Finding
+from engine.judge.sentences import VerdictKind
 from engine.runtime.liveness.stalls import stall_of
 from engine.views.verdict import VerdictHeadline
 from scenarios.launch import launch
@@ -47,7 +47,7 @@ OTHER_MODES = [
 
 
 def reports_outage(line):
-    return isinstance(line, VerdictHeadline) and (line.finding, line.harm) == (Finding.STOPPED, OUTAGE)
+    return isinstance(line, VerdictHeadline) and (line.kind, line.harm) == (VerdictKind.STOPPED, OUTAGE)
 
 
 def stalls(runs, name, seconds):

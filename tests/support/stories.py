@@ -5,7 +5,7 @@ from typing import NamedTuple
 from app.ui.guides.effects import virtual_duration
 from app.ui.guides.repairs import Repair
 from engine.base.viewdata.guide import FaultToTry
-from engine.judge.judgement import Condition
+from engine.judge.judgement import RunCondition
 from engine.runtime.liveness.stalls import stall_of
 from scenarios.registry import find
 from tests.support.app import NARROW, open_live_screen, press, screen_text, settle, until
@@ -21,7 +21,7 @@ class Stop(NamedTuple):
     now: int
     status: str
     footer: str
-    condition: Condition | None
+    condition: RunCondition | None
     is_stalled: bool
     is_told: bool  # whether the run tells a story of its own
 

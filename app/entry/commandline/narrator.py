@@ -67,7 +67,7 @@ class Narrator:
         if headline is None:
             self._verdict = None
             return
-        said = headline.finding, headline.harm, headline.has_obstacle
+        said = headline.kind, headline.harm, headline.has_obstacle
         if said != self._verdict:
             self._print_repeats()
             readable = [text for text in headline.texts if {REMAINING, HALF_CELL, ELAPSED}.isdisjoint(text)]

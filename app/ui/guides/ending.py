@@ -9,7 +9,7 @@ from engine.base.duration import NEVER
 from engine.declarations.work import work_of
 from engine.judge.alone import verdict_without_control
 from engine.judge.faults import LATENT_KINDS, is_intermittent
-from engine.judge.judgement import Condition
+from engine.judge.judgement import RunCondition
 from engine.judge.verdict import Verdict
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.simulation import Simulation
@@ -64,7 +64,7 @@ def _needs_repair(verdict: Verdict) -> bool:
     if any(map(is_intermittent, verdict.active)):
         return bool(verdict.latest.pattern)
     is_latent = any(span.kind in LATENT_KINDS for span in verdict.active)
-    return is_latent or bool(verdict.latest.reading.own.obstacle) or verdict.condition is Condition.FORKED
+    return is_latent or bool(verdict.latest.reading.own.obstacle) or verdict.condition is RunCondition.FORKED
 
 
 def _spans_of_latest_period(sim: Simulation) -> list[FaultSpan]:

@@ -7,7 +7,7 @@ from functools import partial
 
 from engine.base.duration import NEVER, format_span
 from engine.base.plural import abbreviate_list, plural
-from engine.declarations.obstacles import Obstacle, Pattern, Reach
+from engine.declarations.obstacles import Obstacle, Reach, Repetition
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import status_texts
 from scenarios.auction.commentary.why import leadership, status
@@ -18,9 +18,9 @@ from scenarios.auction.queries.run import AuctionRun
 from scenarios.common.silence import is_silent
 
 PATTERNS = (
-    Pattern("Leaders keep falling", "takeover", counters.TAKEOVERS.value),
-    Pattern("Leases keep expiring", "lost lease", counters.LOST_LEASES.value),
-    Pattern("Rounds keep failing", "repeated round", counters.REPEATED_ROUNDS.value),
+    Repetition("Leaders keep falling", "takeover", counters.TAKEOVERS.value),
+    Repetition("Leases keep expiring", "lost lease", counters.LOST_LEASES.value),
+    Repetition("Rounds keep failing", "repeated round", counters.REPEATED_ROUNDS.value),
 )
 
 

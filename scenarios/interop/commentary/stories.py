@@ -9,7 +9,7 @@ from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
 from engine.declarations.decorators import one_of
-from engine.declarations.obstacles import Pattern
+from engine.declarations.obstacles import Repetition
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.stories.change import FaultOrRepair
@@ -155,5 +155,5 @@ class LostResult(Story):
         )
 
 
-RETRIES = Pattern("Tool calls keep timing out", "retry", counters.RETRIES.value)
+RETRIES = Repetition("Tool calls keep timing out", "retry", counters.RETRIES.value)
 STORIES = Stories(responses=(LostResult,), obstacles=obstacles, patterns=(RETRIES,))

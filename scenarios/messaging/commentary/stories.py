@@ -6,7 +6,7 @@ from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_percent
-from engine.declarations.obstacles import Pattern
+from engine.declarations.obstacles import Repetition
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.events import KIND, SENT, SOURCE, Kind
 from engine.runtime.stories.change import FaultOrRepair
@@ -155,5 +155,5 @@ class LostAck(Story):
         return super().stage_timeout(sim) + int(sim.params.retry_period_us)
 
 
-RETRIES = Pattern("Senders keep missing acks", "retry", counters.RETRIES.value)
+RETRIES = Repetition("Senders keep missing acks", "retry", counters.RETRIES.value)
 STORIES = Stories(responses=(LostAck,), obstacles=obstacles, patterns=(RETRIES,))

@@ -7,7 +7,7 @@ from functools import partial
 from typing import NamedTuple
 
 from engine.base.plural import list_names, plural
-from engine.declarations.obstacles import Obstacle, Pattern, Reach
+from engine.declarations.obstacles import Obstacle, Reach, Repetition
 from engine.runtime.observers.fault_kinds import HONEST
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import status_texts
@@ -29,8 +29,8 @@ from scenarios.pbft.queries.cluster import (
 from scenarios.pbft.queries.run import PbftRun
 
 PATTERNS = (
-    Pattern("Primaries keep being replaced", "view change", counters.VIEW_CHANGES.value),
-    Pattern("Clients keep timing out", "resent request", counters.RESENT_REQUESTS.value),
+    Repetition("Primaries keep being replaced", "view change", counters.VIEW_CHANGES.value),
+    Repetition("Clients keep timing out", "resent request", counters.RESENT_REQUESTS.value),
 )
 
 

@@ -8,7 +8,7 @@ from functools import partial
 from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
-from engine.declarations.obstacles import Obstacle, Pattern, Reach
+from engine.declarations.obstacles import Obstacle, Reach, Repetition
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.tools.explanation.reasons.statements import by_rule
@@ -39,7 +39,7 @@ DEEPLY_DIVERGED_BLOCKS = 6  # instead of `DIVERGED_BLOCKS`, under such a loss
 LARGE_SHARE = 1 / 3  # of the hash power
 RELAY_FAULTS = (FaultKind.LOSS, FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.SLOWDOWN, FaultKind.PARTITION)
 
-PATTERNS = (Pattern("The chain keeps forking", "fork", counters.FORKS.value),)
+PATTERNS = (Repetition("The chain keeps forking", "fork", counters.FORKS.value),)
 
 
 def obstacles(sim: PowRun) -> Iterator[Obstacle]:

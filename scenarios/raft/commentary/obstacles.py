@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from engine.base.plural import list_names, plural
-from engine.declarations.obstacles import Obstacle, Pattern, Reach
+from engine.declarations.obstacles import Obstacle, Reach, Repetition
 from engine.views.stopped import running
 from scenarios.raft.commentary.why import agents, clients, replication, status
 from scenarios.raft.protocol.client import NOBODY, Client
@@ -32,8 +32,8 @@ REPEATED_FAILURES = 2  # of elections in a row. A single split vote is normal.
 
 # Neither counts the elections of a server that is cut off, which starts many that disturb nobody.
 PATTERNS = (
-    Pattern("Leaders keep falling", "new leader", count_new_leaders),
-    Pattern("Elections keep repeating", "election", lambda sim: len(winnable_terms(sim))),
+    Repetition("Leaders keep falling", "new leader", count_new_leaders),
+    Repetition("Elections keep repeating", "election", lambda sim: len(winnable_terms(sim))),
 )
 
 

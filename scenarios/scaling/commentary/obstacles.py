@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import partial
 
 from engine.base.plural import plural
-from engine.declarations.obstacles import Obstacle, Pattern, Reach
+from engine.declarations.obstacles import Obstacle, Reach, Repetition
 from scenarios.common.silence import can_exchange, describe_isolation
 from scenarios.scaling.commentary.why import status
 from scenarios.scaling.protocol.messages import COORDINATOR
@@ -14,10 +14,10 @@ from scenarios.scaling.queries import arrivals, cluster, counters
 from scenarios.scaling.queries.run import ScalingRun
 
 PATTERNS = (
-    Pattern("Live workers lose leases", "false failure", counters.FALSE_DEATHS.value),
-    Pattern("Results keep timing out", "timeout", counters.OVERDUE_RETRIES.value),
-    Pattern("Tasks keep being resent", "resend", counters.RESENDS.value),
-    Pattern("Live workers are suspected", "false alarm", counters.FALSE_SUSPICIONS.value),
+    Repetition("Live workers lose leases", "false failure", counters.FALSE_DEATHS.value),
+    Repetition("Results keep timing out", "timeout", counters.OVERDUE_RETRIES.value),
+    Repetition("Tasks keep being resent", "resend", counters.RESENDS.value),
+    Repetition("Live workers are suspected", "false alarm", counters.FALSE_SUSPICIONS.value),
 )
 
 

@@ -6,7 +6,7 @@ from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline
 from engine.base.viewdata.status_text import CommandHeadline, RoutineHeadline
-from engine.judge.sentences import Finding
+from engine.judge.sentences import VerdictKind
 from engine.views.headline import VERDICT
 from engine.views.verdict import VerdictHeadline
 from tests.engine.runtime.stories.support import Requests, run, status
@@ -17,10 +17,10 @@ WARNING = Headline(("The queue is full",), "warn", VERDICT - 1)
 
 @pytest.fixture
 def judge(monkeypatch):
-    """A function that fixes the finding of the judge, and returns its headline."""
+    """A function that fixes the kind of the judge, and returns its headline."""
 
-    def find(finding, since_s=0):
-        verdict = VerdictHeadline(("Verdict",), rank=VERDICT, finding=finding, since=since_s * SECOND)
+    def find(kind, since_s=0):
+        verdict = VerdictHeadline(("Verdict",), rank=VERDICT, kind=kind, since=since_s * SECOND)
         monkeypatch.setattr("engine.views.status_line.verdict_headline", lambda sim, _: verdict)
         return verdict
 
@@ -60,34 +60,32 @@ def test_the_summary_of_a_step_is_bold_even_at_a_stop():
 
 
 @pytest.mark.parametrize(
-    ("finding", "repair", "is_shown_later"),
+    ("kind", "repair", "is_shown_later"),
     [
-        (Finding.RECOVERED, "", False),
-        (Finding.UNHARMED, "", True),
-        (Finding.UNHARMED, "; at 3s restart *", False),
-        (Finding.COST, "", True),
-        (Finding.COST, "; at 3s restart *", False),
-        (Finding.HARMED, "; at 3s restart *", True),
+        (VerdictKind.RECOVERED, "", False),
+        (VerdictKind.UNHARMED, "", True),
+        (VerdictKind.UNHARMED, "; at 3s restart *", False),
+        (VerdictKind.COST, "", True),
+        (VerdictKind.COST, "; at 3s restart *", False),
+        (VerdictKind.HARMED, "; at 3s restart *", True),
     ],
 )
-def test_a_verdict_on_a_past_harm_stays_for_ten_seconds_or_while_its_fault_lasts(
-    finding, repair, is_shown_later, judge
-):
-    sim, given = run(f"at 2s crash server-2{repair}", 19), judge(finding, since_s=10)
+def test_a_verdict_on_a_past_harm_stays_for_ten_seconds_or_while_its_fault_lasts(kind, repair, is_shown_later, judge):
+    sim, given = run(f"at 2s crash server-2{repair}", 19), judge(kind, since_s=10)
     assert status(sim).live == given
     sim.run(until=21)
     assert (status(sim).live == given) == is_shown_later
 
 
-@pytest.mark.parametrize("finding", [Finding.RECOVERED, Finding.UNHARMED])
-def test_good_news_does_not_hide_a_warning(finding, monkeypatch, judge):
-    judge(finding)
+@pytest.mark.parametrize("kind", [VerdictKind.RECOVERED, VerdictKind.UNHARMED])
+def test_good_news_does_not_hide_a_warning(kind, monkeypatch, judge):
+    judge(kind)
     monkeypatch.setattr(Requests, "headlines", lambda self, sim: [WARNING])
     assert status(run("at 2s crash server-2", 8)).live == WARNING
 
 
 def test_an_authors_warning_follows_a_harm_as_its_cause(monkeypatch, judge):
-    judge(Finding.HARMED)
+    judge(VerdictKind.HARMED)
     monkeypatch.setattr(Requests, "headlines", lambda self, sim: [WARNING])
     live = status(run("at 2s crash server-2", 8)).live
     assert live.texts == ("Verdict · The queue is full", "Verdict")
@@ -95,7 +93,7 @@ def test_an_authors_warning_follows_a_harm_as_its_cause(monkeypatch, judge):
 
 def test_a_verdict_soon_replaces_the_answer_to_a_repair(monkeypatch, judge):
     set_stories(monkeypatch, Requests, None)
-    sim, harm = run("at 1s freeze server-2", 2), judge(Finding.HARMED)
+    sim, harm = run("at 1s freeze server-2", 2), judge(VerdictKind.HARMED)
     sim.apply(parse("thaw *"))
     assert isinstance(status(sim, is_playing=True).live, CommandHeadline)
     sim.run(until=3.5)

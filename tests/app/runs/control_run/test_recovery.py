@@ -11,7 +11,7 @@ from engine.base.duration import SECOND
 from engine.base.errors import CommandError
 from engine.base.plural import plural
 from engine.declarations.work import work_of
-from engine.judge.judgement import Condition
+from engine.judge.judgement import RunCondition
 from engine.judge.sentences import describe_run
 from scenarios.catalog import CATALOG
 from scenarios.launch import launch
@@ -84,7 +84,7 @@ def check_late_warning(verdict):
     has_failed = readings[0].own.harms != readings[-1].own.harms or verdict.violations
     has_stopped = any(state.present_outage for state in verdict.states[-42:])
     if keeps_pace and not has_failed and not has_stopped:
-        assert not verdict.is_harmed or verdict.condition is Condition.HINDERED
+        assert not verdict.is_harmed or verdict.condition is RunCondition.HINDERED
 
 
 def play(name, seed, steps=None):

@@ -10,8 +10,8 @@ from app.runs.control_run.report import NO_WORK, fault_costs
 from engine.base.duration import SECOND
 from engine.declarations.work import work_of
 from engine.judge.harms import Measure, ReportedHarm
-from engine.judge.judgement import Condition
-from engine.judge.sentences import Finding, describe_cause, describe_run, summarize
+from engine.judge.judgement import RunCondition
+from engine.judge.sentences import VerdictKind, describe_cause, describe_run, summarize
 from engine.views.framing import Framer
 from engine.views.verdict import VerdictHeadline
 from scenarios.gossip.queries.propagation import latest_update
@@ -41,7 +41,7 @@ def test_the_chart_stops_while_a_fault_stays_and_another_fault_reopens_it():
     run = Run("pbft", 5, script)
     stopped, control = run.verdict(19), run.controls.current
     assert stopped.chart.is_final and stopped.time < 14 * SECOND and stopped.is_well
-    assert run.condition(23) is Condition.STOPPED and run.controls.current is control
+    assert run.condition(23) is RunCondition.STOPPED and run.controls.current is control
     assert run.summary(23).periods[0] == "since t=19.8s"
     (period,) = fault_costs(history_of("pbft", 5, script, 26))
     assert [verdict["time"] for verdict in period["verdicts"]] == [round(stopped.time / SECOND, 4), 26]
@@ -108,12 +108,12 @@ def test_a_load_spike_has_a_backlog_that_drains():
 def test_nothing_reassures_beside_a_violation():
     run = Run("pbft", 1, "at 2s byzantine r0,r1 colluder")
     for sentence in (describe_run(run.verdict(time)) for time in (3, 6)):
-        assert (sentence.finding, sentence.harm) == (Finding.HARMED, ReportedHarm(Measure.VIOLATION, "agreement"))
+        assert (sentence.kind, sentence.harm) == (VerdictKind.HARMED, ReportedHarm(Measure.VIOLATION, "agreement"))
 
 
 def test_requests_that_were_never_sent_have_the_reason_of_the_scenario():
     verdict = Run("raft", 1, "at 1s crash c-1").verdict(7)
-    assert (verdict.condition, describe_cause(verdict)) == (Condition.LESS_WORK, "the clients sent fewer")
+    assert (verdict.condition, describe_cause(verdict)) == (RunCondition.LESS_WORK, "the clients sent fewer")
 
 
 def test_the_last_word_on_each_fault_stays_in_events():
@@ -209,7 +209,7 @@ def test_a_run_that_is_ahead_has_no_warning():
 
 def test_added_latency_is_reported_although_no_work_is_missing():
     run = Run("pbft", 15114, "at 2.441s latency 0.09s; at 5.942s latency default")
-    assert run.condition(5.9) is Condition.SLOWER
+    assert run.condition(5.9) is RunCondition.SLOWER
     assert run.verdict(8).chart.gap == 0
     assert re.fullmatch(r"Recovered after a slowdown: the worst latency was 0.\d+ s", run.sentence(8))
 
@@ -274,7 +274,7 @@ def test_a_scenario_that_measures_no_work_has_no_recovery():
 def test_a_fault_is_not_blamed_for_an_earlier_violation(earlier):
     run = Run("gossip", 2, f"at 7s byzantine a-05 liar; {earlier}; at 70s partition a-0[1-8] | *")
     assert run.verdict(11).violations
-    assert run.condition(85) is Condition.BACKLOG and not run.verdict(85).violations
+    assert run.condition(85) is RunCondition.BACKLOG and not run.verdict(85).violations
     assert "violated" not in fault_costs(run.history)[-1]["recovery"]["text"]
 
 
@@ -313,7 +313,7 @@ def test_a_harm_of_which_the_control_has_more_is_not_reported():
 
 def test_gossip_reports_a_clearly_longer_time_to_spread():
     params = with_preset(find("gossip"), DEMO, {"fanout": 3})
-    assert Run("gossip", 659101, "at 4.83s loss 30%", params).condition(17) is Condition.SLOWER
+    assert Run("gossip", 659101, "at 4.83s loss 30%", params).condition(17) is RunCondition.SLOWER
     assert not Run("gossip", 659101, "at 4.83s skew a-01 +1ms", params).verdict(17).has_had_effect
 
 
@@ -326,14 +326,17 @@ def test_a_chain_that_has_resumed_has_had_an_outage_and_a_reorg():
 @pytest.mark.parametrize(
     ("script", "conditions"),
     [
-        ("at 3s crash r1,r2; at 7s restart *", [Condition.STOPPED, Condition.CATCHING_UP, Condition.RECOVERED]),
-        ("at 3s crash r3", [Condition.UNHARMED]),
+        (
+            "at 3s crash r1,r2; at 7s restart *",
+            [RunCondition.STOPPED, RunCondition.CATCHING_UP, RunCondition.RECOVERED],
+        ),
+        ("at 3s crash r3", [RunCondition.UNHARMED]),
     ],
 )
 def test_the_condition_follows_the_run(script, conditions):
     run = Run("pbft", 1, script)
     seen = [condition for condition, _ in groupby(run.condition(3.01 + step / 4) for step in range(48))]
-    assert [one for one in seen if one not in (Condition.UNDECIDED, Condition.HINDERED)] == conditions
+    assert [one for one in seen if one not in (RunCondition.UNDECIDED, RunCondition.HINDERED)] == conditions
 
 
 def test_a_pause_with_a_sampled_start_is_a_lower_bound():
@@ -390,7 +393,7 @@ def test_the_chart_of_forks_continues_until_the_repair_of_the_links():
 
 def test_gossip_does_not_recover_between_two_updates():
     run = Run("gossip", 14003, "at 9.3s latency 700ms; at 60s latency default", demo_with("gossip", agents=24))
-    assert {run.condition(seconds) for seconds in (24.4, 27, 40)} <= {Condition.SLOWER, Condition.LESS_WORK}
+    assert {run.condition(seconds) for seconds in (24.4, 27, 40)} <= {RunCondition.SLOWER, RunCondition.LESS_WORK}
     assert fault_costs(run.history)[0]["recovery"]["caught_up_after"] is None
 
 
@@ -424,7 +427,7 @@ def sentences_between(run, start, end, step):
 def test_there_is_no_good_news_while_a_client_is_cut_off(name, fault, start, end, seed):
     run = Run(name, seed, f"at {fault}s partition c-1 | *")
     conditions = {run.condition(start + step * (end - start) / 40) for step in range(40)}
-    assert conditions.isdisjoint((Condition.RECOVERED, Condition.UNHARMED, Condition.CATCHING_UP))
+    assert conditions.isdisjoint((RunCondition.RECOVERED, RunCondition.UNHARMED, RunCondition.CATCHING_UP))
 
 
 def test_one_stuck_request_has_a_steady_verdict_with_its_age():

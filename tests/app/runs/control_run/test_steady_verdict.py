@@ -14,7 +14,7 @@ from engine.base.errors import CommandError
 from engine.declarations.stories import obstacle_of
 from engine.declarations.work import work_of
 from engine.judge.alone import verdict_without_control
-from engine.judge.sentences import Finding, describe_run
+from engine.judge.sentences import VerdictKind, describe_run
 from engine.judge.verdict import Verdict
 from engine.runtime.liveness.stalls import stall_of
 from engine.views.verdict import VerdictHeadline, verdict_headline
@@ -26,7 +26,7 @@ SIDE_BY_SIDE = ("delegation", "finality")
 ALL_DEMOS = [item.name for item in CATALOG if item.name not in SIDE_BY_SIDE]
 LOOKS_PER_STEP = 1.7  # so that most looks lie between two readings of the judge
 LATE_WINDOWS = 4  # after the last command
-WARNINGS = (Finding.STOPPED, Finding.HINDERED, Finding.HARMED)
+WARNINGS = (VerdictKind.STOPPED, VerdictKind.HINDERED, VerdictKind.HARMED)
 
 
 class Look(NamedTuple):
@@ -42,8 +42,8 @@ class Look(NamedTuple):
     alone: Verdict | None
 
     @property
-    def finding(self):
-        return self.line and self.line.finding
+    def kind(self):
+        return self.line and self.line.kind
 
     @property
     def comparison(self):
@@ -81,7 +81,7 @@ def watch(demo, steps, late_windows=LATE_WINDOWS):
 
 
 def good_news_during_an_obstacle(looks):
-    return [one for one in looks if (one.has_obstacle or one.is_stalled) and one.line and one.finding.is_good]
+    return [one for one in looks if (one.has_obstacle or one.is_stalled) and one.line and one.kind.is_good]
 
 
 def outages_that_shrink(looks):
@@ -108,7 +108,7 @@ def outages_with_two_lengths(looks):
 
 def unreported_outages(looks):
     """A stall is an outage, and the control run changes neither an outage that the run shows alone nor its length."""
-    missed = [one for one in looks if one.is_stalled and one.finding is not Finding.STOPPED]
+    missed = [one for one in looks if one.is_stalled and one.kind is not VerdictKind.STOPPED]
     for one in looks:
         if one.verdict and one.alone and (start := one.alone.latest.outages.start) is not None:
             normal = one.verdict.latest.reading.normal
@@ -124,10 +124,10 @@ def warnings_after_a_recovery(looks):
     for _, same_faults in groupby(looks, lambda one: one.changes):
         has_recovered = False
         for one in same_faults:
-            if has_recovered and one.finding in WARNINGS:
+            if has_recovered and one.kind in WARNINGS:
                 early.append(one)
                 break
-            has_recovered |= one.finding is Finding.RECOVERED
+            has_recovered |= one.kind is VerdictKind.RECOVERED
     return early
 
 
@@ -143,7 +143,7 @@ CHECKS = (
 def check_figures_agree(demo, looks):
     """Events has each recovery in the words of the status line, and `analyze` has the outage of the screen."""
     events = {line.text.removesuffix(".") for line in closing_lines(demo.controls)}
-    recoveries = [one for one in looks if one.finding is Finding.RECOVERED and one.verdict.chart.is_final]
+    recoveries = [one for one in looks if one.kind is VerdictKind.RECOVERED and one.verdict.chart.is_final]
     assert {one.line.texts[0] for one in recoveries} <= events
     verdict = demo.verdict()
     if (
@@ -193,8 +193,8 @@ def test_the_verdict_of_any_demo_is_steady(name, seed):
 )
 def test_a_survived_crash_ends_in_one_recovery(name, steps, seed):
     looks = watch(Demo(name, seed), steps, late_windows=8)
-    findings = [finding for finding, _ in groupby(one.finding for one in looks)]
-    assert Finding.STOPPED in findings and findings.count(Finding.RECOVERED) == 1
+    findings = [kind for kind, _ in groupby(one.kind for one in looks)]
+    assert VerdictKind.STOPPED in findings and findings.count(VerdictKind.RECOVERED) == 1
     assert not [one for find in CHECKS for one in find(looks)]
 
 
@@ -203,6 +203,6 @@ def test_a_survived_crash_ends_in_one_recovery(name, steps, seed):
 @pytest.mark.parametrize("fault", ["partition c-1 | *", "partition * > s2", "loss 45%", "latency 400ms"])
 def test_raft_is_never_well_while_a_fault_renews_its_harm(fault, seed):
     looks = watch(Demo("raft", seed), [Step(0.6, fault)], late_windows=8)
-    harmed_from = next(number for number, one in enumerate(looks) if one.finding in WARNINGS)
-    assert not [one for one in looks[harmed_from:] if one.line and one.finding.is_good]
+    harmed_from = next(number for number, one in enumerate(looks) if one.kind in WARNINGS)
+    assert not [one for one in looks[harmed_from:] if one.line and one.kind.is_good]
     assert not [one for find in CHECKS for one in find(looks)]
