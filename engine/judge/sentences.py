@@ -12,7 +12,7 @@ from engine.base.plural import abbreviate_list, join_with_and, plural
 from engine.base.viewdata.formatting import NO_VALUE
 from engine.declarations.obstacles import Repetition
 from engine.declarations.work import Harm, Work, delay_names, waiting_name
-from engine.judge.faults import ABSENT_KINDS, INTERMITTENT_KINDS, name_faults
+from engine.judge.faults import ABSENT_KINDS, INTERMITTENT_KINDS, count_faults, name_faults
 from engine.judge.harms import Measure, ReportedHarm
 from engine.judge.judgement import RunCondition
 from engine.judge.readings import NOTICEABLE
@@ -20,6 +20,7 @@ from engine.judge.verdict import Verdict
 from engine.runtime.observers.work_trail import Latency
 
 WHOLE_SECONDS_FROM = 10  # a shorter stall is given in tenths of a second
+LONG_WAIT_RATIO = 2  # of the worst latency to the outage, from which the outage alone understates the cost
 SEPARATOR = " · "  # between the parts of a line
 
 Texts = tuple[str, ...]
@@ -123,8 +124,9 @@ def describe_pattern(verdict: Verdict, patterns: Sequence[Repetition]) -> Texts:
     if pattern is None:
         return ()
     own, normal = verdict.latest.reading.repeats_since(verdict.chart.base, pattern.noun)
+    faults = "the faults" if count_faults(verdict.spans) > 1 else "the fault"  # a badge names it
     count, usual = plural(own, pattern.noun), f"{normal:,}" if normal else "none"
-    compared, brief = f"{count}, against {usual} without {name_faults(verdict.spans)}", f"{pattern.label}: {count}"
+    compared, brief = f"{count}, against {usual} without {faults}", f"{pattern.label}: {count}"
     return f"{pattern.label}: {compared}", f"{brief}, normally {usual}", brief, compared, count
 
 
@@ -168,6 +170,9 @@ def _describe_recovery(verdict: Verdict) -> Sentence:
     full = f"Recovered {'despite' if is_about_lasting_fault else 'after'} {text}"
     failures = verdict.failures
     texts = _with_failures(full, failures)[: -1 if failures else None] + _with_failures("Recovered", failures[:1])
+    chart = verdict.chart
+    if chart.outages.count and chart.longest_delay > LONG_WAIT_RATIO * max(chart.outages.longest, chart.normal_delay):
+        texts = f"{texts[0]}; {_describe_worst_delay(verdict)}", *texts
     return Sentence(texts, VerdictKind.RECOVERED, harm._replace(is_past=True))
 
 
@@ -191,13 +196,16 @@ def _past_harm(verdict: Verdict) -> tuple[str, ReportedHarm]:
     if verdict.has_had_unusual_fork:
         return f"a fork of {plural(chart.longest_fork, 'block')}", ReportedHarm(Measure.FORK)
     if chart.has_longer_latency and chart.longest_delay and not chart.has_extra_load:
-        worst = format_latency(Latency(chart.longest_delay))
-        return f"a slowdown: the worst {delay_names(work)[0]} was {worst}", ReportedHarm(Measure.DELAY)
+        return f"a slowdown: {_describe_worst_delay(verdict)}", ReportedHarm(Measure.DELAY)
     if not (work.is_broadcast or chart.harms.isdisjoint((RunCondition.BACKLOG, RunCondition.CATCHING_UP))):
         return f"a backlog of {plural(chart.most_waiting, work.noun)}", ReportedHarm(Measure.BACKLOG)
     if chart.gap >= NOTICEABLE and verdict.has_explained_gap and not work.is_broadcast:
         faults += f", with {plural(chart.gap, f'fewer {work.noun}')} {work.verb}"
     return faults, ReportedHarm(Measure.WORK)
+
+
+def _describe_worst_delay(verdict: Verdict) -> str:
+    return f"the worst {delay_names(verdict.work)[0]} was {format_latency(Latency(verdict.chart.longest_delay))}"
 
 
 def _name_outages(verdict: Verdict) -> str:
