@@ -137,7 +137,7 @@ def _rank(sim: Simulation, kind: VerdictKind, harm: ReportedHarm | None) -> int:
     if kind is VerdictKind.STOPPED and measure is Measure.OUTAGE and not end_reason(sim):
         return STALLED
     if kind in (VerdictKind.STOPPED, VerdictKind.HINDERED):
-        return SPLIT
+        return SPLIT - 1  # crashes that have split the network explain any obstacle
     if measure is Measure.FAILURES and sim.lifecycle.misbehaved and not kind.is_good:
         return WAITING
     return SPLIT if kind is VerdictKind.HARMED and measure is not Measure.FORK else VERDICT

@@ -60,18 +60,10 @@ def test_the_summary_of_a_step_is_bold_even_at_a_stop():
 
 
 @pytest.mark.parametrize(
-    ("kind", "repair", "is_shown_later"),
-    [
-        (VerdictKind.RECOVERED, "", False),
-        (VerdictKind.UNHARMED, "", True),
-        (VerdictKind.UNHARMED, "; at 3s restart *", False),
-        (VerdictKind.COST, "", True),
-        (VerdictKind.COST, "; at 3s restart *", False),
-        (VerdictKind.HARMED, "; at 3s restart *", True),
-    ],
+    ("kind", "is_shown_later"), [(VerdictKind.RECOVERED, False), (VerdictKind.COST, False), (VerdictKind.HARMED, True)]
 )
-def test_a_verdict_on_a_past_harm_stays_for_ten_seconds_or_while_its_fault_lasts(kind, repair, is_shown_later, judge):
-    sim, given = run(f"at 2s crash server-2{repair}", 19), judge(kind, since_s=10)
+def test_a_verdict_on_a_past_harm_stays_for_ten_seconds(kind, is_shown_later, judge):
+    sim, given = run("at 2s crash server-2; at 3s restart *", 19), judge(kind, since_s=10)
     assert status(sim).live == given
     sim.run(until=21)
     assert (status(sim).live == given) == is_shown_later

@@ -4,7 +4,7 @@ import pytest
 
 from app.ui.guides.response_check import MAX_LINE_CELLS
 from engine.base.viewdata.panes import ActiveFault, Headline
-from engine.base.viewdata.status_text import StatusText
+from engine.base.viewdata.status_text import RoutineHeadline, StatusText
 from engine.base.viewdata.story_lines import StoryHeadline
 from engine.declarations.stories import MAX_BRIEF_CELLS
 from widgets.status.line import compose_headline, compose_rows
@@ -79,3 +79,9 @@ def test_a_long_stop_takes_both_rows_only_from_a_routine_live_state():
 def test_a_stop_that_the_run_has_left_keeps_its_time_unless_that_would_cut_its_brief_form():
     assert rows(["x" * 70, "Brief."], 80, 2, is_stop_bold=False)[1] == " 2/… at 12.34 s  Brief."
     assert rows(["x" * 70], 80, 2, is_stop_bold=False)[1] == f" 2/… {'x' * 70}"
+
+
+def test_a_single_row_keeps_the_stop_while_the_live_state_only_counts_the_work():
+    routine = RoutineHeadline(("5 requests answered so far",), "dim", rank=0)
+    assert rows(["r1 took over."], 80, 1, live=routine, is_stop_bold=False) == ["✕ 2/… at 12.34 s  r1 took over."]
+    assert "r1 took over" not in rows(["r1 took over."], 80, 1, is_stop_bold=False)[0]

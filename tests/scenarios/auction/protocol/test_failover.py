@@ -214,7 +214,7 @@ def test_a_timeout_that_a_round_trip_does_not_fit_gives_a_warning(params: dict[s
 def test_the_status_line_promises_no_takeover_while_late_heartbeats_arrive() -> None:
     sim = launch("auction", {"tasks": 8}, 1, "at 3s latency 1s", record=True)
     sim.run(until=6)
-    assert Framer(sim).headline().texts[0].endswith("No leading manager: m-1 got no ack in time to renew its lease.")
+    assert Framer(sim).headline().texts[0].startswith("No leading manager: m-1 got no ack in time to renew its lease")
 
 
 def test_a_witness_grants_only_a_higher_term_after_a_full_lease() -> None:

@@ -50,11 +50,11 @@ async def test_key_landmark_before_and_next() -> None:
         while screen.sim.now > 2_000_000:
             await press(pilot, "left_square_bracket")
         assert screen.sim.commands[-1] == "at 2s heal"
-        assert "The network has healed" in screen_text(screen.app).splitlines()[1]
+        assert "The network healed" in screen_text(screen.app).splitlines()[2]
         while screen.sim.now > 1_000_000:
             await press(pilot, "left_square_bracket")
         assert screen.sim.network.cuts
-        assert "are cut off from" in screen_text(screen.app).splitlines()[1]
+        assert "were cut off from" in screen_text(screen.app).splitlines()[2]
         while screen.sim.now < 2_000_000:
             await press(pilot, "right_square_bracket")
         assert not screen.sim.network.cuts
