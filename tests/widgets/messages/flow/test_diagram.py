@@ -272,6 +272,12 @@ def test_few_messages_are_counted(lost, total, mark):
     assert marks(diagram_lines(network(*sent), MEDIUM)) == {"inv": mark}
 
 
+def test_retransmissions_within_one_side_do_not_dilute_the_share_that_a_partition_drops():
+    (sim,) = recorded_demo("pbft", 92538, "at 1.02s crash r0\nat 6s restart r0\nat 6.24s partition r0,r1,c-1 | *")
+    sim.run(until=8.91)
+    assert marks(diagram_lines(Framer(sim).network(), (28, 9)))["PRE-PREPARE"] == "2/3 lost"
+
+
 def test_an_old_loss_clears():
     sent = [message(1, 0, 1, fate="lost"), *[message(at, 0, 1, at=500 * at) for at in range(2, 8)]]
     assert [marks(diagram_lines(network(*sent, now=now), MEDIUM))["inv"] for now in (3_900, 4_100)] == ["14% lost", ""]
