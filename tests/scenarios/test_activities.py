@@ -85,7 +85,7 @@ def test_a_restarted_primary_is_in_an_old_view():
 @pytest.mark.integration
 def test_a_replica_without_a_quorum_counts_the_votes_that_it_lacks():
     rows = words_at("pbft", 17223, 4, "at 3s crash r2,r3")
-    assert rows["r1"] == ("waits for 1 more PREPARE", Concern.WAITS)
+    assert rows["r1"] == ("seq 8 needs 1 more PREPARE", Concern.WAITS)
 
 
 @pytest.mark.integration

@@ -102,15 +102,20 @@ def _changing_view(sim: PbftRun, replica: Replica, lag: int) -> Activity:
 
 def _wait_in_view(sim: PbftRun, replica: Replica, late: list[Client]) -> Activity | None:
     """Return what keeps `replica` from executing a request, or None if nothing does for long."""
-    primary = replica.primary_of(replica.view)
-    slot = waiting.accepted_slot(replica, replica.last_executed + 1, replica.view)
+    primary, seq = replica.primary_of(replica.view), replica.last_executed + 1
+    slot = waiting.accepted_slot(replica, seq, replica.view)
     known = [*replica.pending_requests.values(), *(slot.batch if slot else ())]
     knows_late_request = any(client.pending in known for client in late)
     if slot and knows_late_request:
         missing = sim.params.quorums.in_phase(is_prepared=slot.prepared) - len(waiting.counted_voters(replica, slot))
         vote = "COMMIT" if slot.prepared else "PREPARE"
         if missing > 0:
-            return waits(f"waits for {missing} more {vote}", f"needs {missing} more {vote}", f"needs {missing} {vote}")
+            return waits(
+                f"seq {seq} needs {missing} more {vote}",
+                f"seq {seq} needs {missing} {vote}",
+                f"#{seq} needs {missing} {vote}",
+                f"waits at seq {seq}",
+            )
     if replica.is_primary or not (is_silent(sim, primary, replica.id) or knows_late_request):
         return None
     name = sim.names[primary]

@@ -214,13 +214,10 @@ class RaftMetrics(Scenario):
         server = current_leader(sim) or max(servers_ever(sim), key=log_rank)
         return quorum_margin(sim, "servers", server.members.voters, server.members.quorum_size)
 
-    @live_metric(in_table=False, row=Row("term"))
-    def working_term(self, sim: RaftRun) -> int:
-        """term of a leader that can commit, or else the highest; a server that is cut off may be far ahead"""
-        leader = current_leader(sim)
-        if leader is not None and can_commit(sim, leader):
-            return leader.term
-        return max([server.term for server in servers_ever(sim)])
+    @live_metric(in_table=False, row=Row("leader's term"))
+    def leader_term(self, sim: RaftRun) -> int:
+        """term of the most recently elected leader; a candidate or a server that is cut off may be far ahead"""
+        return max([term for term, (leader,) in leaders_by_term(sim).items() if leader != NOBODY], default=0)
 
 
 def _election_time(sim: RaftRun, share: float) -> float | None:
