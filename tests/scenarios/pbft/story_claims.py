@@ -9,7 +9,7 @@ from scenarios.pbft.queries import cluster, observed
 from tests.support.stop_rules import check_stop
 from tests.support.told_stories import play_through, start_demo
 
-AGREEMENT = "kept one order|The order held|rather than let logs differ"
+AGREEMENT = "in the same order|agreed on the order|rather than let logs differ"
 
 
 def noted(sim, kind):

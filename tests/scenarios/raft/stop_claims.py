@@ -87,6 +87,12 @@ def check_claims(sim, told):
         assert (_server(sim, found[1]).raft_state, _server(sim, found[1]).term) == ("leader", int(found[2]))
     if found := re.search(r"(s\d+) stepped down.* It had never committed its entry (\d+)", text):
         assert _server(sim, found[1]).commit_index < int(found[2]) <= _server(sim, found[1]).log.last
+    if found := re.search(r"(s\d+) copied entr\w+ (?:\d+ to )?(\d+) from", text):
+        assert _server(sim, found[1]).log.last == int(found[2])
+    if found := re.search(r"(s\d+) lost the election for term (\d+): (\d+) servers? refused", text):
+        loser = _server(sim, found[1])
+        assert loser.term == int(found[2]) and len(loser.rejections) >= int(found[3])
+        assert sum(one.last_entry > loser.last_entry for one in cluster.servers(sim)) >= int(found[3])
     if found := re.search(r"At most (\d+) of \d+ servers", text):
         voters = [one.id for one in cluster.servers(sim) if one.can_campaign and sim.lifecycle.is_up(one.id)]
         assert int(found[1]) == max(sum(can_exchange(sim, a, b) or a == b for b in voters) for a in voters)

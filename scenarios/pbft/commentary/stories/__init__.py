@@ -10,7 +10,7 @@ from scenarios.pbft.commentary.stories.lie import Lie
 from scenarios.pbft.commentary.stories.lost_replica import LostBackup, LostPrimary
 from scenarios.pbft.commentary.stories.no_quorum import NoQuorum
 from scenarios.pbft.commentary.stories.repair import CatchUp, Recovery
-from scenarios.pbft.commentary.stories.timeout import Timeout
+from scenarios.pbft.commentary.stories.timeout import SlowCommits, Timeout
 from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
@@ -23,7 +23,7 @@ def _role(sim: PbftRun, agent: int) -> str:
 
 
 STORIES = Stories(
-    responses=(NoQuorum, Lie, Recovery, LostPrimary, LostBackup, CatchUp, Timeout, IdleAttack),
+    responses=(NoQuorum, Lie, Recovery, LostPrimary, LostBackup, CatchUp, Timeout, SlowCommits, IdleAttack),
     rules=RULES,
     guarantee=GUARANTEE,
     role=_role,

@@ -17,7 +17,7 @@ from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
-GUARANTEE = "The honest replicas executed requests in the same order."
+GUARANTEE = "All honest replicas executed requests in the same order."
 MAX_NAMES = 3
 SETTLING_TIMEOUT_SHARE = 0.25  # the longest that a stop waits for its messages to arrive
 
@@ -147,12 +147,13 @@ def after_cause(change: FaultOrRepair, consequence: str) -> StoryStop:
     return StoryStop(fitting_text(f"{change.cause}. {consequence}", consequence), consequence)
 
 
-def tell_guarantee(sim: PbftRun, text: str, brief: str) -> StoryStop:
-    """Return a last stop with the guarantee in `text` and `brief`, unless this run has broken it or its assumption."""
+def tell_guarantee(sim: PbftRun, text: str, brief: str = GUARANTEE) -> StoryStop:
+    """Return a last stop with the guarantee in `text`, unless this run has broken it or its assumption."""
     if violation := violation_stop(sim):
         return violation
     if cluster.byzantine_warning(sim):
         bound = plural(sim.params.f, "Byzantine replica")
-        text = f"The honest replicas had kept one order, but PBFT guarantees that only up to {bound}."
-        return StoryStop(text, "The order had held, but too many replicas were Byzantine.", tone="warn", is_ending=True)
+        text = f"The honest replicas agreed on the order, but PBFT guarantees that only with up to {bound}."
+        brief = "The honest replicas agreed, but too many others were faulty."
+        return StoryStop(text, brief, tone="warn", is_ending=True)
     return StoryStop(text, brief, tone="good", is_ending=True)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.declarations.stories import Effect, StoryStop, fitting_brief, stage
+from engine.declarations.stories import Effect, StoryStop, stage
 from engine.protocols.replicated import Batch
 from engine.runtime.events import MESSAGE, SENT, TARGET
 from engine.runtime.stories.change import FaultOrRepair
@@ -44,7 +44,7 @@ class Lie(RequestStory):
     def open(self, sim: PbftRun) -> StoryStop:
         event = f"The primary {self.primary_name} became Byzantine"
         text = f"{event}. An equivocator proposes two requests with one sequence number."
-        return StoryStop(text, f"{event}, to make backups disagree.")
+        return StoryStop(text, f"{event}, which lets it lie.")
 
     def follow(self, sim: PbftRun) -> None:
         lies = [note for note in self.take(observed.Equivocates) if note.agent == self.primary]
@@ -76,7 +76,7 @@ class Lie(RequestStory):
             return None
         first, second = [group.list_replicas(sim, self.told[letter]) for letter in "AB"]
         sent = f"As seq {self.seq}, {self.primary_name} sent"
-        brief = fitting_brief(f"{sent} A to {first}, but B to {second}.", f"{sent} A to some backups, but B to others.")
+        brief = f"{self.primary_name} proposed request A to some backups, but B to others."
         return StoryStop(f"{sent} request A to {first}, but B to {second}. Clients had signed both.", brief, self.lie)
 
     @stage("Count the votes", "The votes did not arrive")
@@ -87,7 +87,7 @@ class Lie(RequestStory):
         quorums, backups = sim.params.quorums, [one for one in cluster.replicas(sim) if one.id != self.primary]
         slots = {one.id: slot for one in backups if (slot := waiting.accepted_slot(one, self.seq, self.lie.data.view))}
         prepared = [replica for replica, slot in slots.items() if slot.prepared]
-        brief = f"No backup had {quorums.commit} commits, because {self.primary_name} split the votes."
+        brief = f"Neither A nor B was committed, because {self.primary_name} split the votes."
         votes = f"{quorums.prepare} prepare votes"
         if not prepared:
             text = f"{self.primary_name} had split the backups, so neither A nor B had the {votes} that a commit needs."
@@ -115,7 +115,7 @@ class Lie(RequestStory):
         if not kept:
             return StoryStop(
                 f"No honest voter had prepared A or B, so neither could have committed, and {heir} was free to choose.",
-                f"{heir} was free to choose, because A and B were not prepared.",
+                f"{heir} could choose any request: nobody had committed A or B.",
             )
         witnesses = [
             change.replica
@@ -126,7 +126,7 @@ class Lie(RequestStory):
         names = group.list_replicas(sim, witnesses or [self.primary])
         return StoryStop(
             f"{heir} proposed {kept} again as seq {self.seq}: {names} had prepared it, so it might have been executed.",
-            f"{heir} proposed {kept} again, because it might have been executed.",
+            f"{heir} proposed {kept} again, in case a replica had executed it.",
         )
 
     conclude = compare_logs

@@ -117,7 +117,7 @@ class LostPrimary(RequestStory):
         return StoryStop(
             f"After {_timeout(sim)}, {client} resent request {self.request.timestamp} to all replicas. "
             f"A backup then gives the primary {timeout} to order it.",
-            f"{client} resent its request to all, so backups started timers.",
+            f"{client} resent its request to the backups, which started timers.",
             self.resend,
         )
 

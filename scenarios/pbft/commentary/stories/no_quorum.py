@@ -72,7 +72,7 @@ class NoQuorum(RequestStory):
         best = max(slots, key=lambda pair: (pair[1].prepared, len(waiting.counted_voters(*pair))))
         if votes := group.describe_votes(*best):
             text = f"{name} got only {votes}, because {self.describe_shortage(sim)}."
-            return StoryStop(text, f"Without a quorum, a request got only {votes}.")
+            return StoryStop(text, f"A request could not commit: it got only {votes}.")
         brief = f"{name} waited for an earlier sequence number."
         return StoryStop(f"{brief} A replica executes requests in order.", brief)
 

@@ -62,7 +62,7 @@ class Recovery(RequestStory):
             return describe_loss(sim, lost)
         if self.change.is_repair and _returned_replicas(sim, self.change):
             count = f"{len(self.side)} of {sim.params.replicas} replicas"
-            return group.after_cause(self.change, f"{count} could exchange votes, and a quorum is {sim.params.quorum}.")
+            return group.after_cause(self.change, f"{count} could vote again, and a commit needs {sim.params.quorum}.")
         stop = group.after_cause(self.change, f"{self.request.describe(sim).capitalize()} was waiting for its result.")
         return stop._replace(brief=self.change.brief)
 
@@ -149,15 +149,15 @@ class CatchUp(RequestStory):
         copied, sources = f"{self.name} copied {missed}", group.list_replicas(sim, self.sources)
         return StoryStop(
             f"{copied} from {sources}. It needs {enough} matching copies, so that one is honest.",
-            f"{copied}, once {enough} copies of each matched.",
+            f"{copied} from the others to catch up.",
         )
 
     def _describe_transfer(self, sim: PbftRun, note: Noted[notes.CatchesUp]) -> StoryStop:
-        copied, enough = f"{self.name} copied checkpoint {note.data.seq}", sim.params.quorums.report
+        copied, enough = f"{self.name} copied the state at seq {note.data.seq}", sim.params.quorums.report
+        source = sim.names[note.data.source]
         return StoryStop(
-            f"{copied} from {sim.names[note.data.source]}, and trusted it because {enough} replicas had reported "
-            "the same digest.",
-            f"{copied}, because {enough} digests of it matched.",
+            f"{copied} from {source}, and trusted this checkpoint because {enough} replicas had its digest.",
+            f"{copied} from {source} to catch up.",
             note,
         )
 
@@ -169,8 +169,7 @@ class CatchUp(RequestStory):
         if replica.view_pending:
             return describe_outvoted(replica)
         event = f"{self.name} rejoined view {replica.view} as {'the primary' if replica.is_primary else 'a backup'}"
-        text = f"{event}. The order held, because a quorum had committed each batch."
-        return group.tell_guarantee(sim, text, "The order held, because a quorum had committed each batch.")
+        return group.tell_guarantee(sim, f"{event}. {group.GUARANTEE}")
 
 
 def describe_outvoted(replica: Replica) -> StoryStop:

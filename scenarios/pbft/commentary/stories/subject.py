@@ -110,7 +110,7 @@ class RequestStory(Story):
         voters = f"{votes} of {sim.params.replicas} replicas"
         return StoryStop(
             f"{cause}, {voters} voted for view {view}, which made it {heir}'s turn as primary.",
-            f"{votes} votes started view {view}, which made it {heir}'s turn as primary.",
+            f"View {view - 1} timed out, so {votes} votes made {heir} the new primary.",
             note,
         )
 
@@ -131,7 +131,9 @@ class RequestStory(Story):
             return StoryStop(text, brief, self.answer)
         votes = f"{quorums.commit} votes committed it"
         text = f"{result}, because {votes} in view {self.execution.data.view}{without and ' without '}{without}."
-        return StoryStop(text, f"{client} got its result, because {votes}.", self.answer)
+        return StoryStop(
+            text, f"{client} got its result after {quorums.commit} replicas voted to commit it.", self.answer
+        )
 
 
 @stage("Compare the logs", "The logs were not compared")
@@ -139,13 +141,10 @@ def compare_logs(story: RequestStory, sim: PbftRun) -> StoryStop:
     """Return the last stop of a story, with the rule that has kept the replicas in agreement."""
     if story.new_view is None:
         return tell_overlap(sim)
-    text = "The honest replicas kept one order, because a new view keeps each request that may have committed."
-    return group.tell_guarantee(sim, text, "The order held: a new view keeps what may have committed.")
+    text = f"{group.GUARANTEE} A new primary keeps each committed request."
+    return group.tell_guarantee(sim, text)
 
 
 def tell_overlap(sim: PbftRun) -> StoryStop:
     """Return a last stop with the rule that keeps the replicas in agreement within one view."""
-    text = (
-        f"The honest replicas kept one order, because any two quorums of {sim.params.quorum} share an honest replica."
-    )
-    return group.tell_guarantee(sim, text, "The order held: any two quorums share an honest replica.")
+    return group.tell_guarantee(sim, f"{group.GUARANTEE} Any two quorums share an honest replica.")

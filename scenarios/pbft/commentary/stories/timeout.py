@@ -7,8 +7,9 @@ from statistics import median_low
 
 from engine.base.commands.values import MILLION
 from engine.base.duration import format_span
-from engine.declarations.stories import Effect, StoryStop, stage
+from engine.declarations.stories import Effect, StoryStop, stage, stories_of
 from engine.runtime.stories.change import FaultOrRepair
+from engine.runtime.stories.opening import Opening
 from engine.runtime.trace.trace import Noted
 from scenarios.common.link_delay import typical_delay
 from scenarios.pbft.commentary.stories import group
@@ -29,6 +30,24 @@ ATTACKS = {
     "colluder": "A colluder splits the votes.",
     "slow": "A slow primary holds each request back.",
 }
+
+
+class SlowCommits(Opening):
+    """A commit takes longer than the timeout. The first stop says so, and `Timeout` continues the story."""
+
+    @classmethod
+    def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> SlowCommits | None:
+        side, stories = waiting.working_replicas(sim), stories_of(type(sim.scenario))
+        is_due = change.effect is Effect.DELAY and len(side) > 1 and _commit_time(sim, side) > sim.params.timeout_us
+        return cls(sim, change, stories) if is_due and stories else None
+
+    def open(self, sim: PbftRun) -> StoryStop:
+        duration, timeout = _commit_time(sim, waiting.working_replicas(sim)), format_span(sim.params.timeout_us)
+        shortfall = f"{format_span(duration)}, but the timeout is {timeout}"
+        cause = f"Messages began to take {format_span(duration // PHASES)}"
+        return StoryStop(
+            f"{cause}, so the three phases of a commit take {shortfall}.", f"A commit began to take {shortfall}."
+        )
 
 
 class Timeout(RequestStory):
@@ -80,7 +99,7 @@ class Timeout(RequestStory):
         if votes := group.describe_votes(replica, slot) if slot and slot.view == self.view else "":
             event += f" with {votes}"
         if replica.id == self.primary:
-            brief = f"{expired}, because the primary has a timer too."
+            brief = f"{expired}, because a request took too long to commit."
             return StoryStop(f"{event}. Here, the primary has a timer too.", brief, self.cue)
         rule = f"{SYMPTOMS.get(self.change.effect, 'silence')} looks like a faulty primary"
         return StoryStop(f"{event}. {rule.capitalize()}.", f"{expired}, because {rule}.", self.cue)
@@ -107,7 +126,7 @@ class Timeout(RequestStory):
             needed, timeout = format_span(duration), format_span(sim.params.timeout_us)
             return StoryStop(
                 f"View changes can repeat, because the three phases take about {needed}, but the timeout is {timeout}.",
-                f"A commit takes {needed}, so the {timeout} timeout can end a view.",
+                f"View changes can repeat, because each commit takes {needed}.",
                 tone="warn",
             )
         if self.attack or not (loss := sim.network.default_link.loss):
@@ -131,7 +150,7 @@ class Timeout(RequestStory):
         return StoryStop(
             f"View {view} committed a request, because failed views had doubled the timeout to {doubled}. "
             "A commit resets it.",
-            f"View {view} committed, after the timeout had doubled to {doubled}.",
+            f"A request committed after the timeout had doubled to {doubled}.",
             self.answer,
             tone="warn",
             is_ending=True,

@@ -6,6 +6,7 @@ from typing import ClassVar
 
 from engine.base.plural import plural
 from engine.declarations.notes import Note
+from engine.declarations.responses import MAX_STOPS
 from engine.declarations.stories import Effect, StoryStop, stage
 from engine.runtime.events import MESSAGE
 from engine.runtime.stories.change import FaultOrRepair
@@ -24,7 +25,7 @@ from scenarios.raft.commentary.stories.timeouts import Silence, describe_loss, s
 from scenarios.raft.protocol import notes
 from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.messages import TimeoutNow
-from scenarios.raft.protocol.rules import QUORUM, QUORUMS
+from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import leaders_by_term
@@ -166,15 +167,29 @@ class Election(RaftStory):
     @stage("Wait for a commit", "The new leader committed nothing")
     def commit(self, sim: RaftRun) -> StoryStop | None:
         commit = self.first_commit
+        if stop := self._tell_deposed_winner(sim):
+            return stop
         if commit is None:
             return self._give_up(sim, "No leader had committed", "acks")
         event, acks = describe_commit(sim, commit)
-        text = f"{event}: {acks}. Only an entry of its own term commits older ones."
+        text = f"{event}: {acks}. Committing an entry also commits all earlier ones."
+        brief = f"{event}, because {acks}."
         if commit.data.term != self.term:
-            text = f"{event} as the leader of the later term {commit.data.term:,}, once {acks}."
+            won = f"{sim.names[commit.agent]} won the later term {commit.data.term:,}"
+            brief = f"{won}, and committed entry {commit.data.last:,}."
+            text = f"{brief.removesuffix('.')} once {acks}."
         self.server, self.term = commit.agent, commit.data.term
         self.mark_entry(commit.data.last, f"first commit of term {self.term:,}")
-        return StoryStop(text, f"{event}, because {acks}.", commit)
+        return StoryStop(text, brief, commit)
+
+    def _tell_deposed_winner(self, sim: RaftRun) -> StoryStop | None:
+        """Return an extra stop if a higher term has deposed the winner before its first commit, and one more fits."""
+        step = self.first(notes.StepsDown, lambda note: note.agent == self.server and note.data.term > self.term)
+        has_committed = self.first_commit and self.first_commit.data.term == self.term
+        if step is None or has_committed or self.plan.count("commit") > 1 or 1 + len(self.plan) >= MAX_STOPS:
+            return None
+        self.plan.insert(self.stops, "commit")
+        return self.tell_step_down(sim, step, "A higher term deposes even a new leader.")
 
     @stage("Check the outcome", "The election did not end")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
@@ -184,7 +199,7 @@ class Election(RaftStory):
         return tell_repetition(sim, candidate, self.silence, leader) or conclude(
             sim,
             f"every voting {QUORUM} overlaps every {QUORUM} that stored one",
-            f"{GUARANTEE}: any two {QUORUMS} overlap.",
+            f"{GUARANTEE}: the new leader had them all.",
         )
 
     def _give_up(self, sim: RaftRun, failure: str, replies: str) -> StoryStop | None:

@@ -26,7 +26,7 @@ from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import COMMITTED
-from scenarios.raft.queries.electorate import count_reachable
+from scenarios.raft.queries.electorate import count_reachable, running_voters
 from scenarios.raft.queries.run import RaftRun
 
 
@@ -83,19 +83,21 @@ class Rejoin(RaftStory):
     """A server returns after a restart or a heal. An outdated leader steps down, and the server's log is repaired."""
 
     hears = (notes.NewTerm, notes.StepsDown, notes.Overwrites, notes.Installed)
-    usual_plan = ("step_down", "repair", "outcome")
+    usual_plan = ("step_down", "refusal", "repair", "outcome")
 
     def __init__(self, sim: RaftRun, leader: Server, returned: Sequence[Server]) -> None:
         super().__init__(sim)
         server = max(returned, key=lambda one: (one.raft_state == "leader", max(one.term, leader.term), -one.log.last))
         self.leader, self.server, self.name = leader.id, server.id, server.name
         self.committed, matched = COMMITTED.value(sim), cluster.last_common_index(server, leader)
-        self.missing = max(0, self.committed - matched)
+        self.missing, self.first_missed = max(0, self.committed - matched), matched + 1
         if self.missing:
-            self.mark_entry(matched + 1, f"{self.name} missed it")
+            self.mark_entry(self.first_missed, f"{self.name} missed it")
         self.follow(sim)
         if server.raft_state != "leader" and server.term <= leader.term:
             self.omit("step_down")
+        if server.term <= leader.term:
+            self.omit("refusal")
 
     @classmethod
     def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Rejoin | None:
@@ -158,6 +160,21 @@ class Rejoin(RaftStory):
         index = self._first_conflict(sim)
         return self.tell_step_down(sim, step, f"It had never committed its entry {index:,}." if index else "")
 
+    @stage("Wait for the vote", "No election ended")
+    def refusal(self, sim: RaftRun) -> StoryStop | None:
+        """Return the stop for a candidate that has lost, because its log is outdated."""
+        for candidate in [one for one in running_voters(sim) if one.raft_state == "candidate"]:
+            rank = cluster.log_rank(candidate)
+            ahead = {one for one in candidate.rejections if cluster.log_rank(server_of(sim, one)) > rank}
+            if not candidate.members.is_quorum({*candidate.members.servers} - ahead):
+                voters, name = plural(len(ahead), "server"), candidate.name
+                return StoryStop(
+                    f"{name} lost the election for term {candidate.term:,}: {voters} refused to vote for it, because "
+                    "its log was outdated.",
+                    f"{voters} refused to elect {name}, because its log was outdated.",
+                )
+        return self.pass_on(sim) if cluster.current_leader(sim) or self.has_waited(sim) else None
+
     @stage("Wait for the log's repair", "{name} did not catch up")
     def repair(self, sim: RaftRun) -> StoryStop | None:
         server, leader = server_of(sim, self.server), cluster.current_leader(sim)
@@ -177,10 +194,11 @@ class Rejoin(RaftStory):
             )
         if not self.missing or leader is server:
             return self.pass_on(sim)
+        first, last = self.first_missed, server.log.last
+        copied = f"{self.name} copied {f'entries {first:,} to' if first < last else 'entry'} {last:,}"
         return StoryStop(
-            f"{self.name} copied {plural(self.missing, 'missed entry')} from {leader.name}. A leader finds the last "
-            "common entry, and sends the rest.",
-            f"{self.name} copied {plural(self.missing, 'entry')}: a leader sends what a log lacks.",
+            f"{copied} from {leader.name}. A leader finds the last common entry, and sends the rest.",
+            f"{copied} from the leader {leader.name} to catch up.",
         )
 
     def _deletion(self) -> Noted[notes.Overwrites] | None:
@@ -197,4 +215,4 @@ class Rejoin(RaftStory):
             reason = f"{self.name} deleted only uncommitted ones, which no client saw"
             return conclude(sim, reason, "The deletion was safe: those entries were never committed.")
         reason = "a leader has all of them, and copies them to its followers"
-        return conclude(sim, reason, f"{GUARANTEE}: a leader has all of them.")
+        return conclude(sim, reason, f"{GUARANTEE}: the leader had them all.")

@@ -140,7 +140,7 @@ class SlowNetwork(RaftStory):
                 return StoryStop(
                     f"{name} gave up on term {term:,} after {format_span(waited)}, because the votes needed "
                     f"{round_trip}. Late votes do not count.",
-                    f"{name} gave up after {format_span(waited)}, because the votes needed {round_trip}.",
+                    f"{name} timed out after {format_span(waited)}, but its votes needed {round_trip}.",
                     second,
                 )
         return self.pass_on(sim) if self.has_waited(sim) or not own else None
@@ -156,5 +156,5 @@ class SlowNetwork(RaftStory):
         return conclude_with_harm(
             sim,
             f"Elections repeat, because votes take {round_trip}, and a candidate waits at most {longest}.",
-            f"Elections repeat: votes take {round_trip}, and timeouts {longest}.",
+            f"Elections repeat: votes take {round_trip}, but the timeout is {longest}.",
         )

@@ -54,7 +54,7 @@ def tell_timeout(sim: RaftRun, stands: Noted[notes.Stands], silence: Silence, ti
     if silence is Silence.NO_LEADER:
         wait = format_span(timeout) if timeout else "too long"
         text = f"{event}: it heard no leader for {wait}. Timeouts are random to avoid split votes."
-        return StoryStop(text, f"{event} first, because timeouts are random.", stands)
+        return StoryStop(text, f"{event}, because it heard from no leader.", stands)
     text = f"{in_term}, because {silence} heartbeats look like a crashed leader."
     return StoryStop(text, f"{event}: {silence} heartbeats look like a crash.", stands)
 

@@ -86,6 +86,12 @@ def test_a_slow_network_commits_once_the_timeout_has_doubled():
     assert {note.data.view for note in noted(sim, notes.Executed) if note.time > 7 * SECOND} == {2}
 
 
+def test_the_first_stop_of_a_slow_network_compares_a_commit_with_the_timeout():
+    first, second, *_ = [told for _, told in checked_stops("at 1s latency 400ms", 4, 59342)]
+    assert first.time == SECOND and second.number == 2 and isinstance(second.stop.note.data, notes.WantsView)
+    assert all("1.2 s, but the timeout is 1 s" in text for text in (first.stop.text, first.stop.brief))
+
+
 def test_a_new_view_that_nobody_hears_is_the_conclusion():
     *_, (sim, told) = checked_stops("at 2s partition r1 > *; at 6s crash r2", 12, 20631)
     assert told.is_last and told.stop.note == noted(sim, notes.NewView)[0] and "no backup could hear" in told.stop.text

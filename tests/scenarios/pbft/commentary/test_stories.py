@@ -65,7 +65,7 @@ def test_most_seeds_reach_the_last_stop(title):
 def test_any_loss_of_the_primary_has_its_story(fault, cause):
     texts = transcript(f"at 3s {fault}", 9)
     assert texts[0].startswith(f"1/… The primary r0 {cause}.")
-    assert "in view 1 without r0" in texts[4] and texts[-1].startswith("6/6 The honest replicas kept")
+    assert "in view 1 without r0" in texts[4] and texts[-1].startswith("6/6 All honest replicas executed")
 
 
 @pytest.mark.slow

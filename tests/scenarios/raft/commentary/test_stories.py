@@ -236,8 +236,21 @@ def test_a_follower_that_cannot_hear_the_leader_deposes_it_without_prevote(prevo
 
 def test_an_election_does_not_interrupt_the_return_that_causes_it():
     sim, story, stops = shown(101, "at 0.6s partition s2 | *; at 1.6s heal", 3)
-    assert story is Rejoin and notes_of(stops[3:]) == [None, notes.StepsDown, None, None]
-    assert f"from {cluster.current_leader(sim).name}" in stops[5].text
+    assert story is Rejoin and notes_of(stops[3:]) == [None, notes.StepsDown, None, None, None]
+    assert f"from {cluster.current_leader(sim).name}" in stops[6].text
+
+
+def test_a_returning_candidate_is_refused_for_its_outdated_log():
+    _, story, stops = shown(64029, "at 0.3s partition s1,s2 | *; at 0.9s heal", 1.5)
+    assert story is Rejoin and "3 servers refused" in stops[-3].brief and "outdated" in stops[-3].brief
+    assert "s1 copied entries 2 to 6" in stops[-2].text
+
+
+def test_a_winner_that_is_deposed_before_its_first_commit_gets_a_stop():
+    script = "at 0.3s partition s1,s2 | *; at 0.5s freeze s3; at 1s heal; at 1s thaw *"
+    sim, _, stops = shown(57341, script, 1.5)
+    assert notes_of(stops[-4:]) == [notes.Elected, notes.StepsDown, notes.Committed, None]
+    assert [sim.names[stop.note.agent] for stop in stops[-4:-1]] == ["s4", "s4", "s1"] and "s1 won" in stops[-2].brief
 
 
 def test_votes_that_arrive_after_the_timeout_are_the_story_of_a_slow_network():
