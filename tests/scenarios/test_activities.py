@@ -104,7 +104,7 @@ def test_a_manager_waits_for_the_task_of_a_crashed_contractor():
 @pytest.mark.integration
 def test_a_worker_has_no_past_utilization():
     rows = words_at("scaling", 8342, 44, "at 34s crash 1 of state:busy")
-    assert rows["w-2"][0] == rows["w-8"][0] == "serves tasks"
+    assert rows["w-2"][0] == rows["w-8"][0] == "takes tasks"
 
 
 @pytest.mark.integration

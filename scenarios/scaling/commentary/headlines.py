@@ -92,7 +92,7 @@ def _backlog_causes(sim: ScalingRun) -> tuple[tuple[str, ...], Reason, Wait | No
     lead = "" if manager.id == COORDINATOR else f" ({manager.name})"
     obstacle = obstacles.find_obstacle(sim, manager)
     reasons = [f"{text}{lead}" for text in obstacle.texts] if obstacle else []
-    if starting := len(cluster.starting_workers(sim)):
+    if starting := cluster.count_starting(sim):
         brief = f"{pool}, {starting:,} starting"
         causes = (*[f"{brief}; {reason}" for reason in reasons], brief, pool)
         return causes, partial(status.growing_pool, manager=manager, obstacle=obstacle), None

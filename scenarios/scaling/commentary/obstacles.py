@@ -85,7 +85,7 @@ def _empty_pool(sim: ScalingRun) -> Obstacle | None:
 
 
 def _describe_empty_pool(sim: ScalingRun) -> tuple[str, ...]:
-    brief, starting = "No worker can take a task", len(cluster.starting_workers(sim))
+    brief, starting = "No worker can take a task", cluster.count_starting(sim)
     return (f"{brief} · {starting:,} starting", brief) if starting else (brief,)
 
 

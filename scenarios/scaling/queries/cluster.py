@@ -71,6 +71,13 @@ def starting_workers(sim: ScalingRun) -> list[WorkerRecord]:
     return [record for record in records_in_state(sim, "starting") if sim.lifecycle.is_up(record.id)]
 
 
+def count_starting(sim: ScalingRun) -> int:
+    """Return the number of `starting_workers`, plus the restarted ones, of which their manager does not know yet."""
+    restarted = {one.id for one in workers(sim) if one.status == "starting" and sim.lifecycle.is_up(one.id)}
+    counted = {record.id for _, record in worker_records(sim) if record.state in ("ready", "draining", "leaving")}
+    return len({record.id for record in starting_workers(sim)} | (restarted - counted))
+
+
 def pool_size(sim: ScalingRun) -> int:
     """Return the number of ready, starting and suspected workers."""
     return sum(manager.health.pool_size() for manager in managers(sim))

@@ -99,7 +99,7 @@ def _worker(sim: ScalingRun, worker: Worker) -> Activity:
         return ordinary("draining", status)
     if trouble := _trouble(record, manager.plans[worker.id]):
         return trouble
-    return ordinary("idle", "has no task") if _is_idle(sim, worker) else ordinary("serving", "serves tasks")
+    return ordinary("idle", "has no task") if _is_idle(sim, worker) else ordinary("ready", "takes tasks")
 
 
 def _is_idle(sim: ScalingRun, worker: Worker) -> bool:

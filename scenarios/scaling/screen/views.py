@@ -30,7 +30,6 @@ from engine.declarations.sampled_metrics import measure_sampled
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.parts.lifelines import TimelineSamples, lifelines, samples_since, with_faults
 from engine.views.rows import row_of
-from scenarios.scaling.commentary.headlines import has_backlog
 from scenarios.scaling.commentary.stories.load import SpikeStory, can_shed, shedding_threshold
 from scenarios.scaling.commentary.stories.workers import NO_TASK
 from scenarios.scaling.protocol.manager.adaptive import AdaptiveRouting
@@ -42,6 +41,7 @@ from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import arrivals, cluster, counters, task_times, waiting
 from scenarios.scaling.queries.run import ScalingRun
 from scenarios.scaling.screen import subject
+from scenarios.scaling.screen.decision import autoscaler_caption
 from scenarios.scaling.screen.details import detail
 from scenarios.scaling.screen.worker_status import running_status, suspicion_level, worker_status
 
@@ -219,19 +219,7 @@ def timelines(sim: ScalingRun, selected_task: int = NO_TASK) -> Lifelines:
         notes=tuple([(text, tone) for text, tone in _pool_warnings(sim) if tone != "dim"][:2]),
         waits=waiting.waits(sim),
     )
-    return replace(subject.with_subject(with_faults(sim, part), followed), caption=_autoscaler_caption(sim))
-
-
-def _autoscaler_caption(sim: ScalingRun) -> str:
-    """Return the calculation of the latest scaling decision. It is empty unless one autoscaler sizes the pool."""
-    sizer = cluster.coordinator(sim).sizer
-    if sim.params.lead_count or sizer.policy == "fixed":
-        return ""
-    if not sim.lifecycle.is_up(COORDINATOR):
-        return "Autoscaler: stopped with the coordinator"
-    if sizer.calculation and has_backlog(sim):  # the status line may give the present utilization
-        return f"Last decision: {'; '.join(sizer.calculation)}"
-    return f"Autoscaler: {'; '.join(sizer.calculation) or f'decides every {format_span(sizer.interval)}'}"
+    return replace(subject.with_subject(with_faults(sim, part), followed), caption=autoscaler_caption(sim))
 
 
 def _row_weights(sim: ScalingRun, current: bytes) -> dict[int, int]:
@@ -348,7 +336,9 @@ def _spike_periods(sim: ScalingRun, samples: TimelineSamples) -> tuple[Period, .
         factor = f"{peak:g}×" if lowest == peak else f"up to {peak:g}×"
         period = Period(points[0][0], points[-1][0], f"{factor} load")
         if isinstance(story, SpikeStory) and start == story.start:
-            period = replace(period, words=f"injected {factor}", tone=subject.SUBJECT_TONE)
+            own_factor = round(peak / story.factor, 1)  # of the scenario's load, which the command multiplies
+            overlap = f" on top of {own_factor:g}×" if own_factor > 1 else ""
+            period = replace(period, words=f"injected {story.factor:g}×{overlap}", tone=subject.SUBJECT_TONE)
         elif commanded and start < 0:
             period = replace(period, words=f"periodic {factor}")
         periods.append(period)
@@ -431,11 +421,9 @@ def _pool_warnings(sim: ScalingRun) -> list[tuple[str, Tone]]:
     warnings: list[tuple[str, Tone]] = []
     is_shedding = coordinator.sizing.degraded and sim.lifecycle.is_up(COORDINATOR)
     if is_shedding:
-        shed = [
-            f"{counters.SHED_WITH_PRIORITY.per(number).value(sim):,} {name}"
-            for number, name in enumerate(PRIORITY_NAMES)
-        ]
-        warnings.append((f"saturated; tasks shed by priority: {', '.join(shed)}", "bad"))
+        shed = {name: counters.SHED_WITH_PRIORITY.per(number).value(sim) for number, name in enumerate(PRIORITY_NAMES)}
+        shares = " + ".join([f"{count:,} {name}" for name, count in shed.items()])  # one clause, so never cut in part
+        warnings.append((f"saturated, {plural(sum(shed.values()), 'task')} shed; {shares} priority", "bad"))
     elif saturated := [manager.name for manager in managers if manager.sizing.degraded]:
         warnings.append((f"saturated: {abbreviate_list(saturated)}", "warn"))  # only the coordinator sheds tasks
     elif _may_shed_soon(sim):

@@ -54,8 +54,8 @@ def tell_scale_up(sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
 def _tell_shedding(sim: ScalingRun, saturated: Noted[notes.Degraded]) -> StoryStop:
     workers, limit = plural(saturated.data.workers, "worker"), int(sim.params.shed * max(1, saturated.data.workers))
     return StoryStop(
-        f"Shedding of low-priority tasks began: over {limit:,} were queued, and the pool had a limit of {workers}.",
-        f"Shedding began: the pool could not grow beyond {workers}.",
+        f"The coordinator began to shed (drop) low-priority tasks: over {limit:,} waited, at a limit of {workers}.",
+        "Overloaded, the coordinator began to drop low-priority tasks.",
         saturated,
         "warn",
     )
@@ -271,6 +271,6 @@ class Overload(SpikeStory):
             return self.pass_on(sim)
         return StoryStop(
             "The coordinator stopped shedding, because the queue fell to half the length that starts it.",
-            "Shedding stopped, because the queue fell to half its limit.",
+            "The coordinator stopped dropping tasks: the queue had shrunk.",
             relieved,
         )

@@ -57,7 +57,8 @@ def _clock(sim: ScalingRun, change: FaultOrRepair) -> StoryStop:
 def _pace(sim: ScalingRun, change: FaultOrRepair) -> StoryStop | None:
     if not all(isinstance(sim.agents[agent], Worker) for agent in change.agents):
         return None
-    return StoryStop(health.ejection_rule(cluster.managers(sim)[0], "slow"), "Only a very slow worker can be ejected.")
+    brief = f"A worker is ejected once its tasks average {sim.params.eject:g}× as long." if sim.params.eject else ""
+    return StoryStop(health.ejection_rule(cluster.managers(sim)[0], "slow"), brief)
 
 
 def _lies(sim: ScalingRun, change: FaultOrRepair) -> StoryStop | None:

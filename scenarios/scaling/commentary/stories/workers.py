@@ -324,8 +324,14 @@ class ReturningWorker(WorkerStory):
         return None
 
 
+def _is_too_slow(sim: ScalingRun, worker: int) -> bool:
+    """Return whether a slowdown exceeds the limit for an ejection, while the heartbeats can still renew the lease."""
+    factor, rule = sim.agents[worker].ctx.slowness / 1000, cluster.coordinator(sim).health.rule
+    return bool(0 < sim.params.eject < factor and factor * rule.heartbeat_interval < rule.lease)
+
+
 class LateWorker(WorkerStory):
-    """A worker sends its heartbeats on time, so only its late or missing results reveal the fault."""
+    """A worker keeps its lease, so only its late or missing results reveal the fault."""
 
     cues = (notes.Ejected,)
     usual_plan = ("overdue", "removal", "replace", "outcome")
@@ -339,10 +345,21 @@ class LateWorker(WorkerStory):
         late = [
             one.id for one in cluster.ready_workers(sim) if one.id in attackers and sim.agents[one.id].mode in modes
         ]
+        if change.effect is Effect.PACE:
+            late = [
+                one.id for one in cluster.ready_workers(sim) if one.id in change.agents and _is_too_slow(sim, one.id)
+            ]
         late = [one for one in (*late, *_separated_workers(sim, change)) if not is_silent(sim, one, COORDINATOR)]
         return cls(sim, late[0]) if late else None
 
     def open(self, sim: ScalingRun) -> StoryStop:
+        if self.change.effect is Effect.PACE:
+            event = f"{self.name} became {sim.agents[self.worker].ctx.slowness / 1000:g}× slower"
+            limit = f"{sim.params.eject:g}×"
+            return StoryStop(
+                f"{event}. A worker is ejected if its tasks average {limit} as long, or keep being overdue.",
+                f"{event}. The limit for an ejection is {limit}.",
+            )
         if not sim.network.is_open(COORDINATOR, self.worker):
             fault = "stopped receiving tasks"
         elif sim.agents[self.worker].mode == "slow":

@@ -89,9 +89,12 @@ def _utilization_obstacle(manager: Manager) -> ScaleUpObstacle:
     mean, threshold = float(utilization), float(formula.highest_tolerated)
     unknown = [worker for worker in pool if not utilization_reports([worker])]
     if utilization <= formula.highest_tolerated or not unknown:
-        brief = f"utilization is now {mean:.0%}, not above {threshold:.0%}"
+        comparison = f"{mean:.0%}, not above {threshold:.0%}"
         return ScaleUpObstacle(
-            (f"reported {brief} (target {manager.params.target:.0%} plus tolerance)", brief),
+            (
+                f"utilization over the last few heartbeats averaged {comparison}",
+                f"recent utilization averaged {comparison}",
+            ),
             lambda: by_rule(rule, f"The heartbeats of the ready workers report a mean of {mean:.0%}."),
         )
     states = {"silent " if worker.state == "suspected" else "new " for worker in unknown}

@@ -34,6 +34,13 @@ def test_a_worker_that_crashes_during_startup_is_not_shown_as_starting() -> None
     assert "3 of 5 desired workers ready, 1 starting;" in status(sim)
 
 
+def test_a_restarted_worker_counts_as_starting_before_it_registers() -> None:
+    sim = backlog(12, script="at 1s crash w-1", policy="fixed", startup=20)
+    assert "2 of 3 desired workers ready, 1 starting" in status(sim)
+    sim.apply("restart w-1")
+    assert "2 of 3 desired workers ready, 2 starting" in status(sim)
+
+
 @pytest.mark.parametrize(
     ("params", "reason"),
     [
@@ -51,7 +58,7 @@ def test_a_backlog_is_shown_with_the_reason_for_not_scaling_up(params: dict, rea
 def test_a_utilization_at_the_target_is_a_reason_for_not_scaling_up() -> None:
     sim = backlog(15, target=1, interval=60)
     assert status(sim).endswith(
-        "Not scaling up: reported utilization is now 100%, not above 110% (target 100% plus tolerance)"
+        "Not scaling up: utilization over the last few heartbeats averaged 100%, not above 110%"
     )
 
 

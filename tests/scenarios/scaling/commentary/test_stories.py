@@ -65,7 +65,7 @@ def check_claims(sim, text):
     if found := claim(r"scaled up to (\d+):.* ([\d.]+)% × (\d+) workers? ÷ target (\d+)% rounds up to (\d+)"):
         assert ceil(round(float(found[2]) * int(found[3]) / int(found[4]), 6)) == int(found[5])
         assert int(found[1]) == coordinator.sizer.desired
-        assert f"{found[2]}% × {found[3]} worker" in views.timelines(sim).caption
+        assert f"{found[2]}% busy × {found[3]} worker" in views.timelines(sim).caption
     if found := claim(r"(w-\d+) idled while tasks were queued, because its result of task (\d+)"):
         worker = sim.agents[sim.ids[found[1]]]
         assert worker.task is None and coordinator.dispatcher.waiting
@@ -213,7 +213,7 @@ def test_the_view_marks_the_task_and_its_workers(size):
     assert rows["w-1"].endswith(f"lost task {story.task}") and "✕" in rows["w-1"]
     assert rows[driver.sim.names[finisher]].endswith(f"finished task {story.task}")
     assert any(row.endswith("replaces w-1") for row in rows.values())
-    assert lines[1].startswith("Autoscaler: reported utilization")
+    assert re.match(r"Autoscaler: \d+% busy", lines[1])
     assert all(lines[item.y].startswith(item.key) for item in picture.items if item.key in rows)
     assert owner_of(part, f"task {story.task}") == driver.sim.ids["w-1"]
 
@@ -354,6 +354,21 @@ def test_a_conclusion_considers_the_dead_letters_of_the_whole_run():
     assert "dead-lettered" in outcome and "was lost" not in outcome
 
 
+def test_the_story_of_a_slowdown_beyond_the_limit_waits_for_the_ejection():
+    driver = start_demo("scaling", 19684, "at 4s slow w-1 5x")
+    driver.go_to_time(25 * SECOND)
+    stops = driver.sim.fault_log.stories.stops
+    assert "4×" in stops[0].stop.brief
+    assert [told.is_last for told in stops].count(True) == 1
+    assert any(told.stop.note and isinstance(told.stop.note.data, notes.Ejected) for told in stops)
+
+
+def test_an_injected_spike_is_told_from_the_periodic_one_that_it_multiplies():
+    driver = start_demo("scaling", 92731, "at 8s spike x5 for 10s")
+    driver.go_to_time(12 * SECOND)
+    assert views.timelines(driver.sim).periods[-1].words == "injected 5× on top of 3×"
+
+
 def test_the_capacity_counts_slow_and_unreachable_workers():
     driver = start_demo("scaling", 1, "at 1s byzantine w-1 slow; at 1s partition * > w-2", policy="fixed", workers=8)
     driver.go_to_time(SECOND + 1)
@@ -364,7 +379,7 @@ def test_the_present_utilization_is_told_from_that_of_the_last_decision():
     driver, captions = start_demo("scaling", 3, "at 10s loss 30%"), []
     for seconds in range(50, 75):
         driver.go_to_time(seconds * SECOND)
-        if any("utilization is now" in line.texts[0] for line in driver.sim.scenario.headlines(driver.sim)):
+        if any("heartbeats averaged" in line.texts[0] for line in driver.sim.scenario.headlines(driver.sim)):
             captions.append(views.timelines(driver.sim).caption)
     assert captions and all(caption.startswith("Last decision: ") for caption in captions)
 

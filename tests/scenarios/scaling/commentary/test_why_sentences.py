@@ -325,7 +325,7 @@ def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
     ("name", "expected"),
     [
         ("queue length", "14 tasks in the system need only 3 workers"),
-        ("overload", "reported utilization is now 0%, not above 66% (target 60% plus tolerance)"),
+        ("overload", "utilization over the last few heartbeats averaged 0%, not above 66%"),
     ],
 )
 def test_the_status_line_has_the_numbers_that_keep_the_pool_at_its_size(name, expected):

@@ -317,7 +317,7 @@ def test_the_main_view_reports_load_shedding() -> None:
     sim = run(30, "at 1s spike x6 for 40s", arrivals="poisson", max_workers=5)
     pool, _ = main_view_of(sim)
     text = " ".join(text for text, _ in pool.notes)
-    assert "saturated; tasks shed by priority: " in text
+    assert f"saturated, {sim.agents[0].sizing.shed} tasks shed; " in text
     assert "spike: 6× load" in text
     assert "saturated" in {sim.scenario.agent_row(sim, sim.agents[0]).state}  # type: ignore[union-attr]
 
@@ -561,7 +561,8 @@ def test_the_bars_of_adaptive_routing_count_every_finished_task() -> None:
 
 def test_a_saturated_pool_counts_shed_tasks_by_priority() -> None:
     sim = run(15, arrivals="poisson", arrival_rate=12, workers=2, max_workers=2)
-    low, normal, high = [int(word) for word in views.timelines(sim).notes[0][0].split() if word.isdigit()]
+    total, low, normal, high = [int(word) for word in views.timelines(sim).notes[0][0].split() if word.isdigit()]
+    assert total == low + normal + high
     assert low + normal == sim.metrics()["shed"] > 0 and high == 0
 
 
