@@ -19,12 +19,6 @@ from scenarios.auction.queries.run import AuctionRun
 FAILED_AWARD_RANK = 45
 
 
-def headlines(sim: AuctionRun) -> Iterator[Headline]:
-    """Yield status lines for failed awards and for attacks."""
-    for explained in explained_headlines(sim):
-        yield explained.headline
-
-
 def explained_headlines(sim: AuctionRun) -> Iterator[ExplainedHeadline]:
     """Yield the status lines with their reasons."""
     yield from _attack_headlines(sim)

@@ -21,11 +21,6 @@ from scenarios.gossip.queries.tally import NO_SENDER, Tracked
 WARNINGS_RANK = NEWS + 1
 
 
-def headlines(sim: GossipRun) -> Iterator[Headline]:
-    """Yield the headlines about the followed update and about warnings."""
-    return (explained.headline for explained in explained_headlines(sim))
-
-
 def explained_headlines(sim: GossipRun) -> Iterator[ExplainedHeadline]:
     """Yield each headline with its reason."""
     if update := propagation.followed(sim):

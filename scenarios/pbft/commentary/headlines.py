@@ -27,11 +27,6 @@ LATE_REQUEST_RANK = 45
 OUTVOTED_RANK = 20
 
 
-def headlines(sim: PbftRun) -> Iterator[Headline]:
-    """Yield the headlines of `explained_headlines` without their reasons."""
-    return (explained.headline for explained in explained_headlines(sim))
-
-
 def explained_headlines(sim: PbftRun) -> Iterator[ExplainedHeadline]:
     """Yield a headline if a replica is outvoted, a request is late, or an attack fails, and no obstacle says more."""
     if group_obstacle(sim):

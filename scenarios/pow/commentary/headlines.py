@@ -18,11 +18,6 @@ from scenarios.pow.queries.run import PowRun
 FORK_RANK = 45
 
 
-def headlines(sim: PowRun) -> Iterator[Headline]:
-    """Yield the headlines of attacks and of a fork."""
-    return (explained.headline for explained in explained_headlines(sim))
-
-
 def explained_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
     """Yield each headline with its reason."""
     yield from attack_headlines(sim)

@@ -20,11 +20,6 @@ WAITING_CLIENT_RANK = 40
 PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
 
 
-def headlines(sim: RaftRun) -> Iterator[Headline]:
-    """Yield the headlines of `explained_headlines` without their reasons."""
-    return (explained.headline for explained in explained_headlines(sim))
-
-
 def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
     """Yield what a running leader does. `obstacles.py` says why the cluster has none that can commit."""
     leader = current_leader(sim)

@@ -23,12 +23,6 @@ BACKLOG_RANK = 45
 BACKLOG_PER_WORKER = 3  # a longer queue gets the status line
 
 
-def headlines(sim: ScalingRun) -> Iterator[Headline]:
-    """Yield a status line for each attack, and one for the autoscaler if the queue is long."""
-    for explained in explained_headlines(sim):
-        yield explained.headline
-
-
 def explained_headlines(sim: ScalingRun) -> Iterator[ExplainedHeadline]:
     """Yield the status lines with their reasons."""
     yield from _attack_headlines(sim)

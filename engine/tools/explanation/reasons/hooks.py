@@ -10,7 +10,7 @@ Each yields points, the most important first, and changes no state. An answer sh
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 if TYPE_CHECKING:
@@ -56,3 +56,7 @@ class Reasons(NamedTuple):
     """Says how the faults do a harm. For a past harm, it yields the notes that led to it, oldest first."""
     no_harm: Reason
     """The rule that meets each of `RunEvidence.active_faults`, which are new or have done no measured harm."""
+
+    def plain_headlines(self, sim: Simulation) -> Iterator[Headline]:
+        """Yield the `headlines` without their reasons, for `Scenario.headlines`."""
+        return (explained.headline for explained in self.headlines(sim))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from engine.declarations.stories import obstacle_of
-from scenarios.auction.commentary.headlines import headlines
+from scenarios.auction.commentary.why.hooks import REASONS
 from swarmscope import simulate
 
 
@@ -18,7 +18,7 @@ from swarmscope import simulate
 )
 def test_an_attack_is_shown_with_its_effect(command: str, start: str) -> None:
     script = f"at 0s latency 20ms\nat 0s {command}"
-    [line] = headlines(
+    [line] = REASONS.plain_headlines(
         simulate("auction", {"contractors": 3, "tasks": 1, "gap": 0, "window": 0.3}, 1, 0.6, script=script)
     )
     assert line.texts[0].startswith(start)
@@ -26,7 +26,7 @@ def test_an_attack_is_shown_with_its_effect(command: str, start: str) -> None:
 
 def test_a_defaulter_has_no_status_line_before_its_award_fails() -> None:
     sim = simulate("auction", {"tasks": 1, "gap": 0}, 1, 0.6, script="at 0s byzantine c-01 defaulter")
-    assert sim.agents[0].jobs and not list(headlines(sim))
+    assert sim.agents[0].jobs and not list(REASONS.plain_headlines(sim))
 
 
 @pytest.mark.parametrize(

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from scenarios.gossip.commentary import headlines
+from scenarios.gossip.commentary.why.hooks import REASONS
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.membership import DISTRUST_TICKS
 from scenarios.gossip.protocol.messages import Warn
@@ -63,7 +64,7 @@ def test_warnings_make_all_agents_avoid_a_silent_peer_sooner(seed: int) -> None:
     assert cluster.count_agents_distrusting(alone, SILENT) < 12
     assert cluster.count_agents_distrusting(shared, SILENT) == 15
     believed = notes_of(shared.agents[0], notes.WarningsBelieved)
-    (status,) = [one.texts[0] for one in headlines.headlines(shared) if one.rank == headlines.WARNINGS_RANK]
+    (status,) = [one.texts[0] for one in REASONS.plain_headlines(shared) if one.rank == headlines.WARNINGS_RANK]
     assert status.startswith(f"a-05 is avoided by 15 agents, {len(believed)} after warnings from")
     assert shared.names[believed[0].first] in status
 

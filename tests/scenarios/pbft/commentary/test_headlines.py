@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine.declarations.stories import obstacle_of
-from scenarios.pbft.commentary.headlines import headlines
+from scenarios.pbft.commentary.why.hooks import REASONS
 from tests.support.demos import recorded_demo
 from tests.support.handlers import expire, started_run
 
@@ -19,5 +19,5 @@ def test_a_silent_next_primary_is_named() -> None:
 def test_a_client_with_one_of_two_replies_has_too_few() -> None:
     (sim,) = recorded_demo("pbft", 17361, "at 1.65s loss 50%")
     sim.run(until=2.09)
-    [headline] = headlines(sim)
+    [headline] = REASONS.plain_headlines(sim)
     assert len(sim.agents[sim.ids["c-1"]].results) == 1 and headline.texts[-1] == "Too few replies to c-1"

@@ -9,7 +9,7 @@ from engine.declarations.ignored_params import ignored_warnings
 from engine.declarations.obstacles import Reach
 from engine.declarations.stories import obstacle_of
 from scenarios.launch import launch
-from scenarios.raft.commentary.headlines import headlines
+from scenarios.raft.commentary.why.hooks import REASONS
 from scenarios.raft.protocol import transfer
 from scenarios.raft.protocol.client import Answered
 from scenarios.raft.protocol.messages import RequestVote, TimeoutNow
@@ -179,7 +179,7 @@ def test_a_delayed_message_of_a_failed_transfer_does_not_override_the_lease(dela
 def test_unavailable_counts_each_kind_of_outage(fault, outage):
     sim = run(f"at 1s {fault}", 2, election_timeout="2s-4s", latency_model="constant")
     assert sim.metrics()["unavailable"] == pytest.approx(0.03 + outage)
-    obstacle, tones = obstacle_of(sim), [headline.tone for headline in headlines(sim)]
+    obstacle, tones = obstacle_of(sim), [headline.tone for headline in REASONS.plain_headlines(sim)]
     assert ((obstacle is not None and obstacle.reach is Reach.ALL) or "warn" in tones) == bool(outage)
 
 
@@ -205,7 +205,7 @@ def test_a_slow_network_is_reported_with_an_election_timeout_that_works(params, 
     sim = launch("raft", {**params, "election_timeout": timeout}, 1, script)
     sim.run(until=15)
     assert sim.metrics()["committed"] > 5
-    assert [headline.tone for headline in headlines(sim)] == ["accent"]
+    assert [headline.tone for headline in REASONS.plain_headlines(sim)] == ["accent"]
 
 
 def test_the_logs_show_the_sides_of_a_partition():

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from engine.simulation import Simulation
-from scenarios.scaling.commentary.headlines import headlines
+from scenarios.scaling.commentary.why.hooks import REASONS
 from scenarios.scaling.screen import details, views
 from swarmscope import simulate
 
@@ -17,7 +17,7 @@ def backlog(until: float = 0.5, script: str = "", **params) -> Simulation:
 
 
 def status(sim: Simulation) -> str:
-    [line] = headlines(sim)
+    [line] = REASONS.plain_headlines(sim)
     return line.texts[0]
 
 
@@ -102,7 +102,7 @@ def test_a_pool_that_can_grow_counts_down_to_its_next_decision(policy: str) -> N
 
 
 def test_a_frozen_autoscaler_has_no_status_line() -> None:
-    assert not list(headlines(backlog(script="at 0.4s freeze coordinator")))
+    assert not list(REASONS.plain_headlines(backlog(script="at 0.4s freeze coordinator")))
 
 
 def test_overdue_results_are_the_reason_for_a_backlog() -> None:

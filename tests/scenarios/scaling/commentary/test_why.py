@@ -7,7 +7,7 @@ import pytest
 from engine.base.duration import SECOND, format_moment
 from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
-from scenarios.scaling.commentary.headlines import headlines
+from scenarios.scaling.commentary.why.hooks import REASONS
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.queries import cluster
 from tests.support.guilty_faults import history_of
@@ -207,7 +207,7 @@ def test_the_load_gets_the_blame_for_a_queue_only_if_the_faults_have_made_less_t
     large = moment_at(After(notes.Dead, plus=4), "at 10s crash w-1,w-2,w-3", seed=16240)
     gaps = [one.controls.verdict().chart.gap for one in (small, large)]
     assert 2 * gaps[0] < cluster.count_queued(small.sim) and 2 * gaps[1] > cluster.count_queued(large.sim)
-    answers = [one.questions.about_status(next(headlines(one.sim))).points for one in (small, large)]
+    answers = [one.questions.about_status(next(REASONS.plain_headlines(one.sim))).points for one in (small, large)]
     assert answers[0][0].text.startswith(
         f"The load has made most of the queue, and the faults have put the run {gaps[0]} tasks behind."
     )

@@ -12,7 +12,6 @@ from engine.base.duration import SECOND, format_moment
 from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
-from scenarios.scaling.commentary.headlines import headlines
 from scenarios.scaling.commentary.why.hooks import REASONS
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.queries import cluster
@@ -329,7 +328,7 @@ def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
     ],
 )
 def test_the_status_line_has_the_numbers_that_keep_the_pool_at_its_size(name, expected):
-    [headline] = headlines(history_at(name, After(notes.Submitted, plus=0.1)).sim)
+    [headline] = REASONS.plain_headlines(history_at(name, After(notes.Submitted, plus=0.1)).sim)
     assert headline.texts[0].endswith(f"Not scaling up: {expected}")
 
 
