@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Collection, Container, Hashable
 
 from engine.base.commands.values import MILLION
-from engine.base.plural import list_names
 from engine.base.viewdata.main_view import Countdown
 from engine.declarations.agent import Agent
 from engine.runtime.topology.connectivity import Reachability
@@ -54,24 +53,13 @@ def side_of(sim: Simulation, agent: int, peers: Collection[int]) -> set[int]:
     return set(side)
 
 
-def describe_absence(sim: Simulation, agents: Collection[int], observer: int) -> str:
-    """Return why the `agents` cannot exchange messages with `observer`, as in `s1 and s2 are frozen`."""
-    predicates = {absence_of(sim, agent, observer, is_plural=len(agents) > 1) for agent in agents}
-    names = list_names([sim.names[agent] for agent in agents])
-    return f"{names} {predicates.pop() if len(predicates) == 1 else 'take no part'}"
-
-
-def absence_of(sim: Simulation, agent: int, observer: int, *, is_plural: bool = False) -> str:
-    """Return a predicate such as `is frozen`, or "" unless `agent` has stopped, or a link to `observer` is closed."""
-    be, have = ("are", "have") if is_plural else ("is", "has")
+def stop_verb(sim: Simulation, agent: int) -> str:
+    """Return `left`, `crashed` or `froze` for an `agent` that has stopped, or "" if it runs."""
     if agent in sim.lifecycle.left:
-        return f"{have} left"
-    if not sim.lifecycle.is_up(agent):
-        return "crashed" if sim.lifecycle.is_down(agent) else f"{be} frozen"
-    can_send, can_hear = sim.network.is_open(agent, observer), sim.network.is_open(observer, agent)
-    if can_send or can_hear:
-        return "" if can_send and can_hear else f"cannot {'hear' if can_send else 'reach'} {sim.names[observer]}"
-    return f"{be} cut off" if sim.network.blocks(agent, observer) else f"{have} no link to {sim.names[observer]}"
+        return "left"
+    if sim.lifecycle.is_up(agent):
+        return ""
+    return "crashed" if sim.lifecycle.is_down(agent) else "froze"
 
 
 def describe_isolation(sim: Simulation, agent: int, peers: Collection[int], noun: str) -> str:

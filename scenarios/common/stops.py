@@ -9,6 +9,7 @@ from engine.declarations.stories import StoryStop, fitting_brief, fitting_text
 from engine.runtime.trace.trace import Noted
 
 MAX_WORDS = 25
+ROW_CELLS = 102  # of a stop at 120 columns, where the brief replaces a longer text
 
 
 def fitting_stop(

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Sequence
 from typing import TYPE_CHECKING, Any
 
-from engine.base.commands.values import MILLION, Constant, Uniform
+from engine.base.commands.values import MILLION, Constant, Uniform, format_percent
 from engine.base.duration import SECOND
 from engine.base.plural import list_names, plural
 from engine.runtime.behaviours import describe_start
@@ -67,7 +67,7 @@ def describe_fault(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[[
             offset = f"{_format_time(abs(span.value))} {'ahead' if span.value > 0 else 'behind'}"
             cause = f"{_clocks(sim, agents)} {'was' if is_one else 'were'} set {offset}"
         case FaultKind.DRIFT:
-            error = f"{_percent(abs(span.value))} too {'fast' if span.value > 0 else 'slow'}"
+            error = f"{format_percent(abs(span.value))} too {'fast' if span.value > 0 else 'slow'}"
             cause = f"{_clocks(sim, agents)} began to run {error}"
         case _ if span.traits.adjective:
             cause = f"{who} became {span.traits.adjective}"
@@ -93,7 +93,7 @@ def describe_repair(sim: Simulation, spans: Sequence[FaultSpan], role: Callable[
     elif span.kind in CLOCK_KINDS and not any(one.agent in agents for one in active(*CLOCK_KINDS)):
         cause = f"{_clocks(sim, agents)} {be} corrected"
     elif span.kind is FaultKind.LOSS and not span.target and (loss := sim.network.default_link.loss):
-        cause = f"The message loss returned to {_percent(loss)}"
+        cause = f"The message loss returned to {format_percent(loss)}"
     elif span.kind is FaultKind.LATENCY and not active(FaultKind.LATENCY):
         cause = "The latency returned to normal"
     elif span.agent is not None and (active(span.kind) or span.kind in CLOCK_KINDS):
@@ -135,7 +135,7 @@ def _name_links(sim: Simulation, span: FaultSpan) -> str:
 def _describe_links(sim: Simulation, span: FaultSpan) -> str:
     links = _name_links(sim, span)
     if span.kind in _SHARE_VERBS:
-        share = "all" if span.value == MILLION else f"{_percent(span.value)} of the"
+        share = "all" if span.value == MILLION else f"{format_percent(span.value)} of the"
         return f"The network began to {_SHARE_VERBS[span.kind]} {share} messages{links}"
     if span.kind is FaultKind.BANDWIDTH:
         return f"The messages{links} were limited to {span.value:,} bytes/s on each link"
@@ -160,10 +160,6 @@ def _name_side(sim: Simulation, side: Collection[int], limit: int = MAX_NAMES) -
 
 def _clocks(sim: Simulation, agents: Collection[int]) -> str:
     return f"The {'clock' if len(agents) == 1 else 'clocks'} of {_list(sim, agents)}"
-
-
-def _percent(millionths: int) -> str:
-    return f"{100 * millionths / MILLION:g}%"
 
 
 def _format_time(duration: int) -> str:

@@ -11,7 +11,7 @@ from engine.protocols.quorums import Votes
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import soonest, timer_countdown
 from scenarios.common.quorum_margin import quorum_margin
-from scenarios.common.silence import absence_of, can_exchange, is_separated, may_have_closed_links
+from scenarios.common.silence import can_exchange, is_separated, may_have_closed_links, stop_verb
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.log import Slot
 from scenarios.pbft.protocol.params import PbftParams
@@ -82,7 +82,7 @@ def is_cut_off(sim: PbftRun, agent: int) -> bool:
 def client_isolation(sim: PbftRun, client: int) -> str:
     """Return why `client` can get no result from the `working_replicas`, as in `is frozen`, or else ""."""
     if not sim.lifecycle.is_up(client):
-        return absence_of(sim, client, client)
+        return {"left": "has left", "crashed": "crashed", "froze": "is frozen"}[stop_verb(sim, client)]
     if not may_have_closed_links(sim):
         return ""
     if not any(sim.network.is_open(client, one) for one in working_replicas(sim)):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.base.commands.values import MILLION
+from engine.base.commands.values import format_percent
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import StoryStop
@@ -18,9 +18,8 @@ from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster
 from scenarios.auction.queries.run import AuctionRun
-from scenarios.common.silence import can_exchange, is_separated
-
-ROW_CELLS = 102  # of a stop at 120 columns, where the brief replaces a longer text
+from scenarios.common.silence import can_exchange, is_separated, stop_verb
+from scenarios.common.stops import ROW_CELLS
 
 
 def extended(sentence: str, *, before: str = "", after: str = "") -> str:
@@ -40,10 +39,8 @@ def role_of(sim: AuctionRun, agent: int) -> str:
 def absence(sim: AuctionRun, agent: int, observer: int) -> str:
     """Return a clause such as `c-01 crashed`, on why `agent` exchanges no messages with `observer`."""
     name = sim.names[agent]
-    if agent in sim.lifecycle.left:
-        return f"{name} left"
-    if not sim.lifecycle.is_up(agent):
-        return f"{name} {'crashed' if sim.lifecycle.is_down(agent) else 'froze'}"
+    if verb := stop_verb(sim, agent):
+        return f"{name} {verb}"
     if is_separated(sim, agent, observer):
         return f"{name} was cut off"
     return f"{name} lost its link to {sim.names[observer]}"
@@ -52,7 +49,7 @@ def absence(sim: AuctionRun, agent: int, observer: int) -> str:
 def loss_between(sim: AuctionRun, agent: int, other: int) -> str:
     """Return the higher loss of the two links between two agents, such as `30%`, or "" if they lose nothing."""
     loss = max([sim.network.link_settings(*link).loss or 0 for link in ((agent, other), (other, agent))])
-    return f"{100 * loss / MILLION:g}%" if loss else ""
+    return format_percent(loss) if loss else ""
 
 
 def describe_win(sim: AuctionRun, record: TaskRecord) -> str:

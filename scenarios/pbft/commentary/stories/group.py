@@ -10,6 +10,7 @@ from engine.declarations.stories import StoryStop, fitting_text, violation_stop
 from engine.protocols.replicated import Request
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.stories.change import FaultOrRepair
+from scenarios.common.silence import stop_verb
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.log import Slot
@@ -64,10 +65,8 @@ def lost_replicas(sim: PbftRun, change: FaultOrRepair) -> list[int]:
 
 def describe_absence(sim: PbftRun, replica: int) -> str:
     """Return what has made `replica` none of the working replicas, as a predicate such as `crashed`."""
-    if replica in sim.lifecycle.left:
-        return "left"
-    if not sim.lifecycle.is_up(replica):
-        return "crashed" if sim.lifecycle.is_down(replica) else "froze"
+    if verb := stop_verb(sim, replica):
+        return verb
     if replica in waiting.silent_replicas(sim):
         return "fell silent"
     working, is_open = waiting.working_replicas(sim), sim.network.is_open

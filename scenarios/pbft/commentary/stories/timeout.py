@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from statistics import median_low
 
-from engine.base.commands.values import MILLION
+from engine.base.commands.values import format_percent
 from engine.base.duration import format_span
 from engine.declarations.stories import Effect, StoryStop, stage, stories_of
 from engine.runtime.stories.change import FaultOrRepair
@@ -131,7 +131,7 @@ class Timeout(RequestStory):
             )
         if self.attack or not (loss := sim.network.default_link.loss):
             return self.pass_on(sim)
-        share = f"{100 * loss / MILLION:g}%"
+        share = format_percent(loss)
         text = f"With {share} loss, any view can time out, because a new primary cannot stop the loss of votes."
         return StoryStop(
             text, "Any view can time out, because no primary can stop the loss.", tone="warn", is_ending=True

@@ -11,7 +11,7 @@ from engine.declarations.stories import Effect, StoryStop, stage
 from engine.runtime.events import MESSAGE
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
-from scenarios.common.silence import can_exchange
+from scenarios.common.silence import can_exchange, stop_verb
 from scenarios.raft.commentary.obstacles import REPEATED_FAILURES, describe_reach
 from scenarios.raft.commentary.stories.subject import (
     GUARANTEE,
@@ -227,9 +227,7 @@ class LeaderStops(Election):
         return cls(sim, leader) if is_stopped else None
 
     def open(self, sim: RaftRun) -> StoryStop:
-        leader, lifecycle = server_of(sim, self.server), sim.lifecycle
-        verb = "left" if leader.id in lifecycle.left else "crashed" if lifecycle.is_down(leader.id) else "froze"
-        event = f"The leader {leader.name} {verb}"
+        event = f"The leader {sim.names[self.server]} {stop_verb(sim, self.server)}"
         return StoryStop(
             f"{event}. Only a leader can commit, and only its heartbeats reset the election timers.",
             f"{event}, and nothing commits without a leader.",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from enum import StrEnum, auto
 
-from engine.base.commands.values import MILLION
+from engine.base.commands.values import format_percent
 from engine.base.duration import NEVER, format_span
 from engine.base.plural import plural
 from engine.declarations.stories import StoryStop
@@ -90,4 +90,4 @@ def describe_loss(sim: RaftRun, server: Server) -> str:
     """Return the highest loss on the open links from `server` to other voters, as in `40% loss`, or an empty string."""
     peers = [peer for peer in server.members.voters if peer != server.id and sim.network.is_open(server.id, peer)]
     loss = max([sim.network.link_settings(server.id, peer).loss or 0 for peer in peers], default=0)
-    return f"{100 * loss / MILLION:g}% loss" if loss else ""
+    return f"{format_percent(loss)} loss" if loss else ""

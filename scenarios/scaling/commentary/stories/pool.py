@@ -5,12 +5,12 @@ from __future__ import annotations
 from engine.base.plural import plural
 from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.views.parts.countdowns import timer_countdown
+from scenarios.common.silence import stop_verb
+from scenarios.common.stops import MAX_WORDS, ROW_CELLS
 from scenarios.scaling.queries import cluster, counters, waiting
 from scenarios.scaling.queries.run import ScalingRun
 
 GUARANTEE = "No task was counted twice: only its first result counts."
-MAX_WORDS = 25  # in a stop
-MAX_CELLS = 102  # one row of 120 columns, after the stop's number and time
 
 
 class PoolStory(Story):
@@ -51,7 +51,7 @@ class PoolStory(Story):
 
 def concise_text(*texts: str) -> str:
     """Return the first of `texts` that has few enough words and cells for a stop, or else the last."""
-    return next((text for text in texts if len(text) <= MAX_CELLS and len(text.split()) <= MAX_WORDS), texts[-1])
+    return next((text for text in texts if len(text) <= ROW_CELLS and len(text.split()) <= MAX_WORDS), texts[-1])
 
 
 def tell_decision(sim: ScalingRun) -> StoryStop | None:
@@ -67,8 +67,4 @@ def tell_decision(sim: ScalingRun) -> StoryStop | None:
 
 def describe_stop(sim: ScalingRun, agent: int) -> str:
     """Return a predicate such as `froze` for an agent that has just fallen silent."""
-    if agent in sim.lifecycle.left:
-        return "left"
-    if sim.lifecycle.is_up(agent):
-        return "lost contact"
-    return "crashed" if sim.lifecycle.is_down(agent) else "froze"
+    return stop_verb(sim, agent) or "lost contact"
