@@ -10,7 +10,7 @@ from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.blackboard.checks.faults import Wrong
-from scenarios.blackboard.commentary.obstacles import obstacles
+from scenarios.blackboard.commentary.headlines import obstacles
 from scenarios.blackboard.protocol import notes
 from scenarios.blackboard.protocol.entries import Claim, Entries, Entry, with_dependents
 from scenarios.blackboard.protocol.messages import BOARD, CONTROLLER, Change

@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.base.plural import list_names, plural
 from engine.declarations.decorators import one_of
+from engine.declarations.obstacles import Obstacle
 from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from engine.views.stopped import running
+from scenarios.common.coordinator import missing_coordinator
 from scenarios.common.silence import can_exchange
 from scenarios.common.stops import fitting_stop
-from scenarios.hierarchy.commentary.obstacles import obstacles
 from scenarios.hierarchy.protocol import notes
 from scenarios.hierarchy.protocol.jobs import Job
 from scenarios.hierarchy.protocol.layout import ROOT
@@ -157,6 +160,12 @@ class LeadReplaced(Story):
             note=done,
             tone="warn" if self.repeated else "good",
         )
+
+
+def obstacles(sim: HierarchyRun) -> Iterator[Obstacle]:
+    """Yield an obstacle if no result can return to the root."""
+    effect, members = "teams finish their orders and keep the results", range(ROOT + 1, len(sim.agents))
+    return missing_coordinator(sim, ROOT, "root", effect, peers=members, peer_noun="other agent")
 
 
 STORIES = Stories(responses=(LeadReplaced,), obstacles=obstacles)

@@ -1,18 +1,21 @@
-"""The status line of a hybrid run: slashable validators, lagging finality and a committee's view change."""
+"""The status line of a hybrid run: slashable validators, lagging finality, a view change, or too few votes."""
 
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list
 from engine.base.viewdata.panes import Headline
+from engine.declarations.obstacles import Obstacle, Reach
 from engine.declarations.stories import obstacle_of
 from engine.protocols.embedding import GuestTimer
 from engine.runtime.liveness.stalls import stall_of
 from engine.simulation import Simulation
 from engine.views.headline import BROKEN
 from engine.views.parts.countdowns import soonest, status_texts, timer_countdown
-from scenarios.common.silence import is_silent
+from scenarios.common.coordinator import suggested_repair
+from scenarios.common.silence import can_exchange, is_silent
+from scenarios.hybrid.protocol.casper import is_supermajority
 from scenarios.hybrid.protocol.committee import CommitteeNode
-from scenarios.hybrid.queries import canonical_node, conflicting_checkpoints, proven_offences, slashable_share
+from scenarios.hybrid.queries import canonical_node, conflicting_checkpoints, nodes, proven_offences, slashable_share
 from scenarios.pbft.queries.waiting import late_after, view_change_timer_name, view_change_wait
 
 SLASHABLE_RANK = 50
@@ -58,3 +61,25 @@ def _view_change_headline(sim: Simulation, node: CommitteeNode) -> Iterator[Head
     if first := soonest(causes):
         brief = f"Committee {number} waits"
         yield Headline(status_texts(f"{brief}: {causes[first]}", first, brief), "warn", VIEW_CHANGE_RANK)
+
+
+def count_voters(sim: Simulation, node: int) -> int:
+    """Return the number of validators that get the blocks of `node`, and send it their votes."""
+    return sum([sim.agents[one].mode != "silent" and can_exchange(sim, one, node) for one in sim.params.stakes])
+
+
+def most_voters(sim: Simulation) -> int:
+    """Return the highest `count_voters` of any node."""
+    return max([count_voters(sim, node.id) for node in nodes(sim)])
+
+
+def obstacles(sim: Simulation) -> Iterator[Obstacle]:
+    """Yield an obstacle if no node can collect the votes of two thirds of the validators."""
+    total = len(sim.params.stakes)
+
+    def texts() -> tuple[str, ...]:
+        voters = f"{most_voters(sim):,} of {total:,} validators"
+        return f"No finality: a block gets votes from {voters}, and needs two thirds", "Too few votes for finality"
+
+    if total and sim.disturbed and not any(is_supermajority(count_voters(sim, one.id), total) for one in nodes(sim)):
+        yield Obstacle(Reach.ALL, texts, answer=suggested_repair(sim))

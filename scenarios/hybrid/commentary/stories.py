@@ -16,7 +16,7 @@ from engine.declarations.stories import (
 from engine.runtime.stories.change import FaultOrRepair
 from engine.simulation import Simulation
 from scenarios.common.stops import fitting_stop
-from scenarios.hybrid.commentary.obstacles import count_voters, most_voters, obstacles
+from scenarios.hybrid.commentary.headlines import count_voters, most_voters, obstacles
 from scenarios.hybrid.protocol import notes
 from scenarios.hybrid.protocol.casper import is_supermajority
 from scenarios.hybrid.protocol.gadget import GadgetNode

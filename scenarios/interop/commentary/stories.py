@@ -17,7 +17,7 @@ from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import can_exchange
 from scenarios.common.stops import fitting_stop
-from scenarios.interop.commentary.obstacles import obstacles
+from scenarios.interop.commentary.headlines import obstacles
 from scenarios.interop.protocol import notes
 from scenarios.interop.protocol.messages.envelopes import request_id, subject_of
 from scenarios.interop.protocol.messages.mcp import CallTool, ToolResult

@@ -1,4 +1,4 @@
-"""The status line of the knowledge scenario."""
+"""The status line of the knowledge scenario: the spread of statements, or the tasks that fail with an agent."""
 
 from __future__ import annotations
 
@@ -6,7 +6,8 @@ from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
-from scenarios.knowledge.queries.cluster import frozen_agents, groups, latest_versions
+from engine.declarations.obstacles import Obstacle, Reach
+from scenarios.knowledge.queries.cluster import casualties, frozen_agents, groups, latest_versions, stopped_agents
 from scenarios.knowledge.queries.run import KnowledgeRun
 
 PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
@@ -31,3 +32,15 @@ def _why_behind(sim: KnowledgeRun) -> str:
     if frozen := frozen_agents(sim):
         return f"gossip does not reach frozen {abbreviate_list(frozen)}"
     return ""
+
+
+def obstacles(sim: KnowledgeRun) -> Iterator[Obstacle]:
+    """Yield an obstacle if the graph says that anything fails with the agents that have stopped."""
+
+    def texts() -> tuple[str, ...]:
+        stopped, failing = abbreviate_list(stopped_agents(sim)), casualties(sim)
+        brief = f"{plural(len(failing), 'dependent')} {'fails' if len(failing) == 1 else 'fail'}"
+        return f"Failing without {stopped}: {abbreviate_list(failing)}", f"{brief} without {stopped}", brief
+
+    if casualties(sim):
+        yield Obstacle(Reach.SOME, texts)

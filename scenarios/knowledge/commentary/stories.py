@@ -19,7 +19,7 @@ from engine.declarations.stories import (
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import side_of
 from scenarios.common.stops import fitting_stop
-from scenarios.knowledge.commentary.obstacles import obstacles
+from scenarios.knowledge.commentary.headlines import obstacles
 from scenarios.knowledge.protocol.facts import CAN, DEPENDS_ON, NEEDS, Fact, fact_text
 from scenarios.knowledge.protocol.peer import Peer
 from scenarios.knowledge.protocol.questions import impact

@@ -17,7 +17,7 @@ from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.common.silence import is_silent
 from scenarios.common.stops import fitting_stop
-from scenarios.paxos.commentary.obstacles import obstacles, reaches_quorum
+from scenarios.paxos.commentary.headlines import obstacles, reaches_quorum
 from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.acceptor import Acceptor
 from scenarios.paxos.protocol.learner import Learner

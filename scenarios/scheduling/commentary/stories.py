@@ -2,19 +2,22 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
+from engine.declarations.obstacles import Obstacle
 from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_obstacle
 from engine.runtime.trace.trace import Noted
 from scenarios.common import busy_time
+from scenarios.common.coordinator import missing_coordinator
 from scenarios.common.last_sent import last_sent
 from scenarios.common.silence import can_exchange, is_silent
 from scenarios.common.stops import fitting_stop
 from scenarios.common.tasks import Task
-from scenarios.scheduling.commentary.obstacles import obstacles
 from scenarios.scheduling.protocol import notes
 from scenarios.scheduling.protocol.messages import SCHEDULER, Assign
 from scenarios.scheduling.protocol.scheduler import SLOW_FACTOR
@@ -135,6 +138,12 @@ class LostTask(Story):
         if any(known.spec.can_run(self.subject) and can_exchange(sim, known.id, SCHEDULER) for known in workers):
             return None
         return StoryStop(f"{self.task} had to wait: no reachable worker could run it.", tone="warn", is_ending=True)
+
+
+def obstacles(sim: SchedulingRun) -> Iterator[Obstacle]:
+    """Yield an obstacle if the scheduler can assign no task."""
+    effect, workers = "workers finish their tasks and get no new ones", scheduler_of(sim).workers
+    return missing_coordinator(sim, SCHEDULER, "scheduler", effect, peers=workers, peer_noun="worker")
 
 
 STORIES = Stories(responses=(LostTask,), obstacles=obstacles)

@@ -1,4 +1,4 @@
-"""The status line of the security scenario."""
+"""The status line of the security scenario: how the attack fares, or a missing broker."""
 
 from __future__ import annotations
 
@@ -6,7 +6,10 @@ from collections.abc import Iterator
 
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Headline
+from engine.declarations.obstacles import Obstacle
+from scenarios.common.coordinator import missing_coordinator
 from scenarios.security.checks.adversary import adversary_of
+from scenarios.security.protocol.messages import BROKER
 from scenarios.security.queries.evidence import evidence_of
 from scenarios.security.queries.run import SecurityRun
 
@@ -23,3 +26,9 @@ def headlines(sim: SecurityRun) -> Iterator[Headline]:
     yield Headline(
         (f"Attack {attack}: {brief}", brief), "warn" if score.read or score.accepted else "good", STATUS_RANK
     )
+
+
+def obstacles(sim: SecurityRun) -> Iterator[Obstacle]:
+    """Yield an obstacle if the broker can relay nothing."""
+    effect, others = "no request or response is relayed", [agent for agent in sim.present() if agent != BROKER]
+    return missing_coordinator(sim, BROKER, "broker", effect, peers=others, peer_noun="other agent")

@@ -8,7 +8,7 @@ from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.trace.trace import Noted
 from scenarios.common.stops import fitting_stop
 from scenarios.security.checks.adversary import adversary_of
-from scenarios.security.commentary.obstacles import obstacles
+from scenarios.security.commentary.headlines import obstacles
 from scenarios.security.protocol import notes
 from scenarios.security.protocol.messages import BROKER
 from scenarios.security.protocol.worker import Worker

@@ -14,7 +14,7 @@ from engine.runtime.trace.trace import Noted
 from scenarios.common.agent_names import names_of
 from scenarios.common.silence import can_exchange
 from scenarios.common.stops import fitting_stop
-from scenarios.streams.commentary.obstacles import obstacles
+from scenarios.streams.commentary.headlines import obstacles
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.consumer import Consumer
 from scenarios.streams.protocol.coordinator import ASSIGNMENT_SESSIONS, SESSION_TIMED_OUT

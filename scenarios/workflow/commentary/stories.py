@@ -11,7 +11,7 @@ from engine.runtime.trace.trace import Noted
 from scenarios.common.last_sent import last_sent
 from scenarios.common.silence import is_silent
 from scenarios.common.stops import fitting_stop
-from scenarios.workflow.commentary.obstacles import is_cut_off_from_service, obstacles
+from scenarios.workflow.commentary.headlines import is_cut_off_from_service, obstacles
 from scenarios.workflow.protocol import notes
 from scenarios.workflow.protocol.asl.execution import Execution, TaskRequest
 from scenarios.workflow.protocol.messages import ORCHESTRATOR, Assign
