@@ -12,6 +12,7 @@ from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.headline import ATTACK
 from scenarios.auction.commentary.why import attacks, status
+from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.queries import counters, waiting
 from scenarios.auction.queries.run import AuctionRun
@@ -60,9 +61,20 @@ def _failed_awards(sim: AuctionRun, manager: Manager, remedy: str) -> Iterator[E
     unawarded = [(task, award) for task, award in lost if task.state != "awarded"]
     record, award = (unawarded or lost)[-1]
     name = record.task.id
-    brief = f"Re-announcing {name}" if unawarded else f"Re-awarded {name} to {sim.name_of(record.winner)}"
-    detailed = f"{brief} (was assigned to {sim.name_of(award[0])})"
+    action = f"Re-announcing {name}" if unawarded else f"Re-awarded {name}"
+    brief = action if unawarded else f"{action} to {sim.name_of(record.winner)}"
+    cause = _describe_failure(sim, name, sim.name_of(award[0]))
+    detailed, short = f"{brief}, because {cause}", f"{action}: {cause}"
     more = f"; {plural(len(lost) - 1, 'other task')} affected" if len(lost) > 1 else ""
-    texts = dict.fromkeys((detailed + more, detailed, brief))
+    texts = dict.fromkeys((detailed + more, detailed, short, brief))
     headline = Headline(tuple(texts), "warn" if unawarded else "accent", FAILED_AWARD_RANK, remedy if unawarded else "")
     yield ExplainedHeadline(headline, partial(status.failed_award, leader=manager, record=record))
+
+
+def _describe_failure(sim: AuctionRun, task: str, holder: str) -> str:
+    """Return a clause on how the latest failed award of `task`, which went to `holder`, has ended."""
+    for note in reversed(sim.trace.notes):
+        if isinstance(note.data, notes.LeaseLost | notes.GivenBack) and note.data.task == task:
+            is_returned = isinstance(note.data, notes.GivenBack)
+            return f"{holder} returned it" if is_returned else f"{holder}'s lease on it had expired"
+    return f"{holder} did not deliver it"

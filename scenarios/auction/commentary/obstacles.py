@@ -89,7 +89,7 @@ def _no_contractor_texts(sim: AuctionRun, leader: Manager) -> tuple[str, ...]:
 
 def _held_back_texts(leader: Manager) -> tuple[str, ...]:
     brief = f"{leader.name} holds back {plural(len(waiting.held_back_tasks(leader)), 'task')}"
-    return f"{brief} until the old leases expire", brief
+    return f"{brief} until the old task leases expire", brief
 
 
 def _late_bids_texts(leader: Manager, round_trip: int) -> tuple[str, ...]:

@@ -95,7 +95,7 @@ class Cheat(TaskStory):
         return StoryStop(
             f"{manager.name} stopped accepting {self.name}'s reports, because {self.task} took over {limit}, "
             "plus one lease.",
-            f"{manager.name} stopped renewing {self.task}, because the work was overdue.",
+            f"{manager.name} stopped renewing the lease on {self.task}: the work was overdue.",
         )
 
     @stage("Let the lease expire", "The lease of {name} on {task} did not expire")
@@ -165,6 +165,6 @@ class Cheat(TaskStory):
         counted = f"{ranking.weighted(bid.amount, trust):.2f}"
         return StoryStop(
             f"{full_loss} despite the {ranking.best} bid, because {weighting} counts as {counted}.",
-            f"{loss}, because {weighting} counts as {counted}.",
+            f"{loss}: at {format_trust(trust)} trust, its {bid.amount:.2f} counted as {counted}.",
             award,
         )

@@ -66,7 +66,7 @@ class LostTask(TaskStory):
         return StoryStop(
             f"{absence} while it held {self.task}. An award is a lease that only reports can renew.",
             fitting_brief(
-                f"{absence}, and only reports renew its lease on {self.task}.", f"{absence}, and a lease needs reports."
+                f"{absence}, so it could not renew its lease on {self.task}.", f"{absence} while it held {self.task}."
             ),
         )
 
@@ -109,7 +109,7 @@ class LostTask(TaskStory):
         return StoryStop(
             f"Nobody bid for {self.task}, because each contractor that replied was working, "
             "or had bid for another task.",
-            f"Nobody bid for {self.task}, because all that replied were busy.",
+            f"Nobody bid for {self.task}, because the contractors were busy.",
         )
 
     @stage("Let the winner finish", "No contractor completed {task}")
@@ -131,8 +131,8 @@ class LostTask(TaskStory):
                 delivered,
             )
         return StoryStop(
-            f"{done} for {paid.data.amount:.2f}. The task never had two holders, because the old lease ended first.",
-            f"{done}. Leases gave it one holder at a time.",
+            f"{done} for {paid.data.amount:.2f}. It never had two holders, because the first task lease had expired.",
+            f"{done}, after the first task lease had ended.",
             delivered,
             "good",
         )
@@ -143,7 +143,7 @@ class LostTask(TaskStory):
         article, state = ("a", "crashed") if sim.lifecycle.is_down(self.contractor) else ("an", "absent")
         return StoryStop(
             f"{kept} in each round, because it cannot tell {article} {state} contractor from a slow one.",
-            f"{kept}: it cannot tell {state} from slow.",
+            f"{kept}, because it might only be slow.",
             tone="warn",
         )
 
@@ -161,7 +161,7 @@ class LostTask(TaskStory):
             return StoryStop(
                 f"More leases can expire at {loss} loss, because a renewal needs a report and its reply "
                 f"within {lease}.",
-                "More leases can expire: lost reports look like a crash.",
+                "More task leases can expire: lost reports look like a crash.",
                 tone="warn",
             )
         if round_trip <= sim.params.reply_timeout:
@@ -169,7 +169,7 @@ class LostTask(TaskStory):
         trip = format_span(round_trip)
         return StoryStop(
             f"More leases can expire, because a renewal's round trip of {trip} counts against the lease of {lease}.",
-            f"More leases can expire, because each renewal takes {trip}.",
+            f"More task leases can expire, because a renewal takes {trip}.",
             tone="warn",
         )
 
@@ -254,7 +254,7 @@ class MissingReply(TaskStory):
         absence = sentences.absence(sim, self.contractor, self.manager)
         return StoryStop(
             f"{absence} while it had no task. A manager is not told, and keeps asking for bids.",
-            f"{absence}, but a manager is not told.",
+            f"{absence}, but nobody told the manager.",
         )
 
     @stage("Wait for an award", "No task was announced and awarded")

@@ -76,7 +76,7 @@ class LateBids(TaskStory):
         return StoryStop(
             f"Rounds can keep failing, because each bid holds a slot for {format_span(self.round_trip)}, while other "
             "tasks need bidders.",
-            "Rounds can keep failing, because open bids hold the slots.",
+            "Rounds can keep failing: a bidder is busy until it hears back.",
             tone="warn",
         )
 
@@ -88,7 +88,7 @@ class LateBids(TaskStory):
         event = f"{self.name} widened the time for bids"
         return StoryStop(
             f"{event} only to {format_span(window)}, because the length of its leadership lease is the limit.",
-            f"{event}, but its lease is the limit.",
+            f"{self.name} could not wait longer for bids than its leadership lease.",
             tone="warn",
             is_ending=True,
         )

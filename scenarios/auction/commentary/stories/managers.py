@@ -50,7 +50,7 @@ class Outage(Story):
             is_subject = not waiting.leaders(sim) or any(_concerns(change, one) for one in managers)
             if is_subject and not any(waiting.can_lead(sim, one) for one in managers):
                 text = (
-                    f"No majority was left. A manager awards tasks only under a lease that {MAJORITY_OF_VOTERS} renew."
+                    f"No majority was left. A manager leads only while {MAJORITY_OF_VOTERS} renew its leadership lease."
                 )
                 return cls(
                     sim, StoryStop(text, "No majority was left, and a manager needs one to award tasks.", tone="warn")
@@ -101,7 +101,7 @@ class Failover(TaskStory):
             return StoryStop(
                 f"The manager {old.name} lost contact with both other voters. Only their acks renew its "
                 "leadership lease.",
-                f"{old.name} lost both voters, whose acks renew its leadership lease.",
+                f"{old.name} was cut off from the voters, and needs one to lead.",
             )
         if old.leadership.acting and not change.is_repair:
             brief = f"The manager {sentences.absence(sim, old.id, old.leadership.partner)}, so its heartbeats stopped."
@@ -122,7 +122,7 @@ class Failover(TaskStory):
         event, lease = f"{old.name} stopped awarding tasks", format_span(old.leadership.granted_lease.length)
         return StoryStop(
             f"{event}, because its leadership lease ends {lease} after the last acked heartbeat.",
-            f"{event}, because its lease had expired.",
+            f"{event}: its leadership lease had expired.",
         )
 
     @stage("Watch its heartbeats", "{old} did not stop its heartbeats")
@@ -133,7 +133,7 @@ class Failover(TaskStory):
         return StoryStop(
             f"{self.old} stopped its heartbeats, because {stopped.data.heartbeats} in a row had no ack. Until then, "
             "they prevented an election.",
-            f"{self.old} stopped its heartbeats, which prevented an election.",
+            f"{self.old} stopped its heartbeats, because no voter answered them.",
             stopped,
         )
 
@@ -172,8 +172,8 @@ class Failover(TaskStory):
             return self.pass_on(sim)
         event, them = f"{manager.name} postponed {plural(held, 'task')}", "them" if held > 1 else "it"
         return StoryStop(
-            f"{event} by {wait}, because an earlier leader might have awarded {them} for that long.",
-            f"{event}, because old leases might cover {them}.",
+            f"{event} by {wait}, because it could not know whether the old leader had awarded {them}.",
+            f"{event} that the old leader may have awarded.",
         )
 
     @stage("Wait for its first award", "{leader} awarded no task")
@@ -189,18 +189,22 @@ class Failover(TaskStory):
             return None
         event = f"{self.leader} awarded {task.id} to {sim.names[award.data.to]}"
         if task.released < takeover.time:
-            return StoryStop(f"{event}, because no old lease on it was left.", note=award)
+            return StoryStop(
+                f"{event}, because any earlier lease on that task had expired.",
+                f"{event}: any earlier task lease had expired.",
+                award,
+            )
         return StoryStop(
-            f"{event}, because the task was new, so no earlier leader could have awarded it.",
-            f"{event}, because a new task has no old lease.",
+            f"{event}, because the task was new, so the old leader could not have awarded it.",
+            f"{self.leader} awarded {task.id}, because it arrived after the takeover.",
             award,
         )
 
     @stage("Check the guarantee", "The guarantee was not checked")
     def guarantee(self, sim: AuctionRun) -> StoryStop:
         return violation_stop(sim) or StoryStop(
-            "Two managers never led at once, because a voter elects a standby only after the old lease has ended.",
-            "Two managers never led at once: the old lease ended first.",
+            "Two managers never led at once, because the election had to wait for the old leadership lease to end.",
+            f"Leaders never overlapped: {self.old}'s leadership lease ended first.",
             tone="good",
         )
 
@@ -261,7 +265,7 @@ class VoterLoss(TaskStory):
         return StoryStop(
             f"{leader.name} paid for {task} before {standby} had a copy, because it waits at most {silence} "
             "for a silent standby.",
-            f"{leader.name} paid for {task} alone, because {standby} was silent for {silence}.",
+            f"{leader.name} paid for {task} without waiting longer for the silent {standby}.",
             paid,
         )
 
@@ -303,10 +307,13 @@ class VoterReturn(Story):
             return StoryStop(
                 f"{self.name} came back as the manager of term {old}, but {leader.name} had won term {new}. A higher "
                 "term deposes a manager.",
-                f"{self.name} came back with term {old}, but {leader.name}'s higher term {new} wins.",
+                f"{self.name} came back as leader, but {leader.name} had won a later election.",
             )
         event = f"{self.name} could ack the heartbeats of {leader.name} again"
-        return StoryStop(f"{event}. One ack is enough to renew the leadership lease.", f"{event}. One ack is enough.")
+        return StoryStop(
+            f"{event}. One ack is enough to renew the leadership lease.",
+            f"{self.name} could answer {leader.name}'s heartbeats again, which keep it leader.",
+        )
 
     @stage("Let it catch up", "{name} got no copy of the records")
     def caught_up(self, sim: AuctionRun) -> StoryStop | None:
