@@ -20,8 +20,8 @@ from scenarios.pow.commentary.why.hash_power import RATE_RULE, describe_sides, d
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.protocol.relay import max_timestamp_lead
 from scenarios.pow.protocol.tree import BlockTree
-from scenarios.pow.queries import counters
 from scenarios.pow.queries.cluster import (
+    block_counts,
     blocks_behind,
     canonical_chain,
     mean_find_time,
@@ -39,7 +39,7 @@ DEEPLY_DIVERGED_BLOCKS = 6  # instead of `DIVERGED_BLOCKS`, under such a loss
 LARGE_SHARE = 1 / 3  # of the hash power
 RELAY_FAULTS = (FaultKind.LOSS, FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.SLOWDOWN, FaultKind.PARTITION)
 
-PATTERNS = (Repetition("The chain keeps forking", "fork", counters.FORKS.value),)
+PATTERNS = (Repetition("Forks keep wasting blocks", "stale block", lambda sim: block_counts(sim).stale),)
 
 
 def obstacles(sim: PowRun) -> Iterator[Obstacle]:

@@ -44,6 +44,7 @@ from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import public_chain
+from scenarios.pow.queries.propagation import follows_best_chain
 from scenarios.pow.queries.run import PowRun
 from scenarios.pow.screen.activities import ON_A_FORK, activities
 from scenarios.pow.screen.sides import with_sides
@@ -123,6 +124,8 @@ def agent_row(sim: PowRun, agent: Agent) -> AgentRow:
     if state == "mining":  # a miner on a fork mines too, and in an even split, neither side has the main chain
         activity = activities(sim).get(agent.id) if sim.network.cuts else None
         shown = ON_A_FORK if activity and activity.texts[-1] == ON_A_FORK else "main chain"
+    elif state == "behind" and follows_best_chain(sim, agent):  # it lacks only blocks that are in flight
+        shown, tone = "main chain", "accent"
     row = row_of(sim, agent, shown, cells, tone=tone, category="hiding" if _is_shown_hiding(agent) else shown)
     return replace(row, selector_state=_miner_state(agent, cluster.chain_for_selectors(sim))[0])
 

@@ -4,11 +4,16 @@ from __future__ import annotations
 
 import pytest
 
+from engine.base.duration import SECOND
 from engine.base.viewdata.formatting import format_metric
 from engine.simulation import Simulation
 from scenarios.launch import launch
+from scenarios.pow.checks.invariants import measure_work
+from scenarios.pow.commentary.obstacles import PATTERNS
 from scenarios.pow.queries.cluster import miners
 from scenarios.pow.scenario import ProofOfWork
+from scenarios.pow.screen.views import agent_row
+from tests.support.told_stories import start_demo
 
 pytestmark = pytest.mark.integration
 
@@ -40,3 +45,29 @@ def test_the_block_time_covers_the_intervals_between_blocks_and_not_the_wait_for
     for until in (60, 61, 62, 90):  # the window still covers the whole run
         sim.run(until=until)
         assert shown(sim, "mean_block_interval") == format_metric(sim.metrics()["mean_block_interval"])
+
+
+def slow_network(until: float) -> Simulation:
+    """Return a run in which three miners find rival blocks at 15.3 s, 17.1 s and 20.7 s, which take 12 s to arrive."""
+    sim = start_demo("pow", 81476, "at 15s latency 4s").sim
+    sim.run(until=until)
+    return sim
+
+
+def test_the_blocks_of_all_branches_count_while_they_are_in_flight() -> None:
+    sim = slow_network(21)
+    arrivals = measure_work(sim).open_arrivals(sim)
+    assert len(arrivals) == 3 * 7 and sim.now - min(arrivals) > 5 * SECOND
+
+
+def test_a_miner_is_shown_as_behind_only_if_it_does_not_keep_up() -> None:
+    sim = slow_network(16)
+    assert agent_row(sim, sim.agents[0]).state == "main chain"
+    sim.apply("partition miner-1 | *")
+    sim.run(until=60)
+    assert agent_row(sim, sim.agents[0]).state != "main chain"
+
+
+def test_the_pattern_counts_the_stale_blocks_that_metrics_shows() -> None:
+    sim = slow_network(90)
+    assert PATTERNS[0].count(sim) == sim.scenario.stale_blocks(sim) > 4
