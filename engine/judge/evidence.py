@@ -56,7 +56,7 @@ def slower_ratio(work: Work, kinds: Set[FaultKind]) -> float:
     return MIN_DELAY_RATIO if slows_all else SLOWER_RATIO
 
 
-class HarmEvidence:
+class ConditionEvidence:
     """What the `recent` readings show. `state` has the last of them, and still has the condition of the one before."""
 
     def __init__(self, state: Judgement, recent: Readings, faults: ComparedFaults, scale: Scale) -> None:

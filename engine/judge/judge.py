@@ -11,7 +11,7 @@ from msgspec.structs import replace
 
 from engine.base.duration import NEVER
 from engine.declarations.obstacles import Reach
-from engine.judge.evidence import HarmEvidence
+from engine.judge.evidence import ConditionEvidence
 from engine.judge.faults import ComparedFaults
 from engine.judge.judgement import Judgement, OutageLog, RunCondition, Scale
 from engine.judge.readings import MIN_BACKLOG, RECENT_STEPS, WINDOW, PairedReading
@@ -111,7 +111,7 @@ class Judge:
 
     def _read(
         self, earlier: Sequence[Judgement], reading: PairedReading, faults: ComparedFaults
-    ) -> tuple[Judgement, HarmEvidence]:
+    ) -> tuple[Judgement, ConditionEvidence]:
         """Return the last state with the facts of `reading`, and the evidence for its next condition."""
         last, now = earlier[-1], reading.time
         has_fault = faults.has_fault_between(last.reading.time, now)
@@ -125,7 +125,7 @@ class Judge:
             paced_from = reading if has_repair else state.paced_from
             state = replace(state, disturbed=now, paced_from=paced_from, has_relapsed=False)
         recent = [*[one.reading for one in earlier[-RECENT_STEPS:]], reading]
-        return state, HarmEvidence(state, recent, faults, self.scale)
+        return state, ConditionEvidence(state, recent, faults, self.scale)
 
     def _with_harm(self, state: Judgement, harm: RunCondition) -> Judgement:
         reading, outages = state.reading, state.outages

@@ -2,6 +2,7 @@
 
 import pytest
 
+from engine.declarations.stories import obstacle_of
 from engine.views.messages.traffic import message_of
 from scenarios.paxos import screen as paxos_views
 from tests.support.countdowns import drawn_lines
@@ -58,5 +59,5 @@ def test_paxos_blames_a_missing_quorum_and_not_a_duel():
     sim = demo("paxos")
     sim.apply("crash a-1,a-2,a-3")
     sim.run(until=4)
-    [line] = sim.scenario.headlines(sim)
-    assert line.texts[0] == "No quorum: a proposer gets replies from at most 2 acceptors and needs 3"
+    assert not list(sim.scenario.headlines(sim))
+    assert obstacle_of(sim).texts()[0] == "No quorum: a proposer gets replies from at most 2 acceptors and needs 3"

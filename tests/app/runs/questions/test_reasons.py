@@ -110,7 +110,7 @@ def scheduled(name, seed, script, until, **params):
             "at 5.5s announce leader; at 5.5s crash state:working; at 7.7s restart *; at 12.7s crash leader; "
             "at 21.9s restart m-1; at 26.9s byzantine c-01,c-02 defaulter" + "; at 26.9s announce leader" * 4,
             43.3,
-            "One cause of the leases lost: the crash of c-02, c-03, c-05",
+            "One cause of the drop in tasks completed: the crash of m-1",
         ),
     ],
 )
