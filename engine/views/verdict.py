@@ -10,6 +10,7 @@ from engine.base.viewdata.panes import Headline
 from engine.declarations.obstacles import Obstacle, Reach
 from engine.declarations.stories import obstacle_of, patterns_of, screen_time
 from engine.judge.alone import verdict_without_control
+from engine.judge.faults import is_intermittent
 from engine.judge.harms import Measure, ReportedHarm
 from engine.judge.judgement import RunCondition
 from engine.judge.sentences import (
@@ -38,7 +39,7 @@ class VerdictHeadline(Headline, frozen=True):
 
     Attributes:
         kind: What it says.
-        since: The virtual time (µs) from which it ages. While a fault lasts, only a recovery ages.
+        since: The virtual time (µs) from which it ages.
         harm: The harm that it measures, if any.
         has_obstacle: Whether it names the run's present obstacle.
     """
@@ -72,10 +73,17 @@ def verdict_headline(sim: Simulation, verdict: Verdict | None = None) -> Verdict
         _rank(sim, kind, harm),
         obstacle.answer if obstacle else "heal" if kind is VerdictKind.STOPPED and sim.network.cuts else "",
         kind=kind,
-        since=verdict.latest.since if verdict and (kind is VerdictKind.RECOVERED or not verdict.active) else sim.now,
+        since=verdict.latest.since if verdict and _ages(verdict, kind) else sim.now,
         harm=harm,
         has_obstacle=obstacle is not None,
     )
+
+
+def _ages(verdict: Verdict, kind: VerdictKind) -> bool:
+    """Return whether a verdict of `kind` gives way to other headlines in time. A cost that may still grow does not."""
+    if kind is VerdictKind.COST:
+        return not any(map(is_intermittent, verdict.active))
+    return kind is VerdictKind.RECOVERED or not verdict.active
 
 
 def tone_of(kind: VerdictKind) -> Tone:

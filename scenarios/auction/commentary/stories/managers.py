@@ -79,6 +79,8 @@ class Failover(TaskStory):
             self.omit("lease_ends")
         if not old.leadership.acting or all(is_silent(sim, old.id, voter) for voter in old.leadership.voters):
             self.omit("heartbeats_end")
+        else:  # a story has at most six stops
+            self.omit("first_award")
 
     @classmethod
     def at_change(cls, sim: AuctionRun, change: FaultOrRepair) -> Story | None:

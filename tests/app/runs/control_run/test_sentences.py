@@ -91,7 +91,7 @@ def test_a_client_that_is_down_leaves_less_work():
 
 
 def test_a_stopped_chart_is_withdrawn_when_the_gap_grows_again():
-    run = Run("raft", 1, "at 1s freeze c-1")
+    run = Run("raft", 7, "at 0.6s crash leader")
     stopped = [verdict for step in range(11, 50) if (verdict := run.verdict(step / 10)).chart.is_final]
     growth = [verdict.states[-1].gap - verdict.chart.gap for verdict in stopped if not verdict.is_outdated]
     assert 0 < len(growth) < len(stopped)
@@ -414,7 +414,7 @@ def test_a_recovery_from_an_outage_names_the_work_that_it_lost():
     run = Run("auction", 1, "at 5s crash m-1,s-1; at 45s restart m-1,s-1")
     texts = describe_run(run.verdict(110)).texts
     expired = run.sim.metrics()["tasks_expired"]
-    assert re.fullmatch(rf"Recovered after an outage of \d+ s, with {expired} tasks expired.*", texts[0])
+    assert re.fullmatch(rf"Recovered after an outage of [\d.]+ s, with {expired} tasks expired.*", texts[0])
     assert texts[-2] == f"Recovered, with {expired} tasks expired"
 
 
