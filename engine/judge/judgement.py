@@ -53,7 +53,7 @@ class RunCondition(Enum):
 
 
 class Scale(NamedTuple):
-    """What the judge knows about a run before it reads any work. Times are in µs.
+    """The facts about a run that the judge has before it reads any work. Times are in µs.
 
     Attributes:
         work: The work at the first fault, which says what kind of work it is.

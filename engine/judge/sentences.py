@@ -28,7 +28,7 @@ Texts = tuple[str, ...]
 
 
 class VerdictKind(Enum):
-    """What a sentence of the judge says about a run, the most urgent first."""
+    """The kinds of sentence that the judge gives, the most urgent first."""
 
     STOPPED = auto()
     """No work is completed, or an obstacle holds up all of it."""
@@ -234,7 +234,7 @@ def describe_normal_work(verdict: Verdict) -> Sentence:
     return Sentence((f"{brief} despite {name_faults(active)}", brief), VerdictKind.UNHARMED)
 
 
-# Figures
+# Formats
 
 
 def format_pause(work: Work, duration: int) -> str:

@@ -46,7 +46,7 @@ def _market_obstacles(sim: AuctionRun, managers: list[Manager]) -> Iterator[Obst
             yield Obstacle(Reach.SOME if has_lease else Reach.ALL, texts, reason, answer=remedy)
         return
     trips = _round_trips(sim)[leader.id]
-    if min(trips.values(), default=0) == NEVER:
+    if min(trips.values(), default=NEVER) == NEVER:
         texts, reason = partial(_no_contractor_texts, sim, leader), partial(status.no_contractor, leader=leader)
         holders = [lease.holder for lease in leader.contract_net.leases.held.values()]
         expects_result = any(not is_silent(sim, holder, leader.id) for holder in holders)

@@ -146,8 +146,8 @@ GUIDE = Guide(
     ),
     main_view=(
         "The first line compares the measured arrival rate with the capacity of the ready workers. If there is room, "
-        "the second has the calculation of the autoscaler's latest decision. Its percentage is the utilization that the "
-        "workers reported in their last few heartbeats, so it lags behind the queue. The chart shows the queued "
+        "the second has the calculation of the autoscaler's latest decision. Its percentage is the utilization that "
+        "the workers reported in their last few heartbeats, so it lags behind the queue. The chart shows the queued "
         "tasks and the ready and desired workers. The `workers` metric also includes starting and suspected "
         "workers. The vertical axis counts tasks. The labels on the two curves count workers.\n\n"
         "Below the chart, each worker has a timeline. If `spread` makes some workers faster, each worker's row gives "

@@ -15,8 +15,8 @@ from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionRun
 
 _ATTACK_OUTCOMES = {
-    "late": StoryStop("{} bid late in vain, because a closed round takes no bid."),
-    "doubler": StoryStop("{} bid twice in vain, because only the first reply counts."),
+    "late": StoryStop("{} gained nothing: a closed round takes no late bid."),
+    "doubler": StoryStop("{} gained nothing: only its first bid counts."),
     "overbidder": StoryStop("{} could underbid, because no manager can check a bid.", tone="warn"),
     "shill": StoryStop("{} could fake a second bid, because bids are sealed.", tone="warn"),
 }
