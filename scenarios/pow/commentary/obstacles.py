@@ -143,6 +143,4 @@ def describe_branches(trees: list[BlockTree]) -> str:
     first, second, *others = branch_lengths(trees)
     if others:  # the two longest may share blocks
         return f"the longest branch has {plural(first, 'block')}"
-    if first == second:
-        return f"both branches have {plural(first, 'block')}"
     return f"one branch has {plural(first, 'block')}, the other {second:,}"

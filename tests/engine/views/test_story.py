@@ -120,7 +120,7 @@ def test_the_story_does_not_end_with_a_withdrawal_that_was_reversed():
 @pytest.mark.parametrize(
     ("name", "seed", "script", "seconds", "response"),
     [
-        ("pbft", 43228, "at 2s loss 30%", 7, "View 1 timed out too, and view 2 has begun"),
+        ("pbft", 43228, "at 2s loss 30%", 7, "Any view can time out"),
         ("auction", 43663, "at 6s freeze contractor\nat 12s thaw *", 15, "Lease on t-04 expired"),
     ],
 )
