@@ -57,7 +57,7 @@ def slower_ratio(work: Work, kinds: Set[FaultKind]) -> float:
 
 
 class ConditionEvidence:
-    """The evidence in the `recent` readings. `state` has the last of them, and still has the condition of the one before."""
+    """The evidence in the `recent` readings. `state` has the last of them, and the condition of the one before."""
 
     def __init__(self, state: Judgement, recent: Readings, faults: ComparedFaults, scale: Scale) -> None:
         self._state = state

@@ -69,7 +69,7 @@ def verdict_headline(sim: Simulation, verdict: Verdict | None = None) -> Verdict
     harm = sentence.harm if sentence else None
     return VerdictHeadline(
         _joined(parts, keeps_second=sentence is not None and sentence.kind is VerdictKind.STOPPED),
-        tone_of(kind),
+        tone_of(sentence.kind) if sentence else "warn",
         _rank(sim, kind, harm),
         obstacle.answer if obstacle else "heal" if kind is VerdictKind.STOPPED and sim.network.cuts else "",
         kind=kind,
@@ -142,8 +142,8 @@ def _joined(parts: list[Texts], *, keeps_second: bool) -> Texts:
 def _rank(sim: Simulation, kind: VerdictKind, harm: ReportedHarm | None) -> int:
     """Return the rank of a verdict. A scenario describes a fork and the gain of an attack better than a count does."""
     measure = harm.measure if harm else None
-    if kind is VerdictKind.STOPPED and measure is Measure.OUTAGE and not end_reason(sim):
-        return STALLED
+    if kind is VerdictKind.STOPPED and measure is Measure.OUTAGE:
+        return STALLED if not end_reason(sim) and stall_of(sim) else SPLIT  # a short one hides no key event
     if kind in (VerdictKind.STOPPED, VerdictKind.HINDERED):
         return SPLIT - 1  # crashes that have split the network explain any obstacle
     if measure is Measure.FAILURES and sim.lifecycle.misbehaved and not kind.is_good:

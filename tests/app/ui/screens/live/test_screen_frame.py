@@ -139,8 +139,8 @@ async def test_every_scenario_shows_the_four_panes_and_the_footer(scenario, size
             assert rounding in (0, 1)
             places[AGENTS] = places[AGENTS].shrink((0, rounding, 0, 0))
             places[MESSAGES] = places[MESSAGES].grow((0, 0, 0, rounding))
-            places = with_tall_status_line(places)
         if size != NARROW and len(screen.panes.main_views) == 1:
+            places = with_tall_status_line(places)
             assert regions(screen)[METRICS].height >= 16  # for a tall chart
             places = with_metrics_beside_events(places) if regions(screen)[EVENTS].width < size[0] else places
         assert spare_rows >= -(len(screen.panes.main_views) > 2) and 0 <= for_events <= 3 and regions(screen) == places

@@ -95,14 +95,14 @@ async def test_a_story_is_played_again_with_a_wait_at_each_stop_even_before_its_
     async with open_demo("pbft", 1, clock=clock) as (screen, pilot):
         log = await crash_primary(screen, pilot)
         await choose_action(pilot, "skip to the end of the story")
-        stops = list(log.stops)
-        assert stops[-1].is_last and screen.sim.now == stops[-1].time
+        stops, outcome_time = list(log.stops), screen.sim.now
+        assert stops[-1].is_last and outcome_time > stops[-1].time and "Recovered" in screen.renderer.headline.texts[0]
         await press(pilot, "r", "[", "f")
         await choose_action(pilot, "show that again")
         assert screen.sim.now == 3 * SECOND and not screen.driver.paused
         assert [told.time for told in play(screen, clock, 50)][: len(stops) + 1] == [
             *[told.time for told in stops],
-            stops[-1].time,
+            outcome_time,
         ]
         assert commands(screen) == ["crash r0", "restart r0"]
 

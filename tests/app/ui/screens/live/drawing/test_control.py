@@ -181,7 +181,7 @@ async def test_the_verdict_outlasts_the_recovery_and_returns_on_a_rewind():
         for seconds, has_verdict in ((1, False), (10, True), (40, False), (10, True)):
             frame = await rewind(screen, pilot, seconds * SECOND, with_chart=True)
             assert ("▒ " in "".join(frame.metrics)) == has_verdict
-            assert "replicas up" in "".join(frame.metrics) and "0┤" in "".join(frame.metrics)
+            assert "up (need 3)" in "".join(frame.metrics) and "0┤" in "".join(frame.metrics)
             status_line = screen_text(pilot.app).splitlines()[1]
             assert ("Recovered after an outage of 2.3 s" in status_line) == has_verdict
 

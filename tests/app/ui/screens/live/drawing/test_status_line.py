@@ -67,7 +67,7 @@ async def test_why_returns_to_the_frame_of_a_state_that_has_ended_since():
         screen.draw(everything=True)
         shown = screen.renderer.headline.texts[0]
         play(screen, 0.2)
-        assert shown == "no leader" and any(note.kind == "elected" for note in screen.sim.trace.notes)
+        assert shown.startswith("No leader") and any(note.kind == "elected" for note in screen.sim.trace.notes)
         screen.action_explain_status_line()
         await press(pilot, "down")
         assert f"Why: {shown}" in dialog_text(pilot) and "s4 has no recent message" in dialog_text(pilot)
