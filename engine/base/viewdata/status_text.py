@@ -67,5 +67,10 @@ class StatusText(NamedTuple):
 
     @property
     def bold(self) -> Headline:
-        """The sentence that the user is meant to read now, which `W` explains."""
+        """The sentence that the user is meant to read now."""
         return self.stop if self.stop and self.is_stop_bold else self.live
+
+    @property
+    def explained(self) -> Headline:
+        """The sentence that `W` explains: the bold one, or the stop if the live state is routine."""
+        return self.stop if self.stop and isinstance(self.live, RoutineHeadline) else self.bold

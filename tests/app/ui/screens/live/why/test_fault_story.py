@@ -182,7 +182,7 @@ async def test_the_story_is_that_of_the_side_that_the_status_line_names():
     async with demo_at("finality", 1, "at 10s crash node-1,node-2", 60) as (_, pilot):
         await press(pilot, "W")
         text = dialog_text(pilot)
-        assert "Main events since the fault · PBFT: No request" in text and REPLAYING not in text
+        assert "Main events since the fault · PBFT: No quorum" in text and REPLAYING not in text
         assert "timed out" in text and "mines" not in text
 
 

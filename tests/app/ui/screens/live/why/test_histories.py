@@ -35,7 +35,7 @@ async def test_enter_on_such_a_line_and_w_on_another_open_the_chain():
         await press(pilot, "enter")
         assert isinstance(pilot.app.screen, WhyScreen)
         await press(pilot, "escape")
-        await select_sentence(screen, pilot, lambda line: "made r1 the primary" in line.text)
+        await select_sentence(screen, pilot, lambda line: "made r1 the new primary" in line.text)
         assert "w Why" in selection_line(pilot.app)
         await press(pilot, "w")
         assert isinstance(pilot.app.screen, WhyScreen)
