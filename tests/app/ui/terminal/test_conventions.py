@@ -126,7 +126,7 @@ def test_every_dialog_fits_a_small_terminal(terminal: Open) -> None:
 def test_a_large_terminal_is_filled(terminal: Open) -> None:
     here = terminal(*GOSSIP, size=(200, 60))
     here.wait_for("2 Agents", "3 Messages", "1 Propagation", "4 Metrics", "5 Events")
-    here.wait_until(lambda: all(len(here.screen.display[y].rstrip()) > 185 for y in (2, 59)), "rows of the full width")
+    here.wait_until(lambda: all(len(here.screen.display[y].rstrip()) > 185 for y in (3, 59)), "rows of the full width")
 
 
 def test_few_colours_or_none(terminal: Open, settings: Callable[[str], dict[str, str]]) -> None:
