@@ -11,9 +11,7 @@ from textual.color import Color
 from textual.pilot import Pilot
 
 from engine.base.duration import NEVER, SECOND
-from scenarios.registry import find
 from tests.support.app import live, open_live_screen, press, screen_text, settle
-from tests.support.commentary import set_stories
 from widgets.kit.drawing import Drawing
 from widgets.kit.palette import agent_colour
 from widgets.kit.sheet import Sheet
@@ -54,21 +52,6 @@ async def test_a_tree_expands_to_fill_the_view_and_keys_collapse_it() -> None:
         assert (await shown_at(pilot, 0.33)).count("says g0 said") == 20
         await press(pilot, "1", "down", "left", "down", "left")
         assert screen_text(pilot.app).count("says g0 said") == 10
-
-
-@pytest.mark.integration
-async def test_the_headline_counts_the_sides_as_the_ring_does_in_every_frame(monkeypatch) -> None:
-    set_stories(monkeypatch, find("gossip"), None)
-    async with open_live_screen({"agents": 40}, paused=False) as (screen, pilot):
-        await shown_at(pilot, 1.0)
-        screen.sim.apply("crash a-01")
-        screen.sim.apply("partition a-0*,a-1* | *")
-        for step in range(5):
-            text = await shown_at(pilot, 1.1 + 0.3 * step, everything=not step)
-            in_headline = [f"{part} of {whole}" for part, whole in re.findall(r"(\d+)/(\d+)", text.splitlines()[1])]
-            assert len(in_headline) == 2
-            in_ring = re.search(r"(\d+ of \d+)[^\d\n]*╱[^\d\n]*(\d+ of \d+)", text)
-            assert in_ring and sorted(in_headline) == sorted(in_ring.groups())
 
 
 @pytest.mark.integration

@@ -21,7 +21,7 @@ from scenarios.pow.protocol.tree import BlockTree
 from scenarios.pow.queries import counters
 from scenarios.pow.queries.cluster import blocks_behind, burned_reward, miner, miners, pruned_totals, total_hash_power
 from scenarios.pow.queries.forks import fork_length, latest_forks, public_chain
-from scenarios.pow.queries.propagation import open_deliveries_with_forks
+from scenarios.pow.queries.propagation import open_deliveries
 from scenarios.pow.queries.run import PowRun
 
 MAX_WAIT_BLOCKS = 20  # a funded transaction must be mined within this many blocks, unless they are full
@@ -46,7 +46,7 @@ def measure_work(sim: PowRun) -> Work:
         fork_length=length,
         hash_power=total_hash_power(sim),
         interval=counters.BLOCK_INTERVAL.name,
-        open_arrivals=open_deliveries_with_forks,
+        open_arrivals=open_deliveries,
         done_labels=("blocks added to the chain", "blocks added", "blocks"),
         delay_labels=("propagation time", "propagation", "delay"),
     )

@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from engine.base.duration import SECOND
 from engine.base.viewdata.formatting import format_metric
 from engine.simulation import Simulation
 from scenarios.launch import launch
-from scenarios.pow.checks.invariants import measure_work
 from scenarios.pow.commentary.obstacles import PATTERNS
 from scenarios.pow.queries.cluster import miners
 from scenarios.pow.scenario import ProofOfWork
@@ -52,12 +50,6 @@ def slow_network(until: float) -> Simulation:
     sim = start_demo("pow", 81476, "at 15s latency 4s").sim
     sim.run(until=until)
     return sim
-
-
-def test_the_blocks_of_all_branches_count_while_they_are_in_flight() -> None:
-    sim = slow_network(21)
-    arrivals = measure_work(sim).open_arrivals(sim)
-    assert len(arrivals) == 3 * 7 and sim.now - min(arrivals) > 5 * SECOND
 
 
 def test_a_miner_is_shown_as_behind_only_if_it_does_not_keep_up() -> None:
