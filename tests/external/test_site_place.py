@@ -97,11 +97,11 @@ def test_a_reload_returns_to_the_moment_on_the_screen(window, site):
 
     for _ in range(4):
         move(tab, "N")
-    tab.wait_for("4/5")
-    last_stop = moment(tab)
-    tab.wait_until(lambda: last_stop in tab.stored_text("shelf/auction-9.swarm"))
+    tab.wait_for("4/…")
+    stop_time = moment(tab)
+    tab.wait_until(lambda: stop_time in tab.stored_text("shelf/auction-9.swarm"))
     assert_a_reload_keeps_the_moment(tab)
-    tab.wait_for("4/5")
+    tab.wait_for("4/…")
 
     tab.press(":", *"crash c-03", "Enter", until=CRASHED)
     for _ in range(2):

@@ -17,7 +17,7 @@ def test_a_presenter_steers_a_story(window, site):
 
     moments = []
     for stop in (1, 2, 3):
-        tab.press("N", until=rf" {stop}/6 ")
+        tab.press("N", until=rf" {stop}/… ")
         moments.append(moment(tab))
 
     tab.press("[", until=" 2/… ")
@@ -30,7 +30,7 @@ def test_a_presenter_steers_a_story(window, site):
     assert "VIEW-CHANGE" in tab.text
     tab.press("z", until="2 Agents")
 
-    tab.choose_action("again", until=r"(?s)waits while you read.* [12]/6 ")
+    tab.choose_action("again", until=r"(?s)waits while you read.* [12]/… ")
     assert "r0 crashed" in tab.text and "r1 crashed" not in tab.text
 
     tab.press("Escape")
