@@ -53,7 +53,7 @@ class Opening(Story):
         if is_latent and not is_stopped and waited < ATTACK_RESPONSE_TIMES * self._response_time:
             return None
         rule = self._rule(sim)
-        if rule is None or (is_stopped and rule.tone != "warn"):  # such a rule says why the work goes on
+        if rule is None or (is_stopped and rule.tone != "warn"):  # such a rule says why the work continues
             return guarantee_stop(sim, stories)
         return rule
 

@@ -35,7 +35,7 @@ PATTERNS = (
 
 
 class _Connectivity(NamedTuple):
-    """What the present faults leave of the group, whatever the replicas do."""
+    """The part of the group that the present faults leave usable, whatever the replicas do."""
 
     has_quorum: bool
     has_primary: bool

@@ -100,7 +100,7 @@ class ScalingMetrics(Scenario):
     lost = counter(
         counters.LOST, "tasks dead-lettered after their last retry", unit="tasks", row=Row("tasks lost", place=2)
     )
-    retried = counter(notes.Retry, "task retries", unit="tasks", row=Row("taken back", place=6, summary_place=1))
+    retried = counter(notes.Retry, "task retries", unit="tasks", row=Row("requeued", place=6, summary_place=1))
 
     @metric(unit="tasks", cumulative=True, row=Row("tasks shed", place=3, secondary_if=lambda params: not params.shed))
     def shed(self, sim: ScalingRun) -> int:

@@ -19,7 +19,7 @@ from scenarios.raft.queries.run import RaftRun
 GUARANTEE = "No committed entry was lost"
 STORED_BY_QUORUM = f"a {QUORUM} stores each one"
 STAGE_TIMEOUTS = 10  # request timeouts that a stage may take
-PATIENCE_TIMEOUTS = 5  # request timeouts after which a story goes on without an event that may never come
+PATIENCE_TIMEOUTS = 5  # request timeouts after which a story continues without an event that may never come
 
 
 class RaftStory(Story):
@@ -31,7 +31,7 @@ class RaftStory(Story):
         self.entry = 0
         """The index of the entry that the latest stop is about, or 0."""
         self.entry_label = ""
-        """What happened to that entry. Like a stop, it is in the past tense."""
+        """The label of that entry. Like a stop, it is in the past tense."""
 
     def stage_timeout(self, sim: RaftRun) -> int:
         return max(super().stage_timeout(sim), STAGE_TIMEOUTS * sim.params.request_timeout)

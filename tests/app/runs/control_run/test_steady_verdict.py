@@ -30,7 +30,7 @@ WARNINGS = (VerdictKind.STOPPED, VerdictKind.HINDERED, VerdictKind.HARMED)
 
 
 class Look(NamedTuple):
-    """What the run and the judge show at one moment."""
+    """The state of the run and of the judge at one moment."""
 
     time: int
     changes: int  # to the faults
