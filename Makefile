@@ -74,7 +74,7 @@ types: $(VENV)/.dev ## check types with mypy
 
 contracts: $(VENV)/.dev ## check the import layers and the other rules for the source
 	$(VENV)/bin/lint-imports
-	$(PY) -m pytest -q --benchmark-disable tests/project/test_codebase.py
+	$(PY) -m pytest -q --benchmark-disable tests/project/test_codebase.py tests/project/test_annotations.py
 
 check: lint types contracts test test-integration ## run the linters and the quick and integration tests
 

@@ -1,7 +1,5 @@
 """The one list of the built-in scenarios. The registry, the menu, the course and `list` read it, and import none."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

@@ -3,8 +3,6 @@
 A recording stores only values, so the description is derived from them. It does not depend on how the run was started.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from typing import Any, NamedTuple
 

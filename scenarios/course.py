@@ -1,7 +1,5 @@
 """The course: the chapters of the catalog, in teaching order."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from scenarios.catalog import CATALOG

@@ -1,7 +1,5 @@
 """A Step Functions definition in place of a scenario: it stands for `workflow` with generated data."""
 
-from __future__ import annotations
-
 SCENARIO = "workflow"
 SUFFIXES = (".json", ".yaml", ".yml", ".asl", ".template")
 

@@ -1,7 +1,5 @@
 """Lets a scenario file import the other modules of the Python package that contains it."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from hashlib import blake2b

@@ -1,7 +1,5 @@
 """The design patterns that the built-in scenarios show. The menu's search and the manual's index both read this."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 `sys.modules` would not do: a `lazy` import, or one inside a function, loads its module only when a run needs it.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 import warnings

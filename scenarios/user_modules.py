@@ -1,7 +1,5 @@
 """Tracks the user's own modules that scenario files import, so that an edited one can be loaded again."""
 
-from __future__ import annotations
-
 import sys
 import sysconfig
 from collections.abc import Iterator

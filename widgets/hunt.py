@@ -1,7 +1,5 @@
 """The panes of the fault search screen: coverage, strategies, fault schedules and the violation."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """The tutorial panel: a column beside the run, or a strip below it on a narrow terminal."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.viewdata.tutorial import Choice, KeyHint, TutorialView

@@ -1,6 +1,6 @@
 """The part of the application that deals with the terminal: keys, mouse, clipboard, signals and error recovery."""
 
-from __future__ import annotations
+from __future__ import annotations  # Textual evaluates the signatures, and its `ActionParseResult` is a string
 
 import os
 import signal

@@ -6,8 +6,6 @@ or shows an error in its place, and everything else continues. A guarded widget 
 closes only itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

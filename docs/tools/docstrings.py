@@ -7,13 +7,12 @@ indented entries of the form `name: text` or `name, name: text`, and become tabl
 comment; `help()` shows neither.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re
 import sys
 import textwrap
+from annotationlib import Format, get_annotations
 from collections.abc import Collection, Iterator, Mapping
 from functools import cache, cached_property
 from itertools import groupby, takewhile, zip_longest
@@ -22,6 +21,7 @@ from typing import Any, NamedTuple
 from formatting import PARAMETER_COLUMNS, code, paragraphs, parameter_row, table
 from msgspec import Struct
 
+from engine.base.introspection import annotated_names
 from engine.declarations.params import NetworkParams, specs
 
 SECTION_COLUMNS = {"Attributes": "Attribute", "Args": "Argument", "Keys": "Key", "Raises": "Exception"}
@@ -219,11 +219,11 @@ def _methods(kind: type) -> Iterator[tuple[str, str]]:
 def _field_section(kind: type) -> str:
     """Return the section that describes the fields of a class. It is `Keys` if the JSON keys are the fields."""
     keys = {name for names in section_entries(docstring_of(kind), "Keys") for name in names.split(", ")}
-    return "Keys" if keys and keys == set(inspect.get_annotations(kind)) else "Attributes"
+    return "Keys" if keys and keys == set(annotated_names(kind)) else "Attributes"
 
 
 def _parameter_table(kind: type[NetworkParams]) -> str:
-    own = [one for one in specs(kind) if one.name in inspect.get_annotations(kind)]
+    own = [one for one in specs(kind) if one.name in annotated_names(kind)]
     return table(PARAMETER_COLUMNS, map(parameter_row, own))
 
 
@@ -271,7 +271,7 @@ def _assigned_attributes(kind: type) -> dict[str, str]:
     """
     nodes = list(ast.walk(_module_source(kind.__module__)[1][kind.__name__]))
     types = {node.attr: "" for node in nodes if isinstance(node, ast.Attribute) and isinstance(node.ctx, ast.Store)}
-    arguments = getattr(vars(kind).get("__init__"), "__annotations__", {})
+    arguments = get_annotations(vars(kind).get("__init__", object), format=Format.STRING)
     for node in nodes:
         match node:
             case ast.AnnAssign(target=ast.Attribute(attr=name)):

@@ -4,8 +4,6 @@ A section has the function's docstring without its first paragraph, which addres
 must describe every key of a dict that the function returns literally.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import pkgutil

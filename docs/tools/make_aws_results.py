@@ -7,8 +7,6 @@
 an update in the changelog under Corrected digests.
 """
 
-from __future__ import annotations
-
 import argparse
 import gzip
 import json

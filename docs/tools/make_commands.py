@@ -1,7 +1,5 @@
 """Generate docs/reference/commands.md from the grammar's tables: `python docs/tools/make_commands.py`."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

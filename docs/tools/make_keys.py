@@ -1,7 +1,5 @@
 """Generate docs/reference/keys.md from the key bindings: `python docs/tools/make_keys.py`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 from pathlib import Path

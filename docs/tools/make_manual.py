@@ -1,7 +1,5 @@
 """Build the manual as a web site with a sidebar and a search: `make manual`. Any warning is an error."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import shutil

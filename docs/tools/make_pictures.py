@@ -1,7 +1,5 @@
 """Take the manual's screenshots from the real application: `make pictures`."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

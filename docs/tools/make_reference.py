@@ -4,8 +4,6 @@ Some pages are generated whole. In the others, everything below the `<!-- refere
 page has two blocks that come from its guide, `<!-- summary -->` and `<!-- guide -->`, each closed by `<!-- end -->`.
 """
 
-from __future__ import annotations
-
 import copy
 import re
 from collections import Counter

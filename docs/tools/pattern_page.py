@@ -1,7 +1,5 @@
 """The index of design patterns. The rows of the scenarios come from `scenarios.patterns`, as the menu's search does."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from formatting import Row, code, generated_page, markdown, paragraphs, table, wrap

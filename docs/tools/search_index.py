@@ -3,8 +3,6 @@
 Sphinx scores single words and drops common ones, so it cannot tell which page teaches "view change" or "at most once".
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The delays of a whole window are not a safe reference, because the network may h
 messages after such a change look slow against the earlier ones, and the slowest are still in flight.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence

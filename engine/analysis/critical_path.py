@@ -4,8 +4,6 @@ An event's cause is the last thing that it waited for, such as the vote that com
 back from a result gives its critical path, and a message that causes nothing is on none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from engine.analysis.detector import Report, TraceDetector

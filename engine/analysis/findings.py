@@ -1,7 +1,5 @@
 """The results of the analysis, and the records with which a scenario recommends a parameter change."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """The statistical tests of the detectors. They use the portable logarithm, so findings are the same everywhere."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from functools import lru_cache

@@ -4,8 +4,6 @@ Work that starts on the arrival of a message has that message as its cause. Work
 of the previous task, and the trace does not say which of the waiting requests it serves.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial

@@ -3,8 +3,6 @@
 The choice depends only on the events, so a run always has the same findings.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.analysis.window import LOST, TIMER, Window

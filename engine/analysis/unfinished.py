@@ -4,8 +4,6 @@ Not every message that can start work does so. A result may make a lead issue an
 request may be sent again. Such messages are not counted.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict, deque
 from collections.abc import Collection, Iterator
 from functools import partial

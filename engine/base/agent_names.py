@@ -1,7 +1,5 @@
 """Formats sets of agents compactly enough for one line."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 Names = Callable[[int], str]

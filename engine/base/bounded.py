@@ -1,7 +1,5 @@
 """A bounded dict, so that incoming messages cannot exhaust an agent's memory."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 

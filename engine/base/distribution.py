@@ -1,7 +1,5 @@
 """A histogram that gives percentiles in bounded memory."""
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence

@@ -1,7 +1,5 @@
 """Parsing and formatting of durations. The engine counts time in whole microseconds."""
 
-from __future__ import annotations
-
 import re
 
 from engine.base.errors import ParameterError, abbreviate

@@ -1,7 +1,5 @@
 """Swarmscope's exceptions. Each message says what failed, why, and how to fix it."""
 
-from __future__ import annotations
-
 MAX_QUOTED_CHARS = 40
 MAX_DETAIL_CHARS = 120
 

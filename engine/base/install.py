@@ -1,7 +1,5 @@
 """Tells the user how to install what the running environment lacks, such as an optional package."""
 
-from __future__ import annotations
-
 import re
 import sys
 from importlib.util import find_spec

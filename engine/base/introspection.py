@@ -1,7 +1,5 @@
 """Reads the annotations of an author's code, which may use aliases and names that exist only for type checkers."""
 
-from __future__ import annotations
-
 import inspect
 from annotationlib import Format, ForwardRef, get_annotations
 from collections.abc import Callable, Mapping

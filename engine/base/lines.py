@@ -1,7 +1,5 @@
 """Line splitting for text that was typed, pasted or read from a file."""
 
-from __future__ import annotations
-
 BYTE_ORDER_MARK = "\ufeff"
 
 

@@ -1,7 +1,5 @@
 """Discards what one thread prints, while other threads keep printing."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

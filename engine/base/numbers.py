@@ -1,7 +1,5 @@
 """Exact parsing of numbers such as `5`, `+5`, `.3`, `5.`, `1e-3` and `5_000`."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from decimal import Context, Inexact

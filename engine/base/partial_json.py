@@ -1,7 +1,5 @@
 """Reads JSON objects and arrays from texts that may have been cut at a size limit."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

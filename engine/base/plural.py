@@ -1,7 +1,5 @@
 """Counts with their nouns, and lists that count the rest."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -4,8 +4,6 @@ The C library's log, exp and pow may differ in the last bit from one platform to
 difference would make two runs with the same seed diverge.
 """
 
-from __future__ import annotations
-
 import math
 from decimal import ROUND_HALF_EVEN, Context, Decimal, DivisionByZero, InvalidOperation, Overflow, localcontext
 from functools import lru_cache

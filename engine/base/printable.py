@@ -1,7 +1,5 @@
 """Sanitizes text, so that a terminal displays it and never interprets it as control sequences."""
 
-from __future__ import annotations
-
 import json
 import re
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Quotes the words of a command that the user will paste into a shell."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import sys

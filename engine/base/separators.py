@@ -1,7 +1,5 @@
 """Decimal commas and thousands separators: `1,5`, `1,234.5`, `1.234,5` and `1 234`."""
 
-from __future__ import annotations
-
 import re
 
 _GROUPED_BY_SPACE = re.compile(r"([+-]?[1-9][0-9]{0,2})((?:[ \u00a0\u202f\u2009'’][0-9]{3})+)([.,][0-9]+)?")

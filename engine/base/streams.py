@@ -6,8 +6,6 @@ an integer in one digit. They are buffered in an array, so that the buffers of a
 processor's cache (docs/evidence/performance.md).
 """
 
-from __future__ import annotations
-
 import sys
 from array import array
 from collections.abc import MutableSequence, Sequence

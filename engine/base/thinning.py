@@ -1,7 +1,5 @@
 """Reduces a time series to fewer values without losing its peaks and dips."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Health and tone: the two enumerations that all views share."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Literal
 

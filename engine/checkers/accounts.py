@@ -5,8 +5,6 @@ Each account is a separate key, so a transfer is two operations with the same ti
 every subset of the pending transfers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from typing import Any
 

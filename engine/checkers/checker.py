@@ -1,7 +1,5 @@
 """The interface of consistency checkers, which receive the start and end of each operation and report violations."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from msgspec import Struct

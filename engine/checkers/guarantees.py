@@ -6,8 +6,6 @@
 Invariants declared with `@safety` and `@liveness` are added to these.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct

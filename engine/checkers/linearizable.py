@@ -5,8 +5,6 @@ operations that have already taken effect in it. Each response eliminates the co
 cannot have had its result (`linearization_search.py`). If none is left, the history is not linearizable.
 """
 
-from __future__ import annotations
-
 from engine.checkers.checker import Anomaly, Checker
 from engine.checkers.linearization_search import (
     ORDER_LENGTH,

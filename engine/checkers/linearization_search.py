@@ -8,8 +8,6 @@ was pending at that point, and any reads of it, can be inserted just before the 
 returns. Such operations are called *covered*. As a result, no order needs more than one new write.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ A state is hashable plain data. Checkers compare each operation's result with th
 acknowledges has the result None.
 """
 
-from __future__ import annotations
-
 import copyreg
 from collections.abc import Hashable, Sequence
 from typing import Any

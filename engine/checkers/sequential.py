@@ -5,8 +5,6 @@ A linearizable history is sequentially consistent, so the search starts only aft
 NP-complete (Gibbons & Korach 1997), so the search has a budget.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from typing import Any

@@ -6,8 +6,6 @@ more than once. A value that no client wrote is the initial one, which is older 
 if a read returns a version with a value that was not written at that version.
 """
 
-from __future__ import annotations
-
 from typing import Any, Literal, NamedTuple
 
 from engine.base.bounded import Recent

@@ -1,7 +1,5 @@
 """Reads the `arrow` of a `MessageKind`, such as `leader < followers`."""
 
-from __future__ import annotations
-
 import re
 from typing import Any, NamedTuple
 

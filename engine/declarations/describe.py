@@ -1,7 +1,5 @@
 """The kinds and the short descriptions of messages of any type."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any

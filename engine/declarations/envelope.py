@@ -1,7 +1,5 @@
 """The envelope for requests, replies, acknowledgements, floods, topics and expiring messages."""
 
-from __future__ import annotations
-
 from typing import Any, Literal
 
 from msgspec import Struct

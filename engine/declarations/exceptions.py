@@ -1,7 +1,5 @@
 """Catches and describes the exceptions that scenario code raises."""
 
-from __future__ import annotations
-
 import traceback
 from pathlib import Path
 

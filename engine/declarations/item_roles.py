@@ -1,7 +1,5 @@
 """Mixins for the built-in scenarios, which tell the history of an item what an `about` template cannot."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.notes import Note, Repeated

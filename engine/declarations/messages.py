@@ -1,7 +1,5 @@
 """The base classes of messages. Messages are immutable, because the sender and the receiver share one object."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar, dataclass_transform
 
 from msgspec import Struct, field

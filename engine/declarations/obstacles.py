@@ -1,7 +1,5 @@
 """The facts about a protocol that the judge of a run reads beside its work: obstacles, and responses that repeat."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import IntEnum
 from typing import Any, NamedTuple

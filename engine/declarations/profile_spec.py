@@ -1,7 +1,5 @@
 """The settings that all runs of a profile share, and the declaration that adapts a scenario to them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Annotated, Any
 

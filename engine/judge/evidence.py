@@ -4,8 +4,6 @@ A harm needs clear evidence to start, and less to continue. Good news needs a ca
 the harm.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Set
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The faults that the judge follows together, which one control run leaves out, and their names."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from typing import NamedTuple

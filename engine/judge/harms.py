@@ -1,7 +1,5 @@
 """The harms that the sentence about a recovery can report, as data."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum, auto
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Each `Judgement` depends only on the readings up to its own. A rewind therefore shows what the screen showed before.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec.structs import replace

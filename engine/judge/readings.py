@@ -1,7 +1,5 @@
 """The paired readings of a run and its control, and the tests that tell a difference between them from chance."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Puts a verdict into words, for the status line, Events, `--narrate` and `analyze`. Each harm has one measure."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum, auto
 from math import floor

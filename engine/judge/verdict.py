@@ -1,7 +1,5 @@
 """The result of the judge at one moment. Every sentence, chart and figure about a fault is made from it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

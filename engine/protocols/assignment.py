@@ -4,8 +4,6 @@ This is the Hungarian method (Kuhn 1955, Munkres 1957) with the shortest augment
 extended to workers with several slots.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 

@@ -1,7 +1,5 @@
 """A multi-armed bandit, for learning which of several choices pays best."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Logical clocks, which order events without physical time."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Mapping
 
 from msgspec import Struct

@@ -8,8 +8,6 @@ Times are integer microseconds on the observer's clock. The arithmetic uses only
 functions, so that every machine suspects at the same microsecond.
 """
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from typing import Literal, Protocol

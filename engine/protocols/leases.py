@@ -3,8 +3,6 @@
 The granting agent keeps a `Leases` table and checks for expiry with its own timer. Times are microseconds on its clock.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from msgspec import Struct

@@ -4,8 +4,6 @@ See C. Cachin, R. Guerraoui and L. Rodrigues, Introduction to Reliable and Secur
 sections 2.4 and 3.9.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any, Protocol
 

@@ -4,8 +4,6 @@ Bitcoin's construction duplicates the last node of an odd level, so two lists of
 (CVE-2012-2459). This one does not have that flaw.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from hashlib import sha256
 

@@ -1,7 +1,5 @@
 """The `Primitives` of the `cryptography` package."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from cryptography.exceptions import InvalidSignature, InvalidTag

@@ -5,8 +5,6 @@ browser, the application installs another library with `use_primitives`. All thr
 not change a run.
 """
 
-from __future__ import annotations
-
 from typing import Protocol
 
 

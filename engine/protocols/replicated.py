@@ -5,8 +5,6 @@ Clients' transfer requests are batched, and each batch becomes a block in one ch
 blocks have the same accounts and send the same replies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Containers for sequence numbers that arrive roughly in order."""
 
-from __future__ import annotations
-
 from msgspec import Struct, field
 
 

@@ -4,8 +4,6 @@ Keys are derived from the seed and an agent's name, so runs are reproducible. Th
 store them. Verification is a pure function and is cached.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from hashlib import blake2b
 from hmac import compare_digest

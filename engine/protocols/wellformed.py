@@ -9,8 +9,6 @@ An agent should validate a message before it hashes it, stores it or uses a fiel
 content makes sense in the protocol is still the agent's job.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Annotated, Any
 

@@ -5,8 +5,6 @@ inserted in order. The order equals a heap's, at half the cost: a push is one ap
 is cheaper than a hundred pops.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Callable, Iterator
 from heapq import heapify, heappop, heappush

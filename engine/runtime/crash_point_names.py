@@ -1,7 +1,5 @@
 """Finds the crash points in an author's source, so that a command or a search can name one before it is reached."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import sys

@@ -12,8 +12,6 @@ An event is `(time, number, target, source, kind, message, cause, sent)`:
 An event's index is its position in the order of execution, counted from 1.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 from typing import Any, Final
 

@@ -1,7 +1,5 @@
 """Exceptions raised by scenario code. They are recorded, so that a failed run is never reported as a success."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct

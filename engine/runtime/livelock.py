@@ -4,8 +4,6 @@ The check runs at fixed event counts, so it is cheap and does not depend on how 
 the trace to find the first event of the current microsecond.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import NEVER, format_duration

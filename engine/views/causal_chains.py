@@ -1,7 +1,5 @@
 """Causal traces: the chain of events that led to an event, and a description of each link."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from engine.base.duration import brief_duration

@@ -1,7 +1,5 @@
 """The state of the screen on which a frame depends."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.viewdata.panes import Headline

@@ -1,7 +1,5 @@
 """Keeps metrics out of the Metrics pane, or out of the few that it shows until it is zoomed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The one-line summary of a note, such as `task-done task=37 queueTime=2.81s`."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Any
 

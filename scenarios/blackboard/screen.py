@@ -1,7 +1,5 @@
 """The views of the blackboard scenario: the board, the agenda and the agent rows."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from engine.base.plural import plural

@@ -1,7 +1,5 @@
 """Holds tasks until they have arrived and their dependencies are done."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from heapq import heappop, heappush
 

@@ -1,7 +1,5 @@
 """Measures how long workers are busy. A scenario's observers call `start` and `stop`."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count
 from engine.simulation import Simulation
 

@@ -1,7 +1,5 @@
 """The obstacle of a protocol whose work passes through one agent, such as a scheduler, that has no backup."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from engine.declarations.obstacles import Obstacle, Reach

@@ -1,7 +1,5 @@
 """The warning above a main view while more agents are Byzantine than the protocol tolerates."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from engine.base.plural import plural

@@ -1,7 +1,5 @@
 """Condorcet's jury theorem: the probability that a majority of independent answers is correct."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from functools import lru_cache
 from math import comb

@@ -1,7 +1,5 @@
 """Limits how often a recurring note becomes a key event on the timeline."""
 
-from __future__ import annotations
-
 from engine.declarations.notes import Repeated
 
 MAX_CONSECUTIVE = 20  # later occurrences are key events only at milestones

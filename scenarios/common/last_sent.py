@@ -1,7 +1,5 @@
 """Finds in the trace the message that a note is about."""
 
-from __future__ import annotations
-
 from engine.runtime.events import MESSAGE, SENT, TARGET
 from engine.simulation import Simulation
 

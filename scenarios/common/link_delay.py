@@ -1,7 +1,5 @@
 """Estimates how long a message takes with the present faults."""
 
-from __future__ import annotations
-
 from engine.base.commands.values import Constant, Uniform
 from engine.runtime.topology.latency import FileLatency
 from engine.simulation import Simulation

@@ -1,7 +1,5 @@
 """Declarations of the fields that the notes of several scenarios have."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field
 
 REASON = Field("reason", "why it happened", "why")

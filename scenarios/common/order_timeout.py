@@ -4,8 +4,6 @@ The master of Apache Mesos also needs a round trip: it marks an agent as unreach
 unanswered pings.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 TOLERATED_SENDS = 4  # an order is overdue after the time for its first copy and three resends

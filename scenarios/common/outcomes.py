@@ -1,7 +1,5 @@
 """Counts of outcomes for the sentence that says why a run is over."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 

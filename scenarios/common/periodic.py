@@ -4,8 +4,6 @@ Every agent sets a timer for the start of the next period and makes a `PeriodEla
 observes these notes and acts on the first one of each period.
 """
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
 from engine.declarations.counters import Gauge

@@ -1,7 +1,5 @@
 """Counts the members of a replicated group that can form a quorum now."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.declarations.work import AgentMargin

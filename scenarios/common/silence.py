@@ -1,7 +1,5 @@
 """Finds out which agents are silent or cut off from others, and counts down their heartbeat timeouts."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Container, Hashable
 
 from engine.base.commands.values import MILLION

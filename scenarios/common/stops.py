@@ -1,7 +1,5 @@
 """Builds a stop of a story from several wordings, whose lengths depend on the names in the run."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.tone import Tone

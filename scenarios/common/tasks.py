@@ -4,8 +4,6 @@ docs/reference/input-files.md describes the file format. To accept a task file, 
 from `TaskParams` and call `read_tasks(params.tasks)`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from fractions import Fraction

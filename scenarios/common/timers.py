@@ -1,7 +1,5 @@
 """The error for a timer that an agent does not handle."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from engine.base.errors import ScenarioError

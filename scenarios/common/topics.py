@@ -7,8 +7,6 @@ The log holds one epoch, such as a trading period. A new epoch discards the old 
 first record of an epoch must reset the subscriber's state.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from msgspec import Struct

@@ -3,8 +3,6 @@
 docs/reference/input-files.md has the format.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence

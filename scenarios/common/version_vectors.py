@@ -1,7 +1,5 @@
 """Compares the version vectors of replicas."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 

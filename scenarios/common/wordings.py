@@ -1,7 +1,5 @@
 """Builds the wordings in which the Agents pane says what an agent does or waits for."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The parameters that central scheduling and the hierarchy share, and the timeouts that follow from them."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from engine.base.duration import SECOND

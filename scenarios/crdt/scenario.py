@@ -1,7 +1,5 @@
 """The CRDT scenario: the list of its parts, and its agents, end condition and commands."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar
 

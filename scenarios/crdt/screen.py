@@ -1,7 +1,5 @@
 """The views of the CRDT scenario: the replicas and their merges, the agent rows and the status line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The metrics that the two sides are compared by. Each side has the others from its own scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """The main view of each side: the same table of who holds the unfinished tasks. Each side also has its own chart."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import isqrt
 

@@ -1,7 +1,5 @@
 """The state of each payment in each node's ledger, for the three sides of the finality scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The main view of each side: the state of each payment in each node's ledger."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Ledgers, MatrixCell, Share, Stay
 from engine.simulation import Simulation

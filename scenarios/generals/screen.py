@@ -1,7 +1,5 @@
 """The views of the generals scenario: each lieutenant's tree of relayed orders, and the decision that follows."""
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """The views of the hierarchy scenario: the status line, the agent rows, the tree and the labels of the panes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """Limits the files that a user can name. A visitor in a browser may name only a few, a link or an exercise none."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 The source decides, and not the run so far, because a recording stores its inputs before any handler has run.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Iterator, Sequence

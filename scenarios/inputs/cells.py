@@ -1,7 +1,5 @@
 """Compact storage for the cells of a column."""
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Iterable, Iterator
 from itertools import pairwise

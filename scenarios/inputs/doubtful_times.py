@@ -3,8 +3,6 @@
 A new run refuses them. Earlier releases ran them, so a stored run reads them from a copy in a folder `STORED_TIMES`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from decimal import Decimal

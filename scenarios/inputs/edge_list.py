@@ -1,7 +1,5 @@
 """The reader for edge lists: one link per line, as two node names and an optional latency."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from itertools import islice, starmap

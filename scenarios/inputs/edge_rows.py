@@ -1,7 +1,5 @@
 """Splits the lines of an edge list into cells, comments and networkx attributes."""
 
-from __future__ import annotations
-
 import ast
 import csv
 import re

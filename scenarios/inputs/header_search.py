@@ -1,7 +1,5 @@
 """Finds the header row of a table or an edge list, below any title rows."""
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence

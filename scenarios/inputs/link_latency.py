@@ -1,7 +1,5 @@
 """Finds a link's latency among the columns or attributes of a topology file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The reader for tables in CSV and similar formats: separators, title rows, quotes, and units in headers."""
 
-from __future__ import annotations
-
 import csv
 import re
 from array import array

@@ -1,7 +1,5 @@
 """The reader for every file that a user supplies: path, size limit, encoding and line ends."""
 
-from __future__ import annotations
-
 from difflib import get_close_matches
 from functools import cache
 from io import BytesIO

@@ -1,7 +1,5 @@
 """Converts the cells of a table to microseconds: numbers in any notation and unit, Unix times and timestamps."""
 
-from __future__ import annotations
-
 import math
 import re
 from array import array

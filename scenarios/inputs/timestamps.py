@@ -4,8 +4,6 @@ This is the only module below `app` that may import `datetime`. It does calendar
 the local time zone.
 """
 
-from __future__ import annotations
-
 import re
 from array import array
 from collections.abc import Iterable, Sequence

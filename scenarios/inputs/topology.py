@@ -1,7 +1,5 @@
 """The reader for topology files: GraphML, GML and edge lists. docs/reference/input-files.md describes them."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections import Counter

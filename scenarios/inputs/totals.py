@@ -1,7 +1,5 @@
 """Recognizes the row of totals that a spreadsheet has below its data."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterable

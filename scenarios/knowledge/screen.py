@@ -1,7 +1,5 @@
 """The views of the knowledge scenario: the graph, the details of a fact and the agent rows."""
 
-from __future__ import annotations
-
 from heapq import nlargest
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The views of Paxos: each ballot's progress with the acceptors, the agent rows, and the labels of the panes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from statistics import mode

@@ -1,7 +1,5 @@
 """The things that `watch` could not see, so that a count of zero is not mistaken for a check that passed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -3,8 +3,6 @@
 Agents are added as they are discovered. Their messages only illustrate what has already happened, so they take no time.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Annotated, Any, Literal

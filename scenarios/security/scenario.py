@@ -1,7 +1,5 @@
 """The security scenario: the list of its parts, and its agents, end condition and commands."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """The main view and the agent rows of the security scenario."""
 
-from __future__ import annotations
-
 from engine.base.duration import seconds
 from engine.base.plural import noun_for, plural
 from engine.base.tone import Tone

@@ -9,8 +9,6 @@
 - `c-01`, `c-02` and so on are the consumers. `join` adds one whose name sorts last.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """The views of the streams scenario: the partitions, the consumers over time, and the agent rows."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 

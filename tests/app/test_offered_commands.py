@@ -1,7 +1,5 @@
 """After `make run`, Swarmscope is not on the path, so every command that it offers starts with its file."""
 
-from __future__ import annotations
-
 import ast
 import re
 import shlex

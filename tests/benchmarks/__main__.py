@@ -3,8 +3,6 @@
 See docs/evidence/performance.md.
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import json

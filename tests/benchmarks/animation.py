@@ -6,8 +6,6 @@ With a fault, the animation also has a control run, and holds the stops of a sto
 line, so it also runs in a checkout of an earlier release.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Measures the CPU time to draw and to filter a long list of calls while new calls arrive."""
 
-from __future__ import annotations
-
 import json
 import statistics
 

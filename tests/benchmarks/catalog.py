@@ -1,7 +1,5 @@
 """Lists the benchmarks, and runs one by name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from importlib import import_module
 from typing import Any

@@ -1,7 +1,5 @@
 """Measures taking and restoring a checkpoint in gossip runs of several sizes."""
 
-from __future__ import annotations
-
 import statistics
 from functools import partial
 

@@ -7,8 +7,6 @@ run recovers whenever it is switched off, or if it acts only in an agent's const
 table behind docs/evidence/search-benchmarks.md.
 """
 
-from __future__ import annotations
-
 import argparse
 import statistics
 import time

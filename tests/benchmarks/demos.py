@@ -6,8 +6,6 @@ With `--against`, each demo also runs from another checkout, such as the last re
 The two take turns, so that background load affects them equally.
 """
 
-from __future__ import annotations
-
 import argparse
 import time
 from collections.abc import Sequence

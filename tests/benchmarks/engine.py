@@ -4,8 +4,6 @@
 300,000 deliveries. The engine runs with trace, digest, counters, loss, crash and partition checks on.
 """
 
-from __future__ import annotations
-
 import statistics
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Benchmark results, and helpers that measure CPU time without garbage collection and in alternation."""
 
-from __future__ import annotations
-
 import gc
 import statistics
 import time

@@ -1,7 +1,5 @@
 """Measures the time that the analysis takes, as a share of the time of the run that it analyzes."""
 
-from __future__ import annotations
-
 import statistics
 import time
 from collections.abc import Sequence

@@ -3,8 +3,6 @@
 `swarmscope play tests/benchmarks/flood.py` shows it; the command `latency 1ms..10ms` makes its delays the workload's.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Literal
 
 from swarmscope import Agent, MetricSpec, NetworkParams, Scenario, Simulation, param

@@ -5,8 +5,6 @@ frame. The time includes views, panes, Textual's compositor and its terminal enc
 plain text that changes completely in each frame is the baseline that makes machines comparable.
 """
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import statistics

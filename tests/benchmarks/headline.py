@@ -1,7 +1,5 @@
 """Measures the results that users notice most, in about ten minutes. Each comes from one of the other benchmarks."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable, Iterator
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """Measures how quickly `w` opens a history from a full trace, and what the notes for histories cost the engine."""
 
-from __future__ import annotations
-
 import asyncio
 import statistics
 import time

@@ -11,8 +11,6 @@ tests/bugs/textbook. `--set-aside` selects the other half, and `--scale` multipl
 `--modelled` selects the protocols of tests/bugs/modelled instead.
 """
 
-from __future__ import annotations
-
 import argparse
 import math
 import statistics

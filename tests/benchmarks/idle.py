@@ -1,7 +1,5 @@
 """Measures the CPU use and output of a paused run, which should draw and compute nothing."""
 
-from __future__ import annotations
-
 import time
 
 from tests.benchmarks.figures import Figure

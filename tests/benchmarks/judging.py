@@ -1,7 +1,5 @@
 """Measures the linearizability check on histories of a register with several busy clients."""
 
-from __future__ import annotations
-
 import statistics
 from random import Random
 

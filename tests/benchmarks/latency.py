@@ -5,8 +5,6 @@ command prompt, and opening the help page, which has to be built first. It looks
 latency depends on when it arrives within a slice and a frame, so the presses are spaced randomly.
 """
 
-from __future__ import annotations
-
 import re
 import statistics
 from random import Random

@@ -1,8 +1,6 @@
 """Commits 100,000 entries on five Raft servers. Measures whether snapshots bound the state, and whether seeks are as
 fast as in a gossip run with the same number of events."""
 
-from __future__ import annotations
-
 import pickle
 
 from tests.benchmarks.figures import Figure, percentile

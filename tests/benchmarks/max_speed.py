@@ -5,8 +5,6 @@ samples no metrics and takes no checkpoints, like `swarmscope run --until`. Each
 neither finds signatures in a cache.
 """
 
-from __future__ import annotations
-
 import re
 import statistics
 import time

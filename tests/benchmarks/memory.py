@@ -1,7 +1,5 @@
 """Measures whether memory grows during a long run of the engine's workload, in a separate process."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

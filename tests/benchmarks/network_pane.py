@@ -5,8 +5,6 @@
 The frames go through Textual's compositor and its terminal encoding into a buffer; making the views is not counted.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import statistics

@@ -8,8 +8,6 @@ The searches need Node.js, and Go 1.21 or later.
 `--election-timeout SECONDS` changes that timeout of Raft, and `--without STRATEGY` leaves out a strategy.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Sequence
 from contextlib import suppress

@@ -6,8 +6,6 @@ The pace is the speed reached, divided by the speed chosen. Each demo first play
 part of its run at half of that speed. With a `CHECKOUT`, such as the last release, its application is measured instead.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Sequence
 from pathlib import Path

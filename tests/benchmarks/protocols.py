@@ -1,7 +1,5 @@
 """Measures the events per second of protocols with default parameters, relative to gossip in the same process."""
 
-from __future__ import annotations
-
 import statistics
 
 from scenarios.launch import launch

@@ -4,8 +4,6 @@ Series of direct and of proxied calls alternate. The calls of a series follow ea
 proxy does after it has forwarded a reply delays the next call. Client, proxy and server are separate processes.
 """
 
-from __future__ import annotations
-
 import http.client
 import json
 import re

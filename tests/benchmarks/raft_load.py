@@ -5,8 +5,6 @@ Swarmscope runs with its trace, digest, metrics and invariants on, including the
 is optional; docs/evidence/performance.md says how to install it.
 """
 
-from __future__ import annotations
-
 import statistics
 import sys
 from collections.abc import Callable

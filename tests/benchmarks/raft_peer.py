@@ -4,8 +4,6 @@ Its nodes replicate only on heartbeats, and writes are passed to the leader with
 fewer messages per write than Swarmscope does, and the two are compared per message.
 """
 
-from __future__ import annotations
-
 import random
 from itertools import combinations
 

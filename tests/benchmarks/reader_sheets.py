@@ -5,8 +5,6 @@ to FOLDER/key.md. A sheet has the docstrings of the protocol and the explanation
 `--package` names other protocols in the format of tests/bugs/textbook: `PROTOCOLS`, and `BUGS` in a module `bugs`.
 """
 
-from __future__ import annotations
-
 import argparse
 import inspect
 import sys

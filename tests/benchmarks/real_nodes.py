@@ -1,7 +1,5 @@
 """Measures what `swarmscope node` costs for each client request, and for each message between nodes."""
 
-from __future__ import annotations
-
 import json
 import os
 import selectors

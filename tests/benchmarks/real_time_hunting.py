@@ -6,8 +6,6 @@ The searches need Node.js and Go, which is compiled to native code.
 `python -m tests.benchmarks.real_time_hunting [--seed N] [NAME…]` prints a row for each named bug or correct program.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The baselines for the engine: a minimal event loop and SimPy."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from heapq import heappop, heappush
 from random import Random

@@ -5,8 +5,6 @@
 All times are the application's CPU time, so a busy machine does not shorten a run.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor

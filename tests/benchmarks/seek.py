@@ -3,8 +3,6 @@
 `travel.py` measures more runs, and also after idle time, but takes much longer.
 """
 
-from __future__ import annotations
-
 import statistics
 
 from tests.benchmarks.figures import Figure, cpu_seconds, percentile

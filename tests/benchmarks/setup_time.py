@@ -1,7 +1,5 @@
 """Measures how the CPU time to set up a run grows with the number of agents."""
 
-from __future__ import annotations
-
 import statistics
 from functools import partial
 from itertools import count

@@ -1,7 +1,5 @@
 """The time to quit on a terminal that accepts output more slowly than the application can draw."""
 
-from __future__ import annotations
-
 import time
 
 from tests.benchmarks.figures import Figure

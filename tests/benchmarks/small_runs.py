@@ -1,7 +1,5 @@
 """Measures many small runs in one process, as in a sweep, and the cost of the first run with its imports."""
 
-from __future__ import annotations
-
 import statistics
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Measures startup time: the menu against a minimal Textual app, and `--help` against an empty Python program."""
 
-from __future__ import annotations
-
 import statistics
 import subprocess
 import sys

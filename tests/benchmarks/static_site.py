@@ -7,8 +7,6 @@ Course notes with five frames, one of them in view, are compared with notes that
 the browser loads all five. CPU time and memory are those of all processes of a new browser.
 """
 
-from __future__ import annotations
-
 import re
 import statistics
 import time

@@ -5,8 +5,6 @@
 `N` first leads through the suggested faults. Before each key, the run is idle for a second, as while a user reads.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import statistics

@@ -1,7 +1,5 @@
 """Measures the runs per second of each scenario, and the overhead of distributing them."""
 
-from __future__ import annotations
-
 import os
 import statistics
 import time

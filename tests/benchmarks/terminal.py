@@ -1,7 +1,5 @@
 """Runs a program in a pseudo-terminal, and times its raw output."""
 
-from __future__ import annotations
-
 import os
 import re
 import select

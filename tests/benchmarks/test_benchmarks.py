@@ -1,7 +1,5 @@
 """Tests that the benchmarks run and report well-formed results. No test asserts a speed."""
 
-from __future__ import annotations
-
 import gc
 import json
 import math

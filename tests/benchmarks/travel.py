@@ -7,8 +7,6 @@ measured in CPU time, from the key to the last line drawn. The checkpoint cost i
 divided by that of a run without; the two advance in alternation.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

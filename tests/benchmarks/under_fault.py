@@ -4,8 +4,6 @@ Keys are timed while the run plays and the control follows it, at max speed, and
 catches up. The benchmark reads only the screen, so it also runs in a checkout of an earlier release.
 """
 
-from __future__ import annotations
-
 import statistics
 from pathlib import Path
 from tempfile import TemporaryDirectory

@@ -1,7 +1,5 @@
 """Measures how fast the example nodes run in virtual time, and whether a seed always gives the same run."""
 
-from __future__ import annotations
-
 import json
 import statistics
 import subprocess

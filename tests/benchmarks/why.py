@@ -1,7 +1,5 @@
 """Measures how long a reason and the search for a cause take, and how quickly the dialog handles keys meanwhile."""
 
-from __future__ import annotations
-
 import statistics
 import time
 from functools import partial

@@ -6,8 +6,6 @@ faults. Its script has network faults under which the bug violates an invariant,
 The bugs were written before the search for nodes existed. Do not adjust them to what the search finds.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """A witness for each recovery bug: a run at the scale of `hunt_params` in which the bug does harm."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from itertools import combinations

@@ -1,7 +1,5 @@
 """A run is a pure function of its scenario, parameters, seed and commands."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

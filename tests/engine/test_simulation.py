@@ -1,7 +1,5 @@
 """Running a simulation: where it stops, its clock, and recovery from errors and interrupts."""
 
-from __future__ import annotations
-
 import math
 import re
 from typing import Any

@@ -8,8 +8,6 @@ A transcript begins with `scenario NAME parameter=value… seed=N`. Lines that s
 expected output. Comments start with `#`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import takewhile
 from pathlib import Path

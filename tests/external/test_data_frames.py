@@ -1,7 +1,5 @@
 """pandas, Polars and DuckDB read the `jsonl` export, `to_frame` returns their frames, and the notebook runs."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

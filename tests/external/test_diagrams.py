@@ -1,7 +1,5 @@
 """Mermaid's CLI and PlantUML draw the exported sequence diagrams, and show users' text as it is."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

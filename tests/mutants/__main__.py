@@ -1,7 +1,5 @@
 """Break the rules of a protocol one at a time, and list the mutants that its quick tests do not kill."""
 
-from __future__ import annotations
-
 import argparse
 import gc
 import json

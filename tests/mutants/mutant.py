@@ -1,7 +1,5 @@
 """Generates the mutants of the functions, methods and properties of a module."""
 
-from __future__ import annotations
-
 import gc
 from collections import Counter
 from collections.abc import Iterator

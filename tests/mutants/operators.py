@@ -1,7 +1,5 @@
 """The mutation operators: those of mutmut that change logic, and ours, which drop a term or delete a statement."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import libcst as cst

@@ -4,8 +4,6 @@ mutmut's runner skips properties, starts pytest for each mutant, and runs every 
 This one collects the tests once, and runs only those that execute the mutated statement.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 import signal

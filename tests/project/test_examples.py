@@ -1,7 +1,5 @@
 """The example scenarios in docs/examples behave as their papers predict."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from math import fsum, sqrt
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The comparison with published values rejects wrong rows and inconclusive ones."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unittest.mock import Mock
 

@@ -1,11 +1,11 @@
 """The manual's signatures of hooks, and its reserved names of notes, agree with the code."""
 
 import ast
-import inspect
 import re
 
 import pytest
 
+from engine.base.introspection import parameters_by_name
 from engine.declarations.agent import HANDLERS
 from engine.declarations.misbehaviour import HOOKS
 from engine.declarations.notes import ENGINE_NOTE_KINDS
@@ -22,7 +22,7 @@ def parameters_in_manual(kind: type, name: str) -> list[str] | None:
 
 
 def parameters_in_code(kind: type, name: str) -> list[str]:
-    return list(inspect.signature(getattr(kind, name)).parameters)[1:]
+    return list(parameters_by_name(getattr(kind, name)))[1:]
 
 
 @pytest.mark.parametrize(("kind", "hooks"), [(Agent, HANDLERS), (Misbehaviour, HOOKS), (Scenario, SCENARIO_HOOKS)])

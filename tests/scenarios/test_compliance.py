@@ -1,7 +1,5 @@
 """Every built-in scenario declares its protocol, and keeps to it with and without faults."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

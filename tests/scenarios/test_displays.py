@@ -1,7 +1,5 @@
 """Every built-in message and agent declares how it is displayed, and the declarations work on real runs."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

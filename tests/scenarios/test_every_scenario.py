@@ -1,7 +1,5 @@
 """Checks for every built-in scenario: its declarations, its public names and its views."""
 
-from __future__ import annotations
-
 import json
 from functools import cache
 from itertools import product

@@ -1,7 +1,5 @@
 """The obstacles and patterns of `pbft`, `auction`, `pow` and `gossip`, as the menu opens them."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.declarations.obstacles import Reach

@@ -1,7 +1,5 @@
 """Every statement of a guide is true: the faults have their effects, and the help explains what the screen shows."""
 
-from __future__ import annotations
-
 import random
 import re
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """No note of any scenario shows a raw field: microseconds without a unit, or a name that only the code uses."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Finding scenarios: built-in ones by name, and custom ones in files."""
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The suggested faults come from the run, so they work after a change of any choice or of the size."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

@@ -1,7 +1,5 @@
 """Every tutorial can be completed on the screen with the keys that it names, and its text and panes are visible."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import count
 from typing import Any

@@ -1,7 +1,5 @@
 """A helper that closes a run, so that it is saved."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.runs.live.launch import start_session

@@ -1,7 +1,5 @@
 """Drives the static site in headless Chromium, which must be on PATH."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Runs for tests that measure a statistic over many seeds. They compute no digest, which saves time."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Per-scenario data for the generic tests, CI and the screenshots: the `CASE` in a scenario's `case.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache

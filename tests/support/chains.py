@@ -1,7 +1,5 @@
 """Builders of block trees for view tests, in a compact notation: `a-b-c c'-d'`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Helpers that run a command in the process of the test."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.entry.commandline.cli import main

@@ -1,7 +1,5 @@
 """Hooks that reduce the CPU time of collecting the tests, which every worker of pytest-xdist repeats."""
 
-from __future__ import annotations
-
 import gc
 import sys
 from collections.abc import Generator

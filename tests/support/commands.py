@@ -1,7 +1,5 @@
 """Gives random commands, some of which the state of the run does not allow."""
 
-from __future__ import annotations
-
 from engine.base.commands.grammar import parse
 from engine.base.errors import CommandError
 from engine.simulation import Simulation

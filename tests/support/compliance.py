@@ -1,7 +1,5 @@
 """Runs a simulation under the compliance monitor."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

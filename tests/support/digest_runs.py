@@ -3,8 +3,6 @@
 `python -m tests.support.digest_runs` prints them for `.ci/digests.py`. Paths are relative to the checkout.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from random import Random

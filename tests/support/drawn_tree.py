@@ -1,7 +1,5 @@
 """Read a drawn block tree as a user does: from its cells."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Small scenarios for engine tests: puppets that follow instructions, and bees that generate random activity."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Mapping, Sequence
 from typing import Annotated, Any
 

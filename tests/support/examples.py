@@ -1,7 +1,5 @@
 """Scenario files of the kind that users write."""
 
-from __future__ import annotations
-
 from tests.support.paths import RELEASES, ROOT
 
 COMMIT = ROOT / "docs" / "examples" / "two_phase_commit.py"

@@ -1,7 +1,5 @@
 """The example exercises, and a way to write other ones."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.support.paths import ROOT

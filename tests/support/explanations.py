@@ -1,7 +1,5 @@
 """Compares the explanation of a violation with the run."""
 
-from __future__ import annotations
-
 import pickle
 import re
 import time

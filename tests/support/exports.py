@@ -1,7 +1,5 @@
 """Runs and helpers for the tests of exports."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

@@ -11,8 +11,6 @@ why the row is sufficient.
 The table is printed at the end of a run. PYTEST_DONT_REWRITE, because test modules import this before pytest does.
 """
 
-from __future__ import annotations
-
 import math
 import re
 import statistics

@@ -1,7 +1,5 @@
 """Drives the static site in headless Firefox, through WebDriver BiDi. Playwright needs a Firefox build of its own."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

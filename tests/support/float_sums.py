@@ -1,7 +1,5 @@
 """Finds each `sum()` of floats in the engine and the scenarios. Its rounding depends on the version of Python."""
 
-from __future__ import annotations
-
 import builtins
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Helpers that call one agent's handlers directly and return what it sends, without running the simulation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The invariants that a run has violated."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from engine.simulation import Simulation

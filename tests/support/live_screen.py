@@ -1,7 +1,5 @@
 """Helpers for tests of the live screen."""
 
-from __future__ import annotations
-
 from itertools import groupby
 
 from textual.geometry import Region

@@ -1,7 +1,5 @@
 """Finds the built-in scenarios that a test, its data and its helpers mention, without running the test."""
 
-from __future__ import annotations
-
 import gc
 import re
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Helpers for the tests of `watch redis` and `watch otlp`."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import subprocess

@@ -6,8 +6,6 @@ them. `HARD` lists those that no hunt has found within half a minute, or that ma
 bugs that are modelled on public reports against real implementations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from hashlib import sha256
 from importlib import import_module

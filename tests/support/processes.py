@@ -1,7 +1,5 @@
 """Helpers for tests with real processes. They wait for conditions, never for durations."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 import time

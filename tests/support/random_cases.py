@@ -1,7 +1,5 @@
 """Seeded random cases: legal parameters, then random faults and their repair."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Mapping
 from contextlib import suppress

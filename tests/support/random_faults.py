@@ -1,7 +1,5 @@
 """Plays a demo on the live screen under random faults and repairs, and reads the drawn cells of its panes."""
 
-from __future__ import annotations
-
 import re
 from contextlib import asynccontextmanager, suppress
 from random import Random

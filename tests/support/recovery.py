@@ -4,8 +4,6 @@ Each probe takes a function that starts the run, and returns its findings by nam
 only if the first looks suspicious. Times are seconds of watching at the scenario's default speed.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, deque
 from collections.abc import Callable, Hashable, Iterator

@@ -1,7 +1,5 @@
 """The names of the built-in scenarios. `SINGLE` leaves out those that are several runs side by side."""
 
-from __future__ import annotations
-
 from scenarios.registry import find, names
 
 NAMES = names()

@@ -4,8 +4,6 @@
 loads or runs, and fails it if `--scenario` would have missed it.
 """
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections.abc import Callable, Iterable

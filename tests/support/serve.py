@@ -1,7 +1,5 @@
 """A real `swarmscope serve` on a loopback port, and the screen of one of its visitors."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

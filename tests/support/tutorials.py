@@ -1,7 +1,5 @@
 """Helpers that find the symbols in a tutorial's text, and the words in its titles."""
 
-from __future__ import annotations
-
 import re
 
 from app.runs.live.tutorials.presenter import tutorial_view

@@ -1,7 +1,5 @@
 """Short runs that together cover the variants, the modes and the recovery of a scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Any, NamedTuple

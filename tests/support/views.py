@@ -1,7 +1,5 @@
 """Deterministic synthetic views of any size, for tests and benchmarks of the panes."""
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Helpers that run programs in virtual time, without a simulation."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 The plugin itself starts a thread for each test, which takes about 3% of the CPU time of `make test`.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from threading import Thread
 from time import monotonic, sleep

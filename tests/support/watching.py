@@ -1,7 +1,5 @@
 """Helpers for tests of `swarmscope watch`."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

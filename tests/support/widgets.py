@@ -1,7 +1,5 @@
 """An application that shows one widget, and helpers that read its screen."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from typing import Any, ClassVar

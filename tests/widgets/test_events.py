@@ -1,7 +1,5 @@
 """The Events pane."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.viewdata.panes import NarrationLine

@@ -1,7 +1,5 @@
 """Drawings use the available space, agree with one another and stay readable."""
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 from typing import Any

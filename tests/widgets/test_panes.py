@@ -1,7 +1,5 @@
 """Behaviour that all panes share: the title bar, focus, themes, sizes and bindings."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 from rich.color import Color

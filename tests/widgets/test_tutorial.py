@@ -1,7 +1,5 @@
 """The tutorial panel's layout, and what the screen hides while a question is open."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """Measures the columns of the agents' table, and chooses those that fit."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

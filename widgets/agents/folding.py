@@ -1,7 +1,5 @@
 """Chooses the agents that a short pane shows, so that it hides none that stands out while it shows an ordinary one."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 

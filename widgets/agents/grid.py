@@ -1,7 +1,5 @@
 """A large group of agents as one glyph each, grouped by partition side."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import ClassVar, NamedTuple
 

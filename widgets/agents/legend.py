@@ -1,7 +1,5 @@
 """The glyphs of the agents' grid, and the legend that explains them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

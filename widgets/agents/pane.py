@@ -1,7 +1,5 @@
 """The Agents pane: a table with one row per agent, or a grid with one glyph per agent for a large group."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from textual.message import Message

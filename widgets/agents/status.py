@@ -1,7 +1,5 @@
 """An agent's faults and state in words, for the table and the grid of the Agents pane."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from engine.base.tone import Health, Tone

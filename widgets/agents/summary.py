@@ -1,7 +1,5 @@
 """Side labels and the summary of hidden agents, for the table and the grid of the Agents pane."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from itertools import product

@@ -1,7 +1,5 @@
 """The table of the Agents pane: each agent's name, side, state or activity, and the scenario's columns."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, ClassVar
 

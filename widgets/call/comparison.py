@@ -1,7 +1,5 @@
 """Shows the lines in which a retry differs from its first attempt."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 

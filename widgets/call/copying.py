@@ -1,7 +1,5 @@
 """The texts of a call and of its parts, for the clipboard. They have no control characters but tabs and line ends."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

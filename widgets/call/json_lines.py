@@ -1,7 +1,5 @@
 """Turns a body into indented, foldable lines. JSON inside a string is expanded, and a long text is wrapped."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Turns a call into lines: a summary, and then each message with its time, its headers and its body."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from http import HTTPStatus
 

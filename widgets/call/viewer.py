@@ -1,7 +1,5 @@
 """The widget that shows an opened call, or compares it with its first attempt."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from textual import events

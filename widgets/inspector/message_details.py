@@ -1,7 +1,5 @@
 """A page of details: a message's fields, its receiver's rule and its effects, or the text about a selected item."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """The inspector: one agent's state, timers and messages as a collapsible tree, or two agents side by side."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import Any, ClassVar, NamedTuple
 

@@ -1,7 +1,5 @@
 """Compare and format state values: those of one agent at two times, or those of two agents."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from engine.base.viewdata.panes import Item, StateChange

@@ -1,7 +1,5 @@
 """Area charts: a series filled with eighth blocks, with overlays for theory, other runs and events."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import lru_cache
 from math import ceil, isfinite

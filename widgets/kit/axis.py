@@ -1,7 +1,5 @@
 """Choose the ticks of an axis, and format their labels."""
 
-from __future__ import annotations
-
 import math
 
 SIGNIFICANT_DIGITS = 12  # further digits of a float are rounding errors

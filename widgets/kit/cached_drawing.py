@@ -1,7 +1,5 @@
 """A widget that is laid out as a whole and repaints only the lines that changed."""
 
-from __future__ import annotations
-
 from itertools import zip_longest
 
 from widgets.kit.drawing import Drawing

@@ -1,7 +1,5 @@
 """The glyph and the tone of each status of a call, and the marks of its row."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.tone import Tone

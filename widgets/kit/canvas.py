@@ -1,7 +1,5 @@
 """Line drawing with braille patterns, which have two by four dots per cell."""
 
-from __future__ import annotations
-
 from engine.base.thinning import thin_to_latest
 
 DOT_BITS = ((0x01, 0x08), (0x02, 0x10), (0x04, 0x20), (0x40, 0x80))  # by row, then column (Unicode, block 2800)

@@ -7,8 +7,6 @@ The style of a drawn key holds its target: the key as it is displayed, such as `
 as `{crash}`. A click bubbles up to the application, which presses that key or runs that action.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Protocol

@@ -3,8 +3,6 @@
 Rich's own conversion never turns a dark, bluish colour into a grey, so the theme's backgrounds would all become black.
 """
 
-from __future__ import annotations
-
 from functools import cache, lru_cache
 from math import dist
 

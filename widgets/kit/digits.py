@@ -1,7 +1,5 @@
 """Reads and shortens formatted numbers for narrow columns."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -13,8 +13,6 @@ An ink is a string that names a style: `FOREGROUND[~FADE][!][/BACKGROUND]`, as i
 Themes set the colours through the component classes `ink--NAME` and `background--NAME` in styles/panes.tcss.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import cast
 

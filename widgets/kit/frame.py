@@ -1,7 +1,5 @@
 """The characters that frame a pane or a section: a box, or only rules in a small terminal."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from widgets.kit.text import Line

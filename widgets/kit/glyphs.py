@@ -1,7 +1,5 @@
 """Status glyphs. Each is one cell wide and can be recognized without its colour."""
 
-from __future__ import annotations
-
 from engine.base.tone import Health, Tone
 
 HEALTH: dict[Health, str] = {

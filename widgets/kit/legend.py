@@ -1,7 +1,5 @@
 """The first line of a chart: its title at the left and its legend at the right."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Its virtual size is constant, so adding rows never triggers a layout of the screen.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from textual import events

@@ -1,7 +1,5 @@
 """Large digits made of half blocks."""
 
-from __future__ import annotations
-
 NUMERALS = {
     "0": ("███", "█ █", "█ █", "█ █", "███"),
     "1": (" █ ", "██ ", " █ ", " █ ", "███"),

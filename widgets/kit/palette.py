@@ -4,8 +4,6 @@ Colour marks a fault, the selection, the focus, or a key to a picture on the sam
 An agent's colour is the same in every pane, and readable on dark and light backgrounds.
 """
 
-from __future__ import annotations
-
 import math
 from colorsys import rgb_to_hsv
 from functools import lru_cache

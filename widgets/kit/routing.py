@@ -1,7 +1,5 @@
 """Routes between cells that run along rows and columns, and their box-drawing lines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import pairwise
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Drawing surfaces: a grid of character cells, and a layer of braille dots that can be drawn onto it."""
 
-from __future__ import annotations
-
 from itertools import compress, count, pairwise
 from operator import ne
 

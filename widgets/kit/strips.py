@@ -4,8 +4,6 @@ Textual sets and resets all attributes around each segment. `LeanStrip` writes o
 spaces keep their neighbour's style where that looks the same. This halves the output.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from rich.console import Console

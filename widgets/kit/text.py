@@ -1,7 +1,5 @@
 """Measure, clip, wrap and format text for a terminal, where widths are counted in cells."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Limit how often a pane reorders its content while a run plays."""
 
-from __future__ import annotations
-
 MIN_INTERVAL_S = 2.0  # real time
 
 

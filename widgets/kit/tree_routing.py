@@ -4,8 +4,6 @@ Each branch is found by an A* search. Lines of different trees only cross at rig
 to a terminal, which may hold an arrowhead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from heapq import heapify, heappop, heappush
 from itertools import pairwise

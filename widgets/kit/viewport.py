@@ -1,7 +1,5 @@
 """The user's state in the main view (selection, scrolling and zoom), and the selectable regions of a picture."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec import Struct

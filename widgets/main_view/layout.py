@@ -4,8 +4,6 @@ The first, or primary, part may have an arrangement of its own. If it spans the 
 Otherwise the parts are side by side if they fit, and stacked if they do not. A footer goes below them all.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from engine.base.viewdata.main_view import MainViewPart

@@ -1,7 +1,5 @@
 """Draw a part of the main view with its selection cursor, and reuse the picture until its inputs change."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.viewdata.main_view import MainViewPart

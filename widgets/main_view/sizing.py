@@ -1,7 +1,5 @@
 """Divide a width or a height among parts of the main view."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view import MainViewPart
 from widgets.main_view.registry import renderer_of
 from widgets.main_view.shared.pictures import GAP

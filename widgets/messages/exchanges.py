@@ -1,7 +1,5 @@
 """The exchanges view of the Messages pane: a matrix with one row per sender and one column per receiver."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator
 from itertools import accumulate

@@ -1,7 +1,5 @@
 """The log view of the Messages pane: the event trace, newest last. Only the visible lines are formatted."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import deque
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The network view of the Messages pane: who is sending what to whom."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The Messages pane, which switches between five views of the same traffic."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from textual.binding import Binding, BindingType

@@ -1,7 +1,5 @@
 """The pending view of the Messages pane: each agent's incoming messages and timers, and the keys that act on them."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from textual.actions import SkipAction

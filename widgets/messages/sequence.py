@@ -1,7 +1,5 @@
 """The sequence view of the Messages pane: one lane per agent, time running down, and one arrow per message."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Draw the header and the rows of a laid-out sequence diagram."""
 
-from __future__ import annotations
-
 from itertools import accumulate
 
 from engine.base.duration import brief_duration

@@ -6,8 +6,6 @@ stays legible where slanted lines would cross.
 A label that does not fit on its arrow goes to its right, else to its left, else in a separate row below.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from functools import lru_cache
 from typing import NamedTuple

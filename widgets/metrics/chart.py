@@ -1,7 +1,5 @@
 """Draws a small chart of the Metrics pane: its title, its scale and its area."""
 
-from __future__ import annotations
-
 from math import floor, isfinite, log10, nan
 
 from engine.base.tone import Tone

@@ -1,7 +1,5 @@
 """The charts view of the Metrics pane: a grid of area charts that share a time axis ending at the present."""
 
-from __future__ import annotations
-
 from math import isfinite
 from typing import ClassVar, NamedTuple
 

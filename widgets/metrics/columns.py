@@ -1,7 +1,5 @@
 """Divides the width of the table of metrics among its columns."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

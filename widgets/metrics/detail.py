@@ -1,7 +1,5 @@
 """The zoomed view of the Metrics pane: one large chart with a time cursor."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from textual import events

@@ -4,8 +4,6 @@ From the top: the name and description, this run's rank among the other seeds, t
 with the values at the cursor. If there is room, a percentile's histogram and thumbnails of the other metrics follow.
 """
 
-from __future__ import annotations
-
 from math import ceil, isfinite, nan
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The legend below the small charts of the Metrics pane."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import isfinite
 

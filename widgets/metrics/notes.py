@@ -1,7 +1,5 @@
 """The name of the metrics' recent window, and the caveat about luck."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.viewdata.panes import MetricView

@@ -1,7 +1,5 @@
 """Formats a metric's value and its value in another run with the same digits and the same unit."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterator

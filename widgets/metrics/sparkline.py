@@ -1,7 +1,5 @@
 """Time series in one row of cells."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from math import isfinite, nan
 

@@ -1,7 +1,5 @@
 """Metrics as a table: label, value, value without the fault, sparkline and theoretical value, one row per metric."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, ClassVar, NamedTuple
 

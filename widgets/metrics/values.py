@@ -1,7 +1,5 @@
 """The label, value and unit of a metric as text, for the table and the charts."""
 
-from __future__ import annotations
-
 from math import isfinite
 
 from engine.base.viewdata.formatting import NO_VALUE, WHOLE_RUN

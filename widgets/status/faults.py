@@ -1,7 +1,5 @@
 """The active faults as a line of text."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.viewdata.panes import ActiveFault

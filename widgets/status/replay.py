@@ -1,7 +1,5 @@
 """The part of the status line that names the next command of a replay."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from widgets.kit.clickable import clickable

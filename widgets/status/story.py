@@ -1,7 +1,5 @@
 """A stop of a story in the status line: beside the badges, or in a row of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.duration import SECOND

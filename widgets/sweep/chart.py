@@ -1,7 +1,5 @@
 """Draws any kind of sweep chart."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.sweep import ChartPoint, HeatMap, SweepChart, SweepPlot
 from widgets.kit.text import Line
 from widgets.sweep import curves, heatmap, histogram

@@ -1,7 +1,5 @@
 """Draws a metric against a parameter: a marker for each estimate, a confidence band, and the theory line."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from math import log10
 

@@ -1,7 +1,5 @@
 """Draws a metric by two parameters as a grid of tiles. Higher values are brighter."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.formatting import NO_VALUE, format_metric
 from engine.base.viewdata.sweep import HeatMap
 from widgets.kit.glyphs import SHADES

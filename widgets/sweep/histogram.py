@@ -1,7 +1,5 @@
 """Draws the distribution of a metric over the runs as a histogram."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.sweep import SweepHistogram
 from widgets.kit.area import filled_column

@@ -1,7 +1,5 @@
 """The panes of the sweep screen: the chart, and the list of its points."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.viewdata.sweep import ChartPoint, PointRow, SweepChart

@@ -1,7 +1,5 @@
 """Choose the branches that the timeline draws, their order, and the ancestor history that each row includes."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.viewdata.panes import BranchView, TimelineView

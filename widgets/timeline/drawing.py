@@ -1,7 +1,5 @@
 """Draw the timeline: one bar per branch with its key events, connected to its parent at the fork."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.viewdata.panes import KeyEvent, TimelineView

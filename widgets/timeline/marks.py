@@ -1,7 +1,5 @@
 """Map times to timeline columns, and choose the most important key event of each column."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The odds line below the timeline: a bar chart of a condition's probability over time."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 
 from engine.base.viewdata.panes import OddsView

@@ -1,7 +1,5 @@
 """The timeline widget: one line per branch, with keyboard and mouse navigation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import ClassVar
 

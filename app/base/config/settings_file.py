@@ -1,7 +1,5 @@
 """Finds `settings.toml` and checks its sections. It also reads the trusted folders, which need no screen."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Sequence
 from pathlib import Path

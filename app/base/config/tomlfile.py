@@ -1,7 +1,5 @@
 """Reads a TOML file that people edit by hand, one statement at a time, so that a mistake affects only its own line."""
 
-from __future__ import annotations
-
 import difflib
 import re
 import tomllib

@@ -1,7 +1,5 @@
 """The limits of `watch` on message size and on history. Its options and docs/reference/proxies.md state them."""
 
-from __future__ import annotations
-
 MAX_MESSAGE_BYTES = 16_000_000
 """The largest message that is decoded."""
 MAX_EXCERPT_CHARS = 2_000

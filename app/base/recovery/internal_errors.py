@@ -1,7 +1,5 @@
 """Collects the unexpected exceptions of a running application, to print their tracebacks when it exits."""
 
-from __future__ import annotations
-
 import traceback
 from pathlib import Path
 from types import TracebackType

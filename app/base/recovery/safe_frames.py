@@ -1,7 +1,5 @@
 """Builds as much of a frame as possible when a scenario's view methods raise exceptions or return the wrong type."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from typing import Any, NamedTuple
 

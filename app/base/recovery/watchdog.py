@@ -1,7 +1,5 @@
 """Interrupts scenario code that does not return, which would otherwise block keys, signals or a worker forever."""
 
-from __future__ import annotations
-
 import _thread
 import math
 import signal

@@ -4,8 +4,6 @@ Text uses DejaVu Sans Mono, which is bundled in `styles` because a machine may h
 dots are drawn directly, so that they join the neighbouring cells without gaps.
 """
 
-from __future__ import annotations
-
 import unicodedata
 from functools import cache, lru_cache
 

@@ -1,7 +1,5 @@
 """Render styled chart lines as SVG. Braille dots and blocks become shapes, because many fonts lack them."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

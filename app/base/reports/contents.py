@@ -1,7 +1,5 @@
 """Convert the contents of any message or note to JSON text, without abbreviating them."""
 
-from __future__ import annotations
-
 import dataclasses
 import math
 from collections import deque

@@ -1,7 +1,5 @@
 """Plain-text layout for the command line: sections, tables and wrapping to the terminal width."""
 
-from __future__ import annotations
-
 import shutil
 import textwrap
 from collections.abc import Sequence

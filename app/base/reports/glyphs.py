@@ -4,8 +4,6 @@ The application always draws with the full glyphs. On the way to the terminal, e
 so that legends, charts and texts still agree.
 """
 
-from __future__ import annotations
-
 import os
 import unicodedata
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Escapes text for Markdown documents."""
 
-from __future__ import annotations
-
 import re
 
 _INLINE_MARKUP = re.compile(r"[\\`*\[\]<|~$]|&(?=#?\w+;)|(?<![^\W_])_|_(?![^\W_])|(?<= )#+$")

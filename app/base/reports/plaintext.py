@@ -1,7 +1,5 @@
 """Writes text and JSON without control characters, so that users' data cannot send commands to a terminal."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

@@ -1,7 +1,5 @@
 """Formats the options with which the user can repeat a run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

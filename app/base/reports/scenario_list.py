@@ -1,7 +1,5 @@
 """The output of `list`, as JSON data and as text. It imports no scenario."""
 
-from __future__ import annotations
-
 from app.base.reports.formatting import format_page, format_table
 from scenarios.catalog import CATALOG
 

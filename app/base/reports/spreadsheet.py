@@ -1,7 +1,5 @@
 """Keeps spreadsheets from evaluating text in the CSV files that Swarmscope writes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r")

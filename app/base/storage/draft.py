@@ -1,7 +1,5 @@
 """The file system operations that put a new file in the place of an old one. `files.py` is the only user."""
 
-from __future__ import annotations
-
 import errno
 import glob
 import os

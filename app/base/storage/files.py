@@ -4,8 +4,6 @@ Every output is written through `OutputFile`, so an existing file is replaced on
 one. Input files are read by `scenarios.inputs.text`.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import re

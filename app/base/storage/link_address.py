@@ -1,7 +1,5 @@
 """The syntax of a link, and the compression of the recording in it."""
 
-from __future__ import annotations
-
 import os
 import re
 import zlib

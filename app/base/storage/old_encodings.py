@@ -3,8 +3,6 @@
 This is a migration for recordings, settings, themes, sweeps and exercises. Input files must be UTF-8.
 """
 
-from __future__ import annotations
-
 import codecs
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 If the state file cannot be written, layouts last until the program exits.
 """
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from msgspec import Meta, Struct

@@ -4,8 +4,6 @@ A file holds `{"version": N, "data": ...}`. Releases before 0.2.0 wrote the data
 A problem with a state file never stops the program: it is reported to `listeners`, and no data is overwritten.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress

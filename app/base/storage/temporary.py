@@ -1,7 +1,5 @@
 """Temporary folders, with a clear error where none can be created."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory

@@ -1,7 +1,5 @@
 """Handles termination signals: at once, or when the program can stop safely."""
 
-from __future__ import annotations
-
 import os
 import signal
 import threading

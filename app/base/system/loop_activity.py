@@ -1,7 +1,5 @@
 """Tells whether the asyncio event loop has other work to do, so that the driver can use the time when it has none."""
 
-from __future__ import annotations
-
 import asyncio
 
 

@@ -1,7 +1,5 @@
 """The differences between Windows, POSIX systems and browsers that several modules depend on."""
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil

@@ -5,8 +5,6 @@ hook here (PEP 578) covers all other Python code in the process, so a feature th
 too. Neither layer protects against hostile Python code. Only the operator can supply code.
 """
 
-from __future__ import annotations
-
 import errno
 import json
 import os

@@ -1,7 +1,5 @@
 """Calls to the Windows API that the standard library does not offer. Import this module only on Windows."""
 
-from __future__ import annotations
-
 import ctypes
 import os
 import stat

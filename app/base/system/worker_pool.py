@@ -4,8 +4,6 @@ Items are sent in batches that take about 50 ms, which makes the cost of sending
 replaced, and its batch is repeated.
 """
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import signal

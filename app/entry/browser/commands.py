@@ -1,7 +1,5 @@
 """Runs the command line in a second web worker, which stands in for the child process of an export."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Textual's driver for the terminal on the page."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable
 from pathlib import Path

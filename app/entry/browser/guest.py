@@ -4,8 +4,6 @@ Bytecode differs between versions of Python, so the browser's own interpreter mu
 little as possible at the top, because it notes which modules Pyodide has loaded by itself.
 """
 
-from __future__ import annotations
-
 import marshal
 import sys
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The interface between Python and the web worker, `page/worker.js`."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from msgspec import Struct

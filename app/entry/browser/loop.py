@@ -4,8 +4,6 @@ Pyodide's own loop makes each callback a task of the browser. That is several ti
 are waiting, which the application needs to know (see `app.base.system.loop_activity`).
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import time

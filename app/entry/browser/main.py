@@ -1,7 +1,5 @@
 """The functions that the web worker calls."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import json

@@ -1,7 +1,5 @@
 """The cryptographic primitives of the noble libraries, which `page/primitives.js` provides."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 

@@ -1,7 +1,5 @@
 """Tries the site while it is being built. The modules that this imports are downloaded before the menu appears."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 

@@ -1,7 +1,5 @@
 """`swarmscope check FILE.asl.json`: validate a workflow definition, run its generated cases, and write mocks for it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from contextlib import ExitStack

@@ -1,7 +1,5 @@
 """The process entry point. It sets up the standard streams and maps each error to a message and an exit status."""
 
-from __future__ import annotations
-
 import gc
 import os
 import sys

@@ -1,7 +1,5 @@
 """Names keys in the texts that a command prints."""
 
-from __future__ import annotations
-
 
 def with_default_keys(text: str) -> str:
     """Return `text` with the default key in place of each action id, such as `{crash}`."""

@@ -1,7 +1,5 @@
 """Exercise files on the command line: what `play`, `run` and `worksheet` share, and `swarmscope check FILE`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Export a run in any format."""
 
-from __future__ import annotations
-
 from app.base.storage.files import open_output
 from app.runs.export.request import DIAGRAM_FORMATS, ExportError, ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan

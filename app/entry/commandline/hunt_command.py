@@ -1,7 +1,5 @@
 """Runs a fault search from the command line: its progress, its recording and its result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any

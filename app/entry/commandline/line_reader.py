@@ -1,7 +1,5 @@
 """Reads the lines of standard input without blocking for longer than a timeout."""
 
-from __future__ import annotations
-
 import os
 import select
 import sys

@@ -1,7 +1,5 @@
 """`swarmscope link`: print a link to a recorded run."""
 
-from __future__ import annotations
-
 import time
 
 import click

@@ -1,7 +1,5 @@
 """A tutorial in plain lines, for `play --tutorial NAME --narrate`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from app.base.reports.plaintext import print_text

@@ -1,7 +1,5 @@
 """`swarmscope node --hunt`: searches a program's runs, and prints the command that repeats a failure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`swarmscope node --hunt --real-time`: searches any program on the real clock."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress

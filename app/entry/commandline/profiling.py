@@ -1,7 +1,5 @@
 """Profiles the CPU time and the memory of a run, for `swarmscope bench`."""
 
-from __future__ import annotations
-
 import gc
 import tracemalloc
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """`swarmscope replay FILE -- PROGRAM`: runs a program against the commands of a recording."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """Start the full-screen application from the command line."""
 
-from __future__ import annotations
-
 import os
 import sys
 

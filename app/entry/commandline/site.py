@@ -1,7 +1,5 @@
 """`swarmscope site`: write Swarmscope as a static web site."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

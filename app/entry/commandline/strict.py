@@ -1,7 +1,5 @@
 """The option `--strict`, which `run`, `check`, `hunt` and `node` share."""
 
-from __future__ import annotations
-
 import click
 
 from app.base.reports.plaintext import print_error

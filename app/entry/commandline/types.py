@@ -1,7 +1,5 @@
 """Click parameter types."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click

@@ -4,8 +4,6 @@ The first line is a header. Each later line holds a time in seconds and the term
 or a marker that names key events. Players show markers as chapters.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import groupby
 from typing import TextIO

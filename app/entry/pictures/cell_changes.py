@@ -1,7 +1,5 @@
 """Finds the cells in which a frame of an animation differs from the frame before."""
 
-from __future__ import annotations
-
 from itertools import compress, count
 from operator import ne
 from typing import NamedTuple

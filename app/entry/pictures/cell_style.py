@@ -1,7 +1,5 @@
 """Resolves the cells of a screen into the colours with which PNG and GIF paint them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The first pass captures the frames and stores the cells that change. The 255 mos
 palette, and index 255 is transparent. The second pass paints the frames and writes only the rectangle that changed.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Export a screenshot as a PNG, rasterized from the screen's cells."""
 
-from __future__ import annotations
-
 from typing import BinaryIO
 
 from PIL import Image

@@ -1,7 +1,5 @@
 """Export a screenshot as SVG."""
 
-from __future__ import annotations
-
 import io
 import re
 from typing import TextIO

@@ -1,7 +1,5 @@
 """The run and the files that the server offers to every visitor."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The server's side of one visitor: a private folder, and a process group that runs the application."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import pickle

@@ -4,8 +4,6 @@ The page is at `/?token=TOKEN`, and everything that it uses is under `/TOKEN/`. 
 would send it to every other port of the same host.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """The addresses and the token of the server, and the checks that every request must pass."""
 
-from __future__ import annotations
-
 import re
 from hmac import compare_digest
 from typing import NamedTuple

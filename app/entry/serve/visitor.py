@@ -3,8 +3,6 @@
 The server runs `python -m app.entry.serve.visitor COLUMNS ROWS` in the visitor's folder.
 """
 
-from __future__ import annotations
-
 import gc
 import os
 import pickle

@@ -1,7 +1,5 @@
 """The version of Python in the browser, which is older than the one that builds the site."""
 
-from __future__ import annotations
-
 import ast
 import warnings
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Has Pyodide compile and try the code, under Node.js. Bytecode is cached, so a later build compiles only changes."""
 
-from __future__ import annotations
-
 import json
 import marshal
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Downloads the pinned packages into the cache folder. npm and pip check the hash of each one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from hashlib import sha256
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Checks the exercise files of a site, and places them in the browser's file system."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from pathlib import Path

@@ -5,8 +5,6 @@ therefore switches to the new site in one step, and a browser's cache never mixe
 folder, such as `.git` or `CNAME`, stay.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 from contextlib import suppress

@@ -6,8 +6,6 @@ the bytecode of each module. Other files, such as stylesheets and a site's own s
 This module is loaded before the rest of Swarmscope, as `swarmscope_importer`, so it imports only the standard library.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import sys

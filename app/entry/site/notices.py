@@ -4,8 +4,6 @@ Pyodide's npm package has no licence files, so two wheels supply the texts. typi
 micropip, which the Pyodide project publishes, has Pyodide's.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Divides the compiled files into the downloads that `importer.py` reads."""
 
-from __future__ import annotations
-
 import io
 import marshal
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Collects the scripts, the stylesheets and the font of the page."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from pathlib import Path

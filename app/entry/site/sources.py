@@ -1,7 +1,5 @@
 """Collects the files of the site's Python: the standard library, the wheels and Swarmscope."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path, PurePosixPath

@@ -1,7 +1,5 @@
 """Runs the programs that a build needs."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -4,8 +4,6 @@
 withhold none. Such a fault is named if warnings of that kind are far more frequent with it than without it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence, Set
 from functools import partial
 from statistics import fmean

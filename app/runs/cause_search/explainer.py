@@ -1,7 +1,5 @@
 """Replays a run up to a violation, in short steps, in order to explain it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import chain
 

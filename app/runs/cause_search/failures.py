@@ -4,8 +4,6 @@ A replay takes another course than the run, so the scenario's code can fail in i
 The answer then names that exception. Any other exception is Swarmscope's own bug, which a search must not catch.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

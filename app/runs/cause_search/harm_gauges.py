@@ -1,7 +1,5 @@
 """Measures a reported harm in a replay, and gives its size in words."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 from typing import NamedTuple

@@ -8,8 +8,6 @@
    out one of them changes nothing. Each fault is therefore replayed alone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence, Set
 
 from app.runs.cause_search.harm_gauges import HarmGauge, ReplayReading, take_reading

@@ -13,8 +13,6 @@ A fault of an agent is left out as a whole, because a restart sends other messag
 comes back when the replay withholds its type, or stays away when the replay withholds only the other types.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

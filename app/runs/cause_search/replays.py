@@ -1,7 +1,5 @@
 """Replays a part of a run without some of its faults, or with other seeds."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple

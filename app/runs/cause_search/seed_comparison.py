@@ -5,8 +5,6 @@ of replays. Both replays of a pair get the same new seed at the time of the faul
 paired t-test that stops early: it adds pairs until the difference is clear, or is unlikely to become clear.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Mapping, Sequence
 from statistics import fmean, stdev

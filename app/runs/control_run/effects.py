@@ -3,8 +3,6 @@
 Work and latency are compared only up to the repair, because two runs drift apart by luck.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """Lists the commands of the faults that a control run leaves out."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The verdicts on all faults of a finished run, for `swarmscope analyze`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

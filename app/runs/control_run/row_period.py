@@ -1,7 +1,5 @@
 """Chooses the time that the rows of the summary cover, and counts what the run and its control did in it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

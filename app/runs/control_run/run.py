@@ -7,8 +7,6 @@ A fault can stop a run that would otherwise grow without bound, so a control has
 so that the same run always shows the same values.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Finds the texts of an exercise that the tutorial panel cuts off in a terminal of 80×24."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

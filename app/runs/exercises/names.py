@@ -1,7 +1,5 @@
 """Tells an exercise file from a scenario or a built-in tutorial, without importing the engine."""
 
-from __future__ import annotations
-
 SUFFIX = ".exercise"
 
 

@@ -1,7 +1,5 @@
 """Reads an exercise file as an `Experiment` with steps. The file is untrusted, so it names neither code nor a file."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

@@ -6,8 +6,6 @@ A line is blank, a comment, a field such as `title: Forks`, or a command. No com
 so neither a new field nor a scenario's own command can change the meaning of an existing file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

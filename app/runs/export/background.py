@@ -1,7 +1,5 @@
 """Run `swarmscope export` in a child process and follow its progress."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

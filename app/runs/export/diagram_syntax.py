@@ -4,8 +4,6 @@ Participants get generated ids, so a name is only ever a label. In labels, every
 harmless becomes a numeric character reference.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Stream the events and notes of a recorded run, for the exports that write one entry per event."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from operator import itemgetter
 

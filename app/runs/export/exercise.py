@@ -4,8 +4,6 @@ The executed commands repeat the run exactly, but only with their times and mess
 therefore tried by running it, and kept if the same events happen at the same times.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import time

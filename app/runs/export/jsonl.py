@@ -4,8 +4,6 @@ Each key has one type and is never null, and contents are JSON text. Polars and 
 lines, and would fail on, or drop, the fields of a message type that first occurs later.
 """
 
-from __future__ import annotations
-
 from typing import Any, TextIO
 
 from app.base.reports.contents import contents_as_json

@@ -1,7 +1,5 @@
 """Export metrics over virtual time as CSV, with a row per sample and a column per metric."""
 
-from __future__ import annotations
-
 import csv
 import math
 from collections.abc import Mapping

@@ -4,8 +4,6 @@ The file is a stream of `TracePacket` messages in Protocol Buffers, which are en
 are needed. Handlers take no virtual time, so every event is an instant.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 from typing import BinaryIO
 

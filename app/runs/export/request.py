@@ -1,7 +1,5 @@
 """The options of an export, and their validation."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import NamedTuple

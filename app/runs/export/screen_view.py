@@ -1,7 +1,5 @@
 """The views and the selection of the live screen, as data that it passes to the process of an export."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -11,8 +11,6 @@ which it was sent, and the receiver merges that clock. A message for a frozen ag
 blocked and dropped messages have no entry.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import TextIO

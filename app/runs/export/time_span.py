@@ -1,7 +1,5 @@
 """Advance a recorded run through the time span of an export."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from app.runs.live.pacing.runs import Runs

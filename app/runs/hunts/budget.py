@@ -1,7 +1,5 @@
 """The limit of a hunt. The command line reads it without importing the search."""
 
-from __future__ import annotations
-
 import math
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Turns a counterexample into a simulation or a recording that stops at the violation, and explains it."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 

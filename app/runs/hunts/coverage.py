@@ -1,7 +1,5 @@
 """States in words what an exhaustive search has covered."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from app.runs.hunts.exhaustive import ExhaustiveHunt

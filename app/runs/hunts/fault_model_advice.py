@@ -1,7 +1,5 @@
 """Says how to exclude the faults of a counterexample that many protocols do not claim to tolerate."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Runs a hunt in a child process that reports its progress, so that the screen stays responsive."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

@@ -1,7 +1,5 @@
 """Formats the progress and the result of a hunt as text, and its explanation also as data."""
 
-from __future__ import annotations
-
 import textwrap
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Write a link to the current moment of a run, or to the end of a recording."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple

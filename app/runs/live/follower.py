@@ -4,8 +4,6 @@ The screen never shows the live simulation itself. It replays the same branch in
 rewind like any other run, whether or not the outside world waits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from app.runs.live.pacing.driver import Clock, Driver

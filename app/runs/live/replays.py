@@ -1,7 +1,5 @@
 """Sessions that play a recording."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec.structs import replace

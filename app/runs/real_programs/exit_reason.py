@@ -1,7 +1,5 @@
 """Finds the line of a program's standard error that explains why it ended."""
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from collections.abc import Sequence

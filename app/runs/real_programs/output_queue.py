@@ -1,7 +1,5 @@
 """Turns the lines that the nodes write into commands."""
 
-from __future__ import annotations
-
 from codecs import BOM_UTF8
 from collections.abc import Container, Iterator, Sequence
 

@@ -3,8 +3,6 @@
 The recorded run is replayed first, to learn when each command ran and which message it named.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Set
 from enum import Enum
 from typing import Any, NamedTuple

@@ -5,8 +5,6 @@ From the first mismatch on, the replay follows the recorded virtual times instea
 release reproduces exactly, and a report of what differs.
 """
 
-from __future__ import annotations
-
 import time
 from collections import defaultdict
 from collections.abc import Callable, Generator, Sequence

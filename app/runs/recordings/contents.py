@@ -1,7 +1,5 @@
 """Find the first field in which two messages or two notes differ."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator, Mapping
 from types import BuiltinFunctionType, FunctionType

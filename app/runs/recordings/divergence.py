@@ -4,8 +4,6 @@ The digest covers the time, the agents and the kind of each event. The contents 
 compared in the traces. The agents' state is not compared: it holds the parameters, so it may differ from the start.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Describes the branches of a live run as those of a recording, without writing a file."""
 
-from __future__ import annotations
-
 from app.runs.recordings.recording import RecordedBranch, RecordedRun
 from app.runs.rewinding.branches import Branch, DigestMark
 from app.runs.rewinding.history import History

@@ -1,7 +1,5 @@
 """Store a run's input files (ballots, traces, topologies) in its recording, and restore them for a replay."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

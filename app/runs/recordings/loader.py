@@ -1,7 +1,5 @@
 """Load a recording file, ready to be checked and replayed."""
 
-from __future__ import annotations
-
 from app.base.config.settings_file import trusted_folders
 from app.base.system.platforms import program_command
 from app.runs.recordings.format import split_branch_suffix

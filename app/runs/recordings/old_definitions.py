@@ -1,7 +1,5 @@
 """Opens a recording or a link whose workflow definition an earlier release ran, and that this one refuses."""
 
-from __future__ import annotations
-
 from app.runs.recordings.recording import Recording
 from scenarios.definition_files import SCENARIO
 

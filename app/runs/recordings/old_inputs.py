@@ -1,7 +1,5 @@
 """Converts the input files of stored runs that an earlier release accepted, and that today's readers refuse."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress

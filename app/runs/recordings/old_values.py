@@ -1,7 +1,5 @@
 """Opens a recording or a link with the parameter values that its run used, where those differ from the stored ones."""
 
-from __future__ import annotations
-
 from app.runs.recordings.recording import Recording, is_older_release
 from engine.runtime.topology.placement import topology_sizes
 from scenarios.old_values import with_old_values

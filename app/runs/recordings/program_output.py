@@ -1,7 +1,5 @@
 """The `output` lines of a recording: what real programs did in virtual time, so that a replay needs no program."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Turn a recording into histories that can be played, rewound and branched."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """How a replay differs from the recorded run."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Format the lines of a recording, keeping its checksum and the current side and branch."""
 
-from __future__ import annotations
-
 import json
 from copy import copy
 from typing import Self

@@ -3,8 +3,6 @@
 The list is not a script. A script schedules all its lines at the start, so a `cancel` would remove the later ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Searches a run's future in a copy of the simulation, so that the run itself does not change."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from app.runs.rewinding.history import History

@@ -4,8 +4,6 @@ First all existing checkpoints are compressed. Then a second simulation replays 
 shortest, and adds compressed checkpoints. This work stops once it has cost a little more than the run itself.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple

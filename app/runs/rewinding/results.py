@@ -1,7 +1,5 @@
 """The results of a run at one moment: metrics, invariants and the lines of the Events pane."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Implements `swarmscope.sweep`. In a notebook, its result shows a chart and a table."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Iterable, Mapping
 from contextlib import ExitStack

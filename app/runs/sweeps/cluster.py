@@ -1,7 +1,5 @@
 """Runs batches of work on a Dask cluster. `remote.py` is the side that runs on the workers."""
 
-from __future__ import annotations
-
 import logging
 import pickle
 import time

@@ -1,7 +1,5 @@
 """Identifies the code and files that a sweep's results depend on, so that machines can be compared."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from hashlib import sha256
 from pathlib import Path

@@ -4,8 +4,6 @@ Dask calls tasks in threads, where the watchdog's signal cannot interrupt a stuc
 its batches to a subprocess. Every sweep gets new subprocesses, so the code that they check is the code that they run.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import pickle

@@ -1,7 +1,5 @@
 """Formats the results of a sweep: its chart, statistics and failures, and the commands that open example runs."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

@@ -1,8 +1,6 @@
 """Runs a sweep into a folder. A folder with rows only takes more if this release reproduces a sample of them and their
 input files are unchanged. Otherwise its rows are stale: they are shown only if the user names the folder alone."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from itertools import islice, product

@@ -1,7 +1,5 @@
 """The definition of a sweep, and its file `sweep.toml`."""
 
-from __future__ import annotations
-
 import tomllib
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The actions of every screen. The footer, the help, the command palette and the key settings all read these lists."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from textual.binding import Binding, BindingType

@@ -1,7 +1,5 @@
 """Finds the action or the key that a click stands for. `widgets.kit.clickable` describes the targets of clicks."""
 
-from __future__ import annotations
-
 import re
 
 from textual.events import Click

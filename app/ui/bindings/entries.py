@@ -1,7 +1,5 @@
 """An entry of the list of actions, and the search among such entries."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Reads the name of a key in the settings, and knows which keys a terminal can send."""
 
-from __future__ import annotations
-
 from string import ascii_lowercase
 
 from textual.keys import REPLACED_KEYS, key_to_character

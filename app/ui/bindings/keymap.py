@@ -3,8 +3,6 @@
 A key that the user binds is removed from every default binding that would conflict with it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from app.ui.bindings.actions import ALIASES, CALL, FOLLOWS, INSPECT, LIVE, MERGED, PALETTE_KEY, SCREENS, SUSPEND

@@ -1,7 +1,5 @@
 """The key bindings of the panes, which apply while a pane has the focus, and the `hjkl` setting."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Finds the moment at which the judge has its verdict on a fault: the run is well, or waiting would not help."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from app.runs.control_run.controls import ControlRuns

@@ -1,7 +1,5 @@
 """Reads the markup of a guide's texts: `code` in backticks, and action ids in braces."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """The sentences about a suggested fault that has no story of its own: the fault, and its effect once that has come."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from app.ui.bindings.actions import Action

@@ -1,7 +1,5 @@
 """Builds the commands that repair faults."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence, Set
 from typing import Any, NamedTuple

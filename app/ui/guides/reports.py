@@ -1,7 +1,5 @@
 """Says in a few words which faults a step has started."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from app.ui.guides.repairs import Fault, agent_names

@@ -1,7 +1,5 @@
 """Finds the mistakes in a scenario's responses, rules and headlines, by telling them under many faults."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from string import Formatter

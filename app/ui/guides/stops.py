@@ -1,7 +1,5 @@
 """The stops that a branch has had: those of its stories, and the other moments to which `N` has led."""
 
-from __future__ import annotations
-
 from operator import le
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Finds the moment at which a step of a guide has had its effect."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from typing import Literal

@@ -1,7 +1,5 @@
 """Runs the faults of a guide one after another in one run, each from the fault to the return to normal."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Hashable, Iterator, Sequence
 from contextlib import suppress
 from functools import partial

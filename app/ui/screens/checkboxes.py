@@ -1,7 +1,5 @@
 """Checkboxes that show a check mark, and whose labels are not markup. Textual's show their state by colour alone."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from rich.segment import Segment

@@ -1,7 +1,5 @@
 """The footer of a dialog."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Hands the output files of a visitor to the browser, for `swarmscope serve` and the static site."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from textual.app import App

@@ -1,7 +1,5 @@
 """Exports in progress: their progress bar, and the dialog that asks before quitting."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any, ClassVar

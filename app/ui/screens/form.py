@@ -1,7 +1,5 @@
 """The layout of a dialog's fields: one row each, with the label on the left and a mark before the focused one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import ClassVar
 

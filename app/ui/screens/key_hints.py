@@ -1,7 +1,5 @@
 """A line of keys with their labels, as in the footer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The entries that every screen offers to a search: its actions, the bindings without a key, and the themes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from typing import Any

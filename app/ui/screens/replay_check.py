@@ -1,7 +1,5 @@
 """Checks a recording before it opens, with a progress dialog if that takes long."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from typing import Any

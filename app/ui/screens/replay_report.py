@@ -1,7 +1,5 @@
 """The dialog that shows how a replay differs from the recorded run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import zip_longest
 from typing import ClassVar

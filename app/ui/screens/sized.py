@@ -1,7 +1,5 @@
 """The base class of full screens, which adapts them to the size of the terminal."""
 
-from __future__ import annotations
-
 from textual import events
 from textual.app import ComposeResult
 from textual.widget import Widget

@@ -1,7 +1,5 @@
 """A one-shot timer that also fires on a busy machine."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 

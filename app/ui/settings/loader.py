@@ -1,7 +1,5 @@
 """Applies the user's settings and themes to the application."""
 
-from __future__ import annotations
-
 import os
 from typing import Any
 

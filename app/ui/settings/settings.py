@@ -4,8 +4,6 @@ docs/reference/configuration.md describes the file. An invalid line is ignored w
 still applies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

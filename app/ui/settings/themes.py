@@ -1,8 +1,6 @@
 """Themes: a colour for each meaning. Users put their own in the `themes` directory next to `settings.toml`;
 docs/reference/configuration.md describes the format."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import replace

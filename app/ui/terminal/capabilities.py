@@ -1,7 +1,5 @@
 """Infers the capabilities of a terminal from its environment variables."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 _COLOURS_OF_SYSTEM = {"standard": 16, "256": 256}

@@ -1,7 +1,5 @@
 """Keeps a click from landing on a screen that it was not meant for."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from textual.app import App

@@ -1,7 +1,5 @@
 """Clipboard support for tmux, which ignores the OSC 52 sequence unless it is configured to pass it on."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 

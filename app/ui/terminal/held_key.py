@@ -5,8 +5,6 @@ repeats, and keys that arrive together over a network or from a program have no 
 is held, the delayed repeats arrive together, and the key is still held.
 """
 
-from __future__ import annotations
-
 import math
 
 MIN_DELAY_S = 0.15  # before the first repeat

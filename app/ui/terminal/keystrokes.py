@@ -10,8 +10,6 @@ A held key must not fill the queue, or its action would continue after the key i
 and its repeats are dropped while another is waiting. Keys that were pressed one by one are never dropped.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable

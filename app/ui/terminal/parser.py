@@ -6,8 +6,6 @@ ECMA-48 and xterm define them. Only complete sequences reach Textual's parser, o
 parse are dropped.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterable, Iterator

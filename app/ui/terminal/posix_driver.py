@@ -1,7 +1,5 @@
 """The terminal driver for Linux and macOS. It tolerates any input, suspension and hang-up."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import selectors

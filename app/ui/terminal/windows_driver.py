@@ -1,7 +1,5 @@
 """The terminal driver for Windows."""
 
-from __future__ import annotations
-
 import ctypes
 import sys
 

@@ -1,7 +1,5 @@
 """Completion of a partly typed command. The parser says what can follow, and this module lists the candidates."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence

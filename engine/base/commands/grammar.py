@@ -5,8 +5,6 @@ scanner.py reads those tokens, value_parser.py the values, message_parser.py the
 this module the other commands.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress

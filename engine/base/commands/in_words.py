@@ -1,7 +1,5 @@
 """Rewords commands for the screen, where they name a fault and are not meant to be typed."""
 
-from __future__ import annotations
-
 import re
 
 from engine.base.plural import plural

@@ -1,7 +1,5 @@
 """Parses the commands on messages and timers: `drop`, `deliver`, `duplicate`, `edit`, `hold`, `unhold` and `fire`."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

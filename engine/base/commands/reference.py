@@ -1,7 +1,5 @@
 """The tables that document the command language, for the help screen, `swarmscope commands` and the manual."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 

@@ -1,7 +1,5 @@
 """Splits a line of the command language into tokens: words, quoted text, JSON values and marks."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

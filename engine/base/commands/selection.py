@@ -1,7 +1,5 @@
 """Resolves a selector (WHO) to agent ids. Counts and percentages draw from the seed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from difflib import get_close_matches

@@ -1,7 +1,5 @@
 """The declarations of a scenario's own commands and their arguments."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Parses the values in a command: numbers, times, percentages, JSON values, and selectors of agents and links."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The values that commands take, with their text forms: selectors, latency distributions, percentages and rates."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Annotated

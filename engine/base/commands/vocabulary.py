@@ -5,8 +5,6 @@ encode `Command` and `ScheduledCommand` as JSON. Times are integer microseconds,
 million, factors thousandths, and rates bytes per second, so nothing is rounded between text and data.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Container, Iterator

@@ -4,8 +4,6 @@ A run keeps every command, because it can be rewound to its start. Nothing in a 
 arrive late or be dropped, and it is part of neither the digest nor a checkpoint.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 
 from msgspec import Struct

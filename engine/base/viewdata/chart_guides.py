@@ -1,7 +1,5 @@
 """Explains the charts that several scenarios draw, for the help screen and the manual."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.guide import ChartGuide
 
 EVERY_CHART = ChartGuide(

@@ -1,7 +1,5 @@
 """Formats the remaining time of a timer as a bar and as text."""
 
-from __future__ import annotations
-
 from math import ceil
 
 from engine.base.duration import MILLISECOND, SECOND, brief_duration

@@ -1,7 +1,5 @@
 """Removes the rows of a view that do not contain a text. The text must be case-folded."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec import Struct

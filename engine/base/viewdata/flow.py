@@ -1,7 +1,5 @@
 """The diagram of a protocol in the Messages pane: one arrow for each main type of message."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from msgspec import Struct

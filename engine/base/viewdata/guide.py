@@ -4,8 +4,6 @@ In a guide's texts, backticks mark code and symbols, and a blank line starts a p
 as `{why}`, stands for the user's key.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any

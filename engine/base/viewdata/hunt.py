@@ -1,7 +1,5 @@
 """View data for the fault search screen: trials, coverage by strategy, and the violation."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 

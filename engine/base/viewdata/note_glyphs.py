@@ -1,7 +1,5 @@
 """The glyphs that mark the engine's own notes on the timeline and on charts."""
 
-from __future__ import annotations
-
 from engine.base.tone import Tone
 
 GLYPHS: dict[str, tuple[str, Tone]] = {

@@ -1,7 +1,5 @@
 """Messages and causal steps, as diagrams draw them."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from typing import Any, Literal, Protocol
 

@@ -1,7 +1,5 @@
 """Short forms of JSON values, for the rows of a list of calls."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

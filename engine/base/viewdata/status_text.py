@@ -1,7 +1,5 @@
 """The text of the status line, and the kinds of headline that the engine adds to those of a scenario."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.viewdata.panes import Headline

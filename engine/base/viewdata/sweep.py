@@ -1,7 +1,5 @@
 """View data for the charts of a sweep: curves with confidence bands, heat maps and histograms."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 

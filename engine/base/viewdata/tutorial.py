@@ -1,7 +1,5 @@
 """View data for the tutorial panel."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct

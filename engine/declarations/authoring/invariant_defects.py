@@ -1,7 +1,5 @@
 """Finds the invariants that listen for no note, or whose source neither returns a result nor raises an exception."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ Scripts and checks look up the notes, messages and crash points of a scenario be
 depend on which modules an earlier run in the same process has used. Imports of other packages stay lazy.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Iterator

@@ -7,8 +7,6 @@ The class collects such methods when it is defined, and keeps the members under 
 still reach the metric as `self.finished`, because they run on the object that `as_written` returns.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Hashable
 from functools import lru_cache, wraps

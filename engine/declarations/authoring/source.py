@@ -3,8 +3,6 @@
 Nothing is reported as a mistake if its source is unavailable, as in an interactive session.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import sys

@@ -10,8 +10,6 @@ The fields of a kind come from its class, and a route is a pair of sender and re
 `Sends` rule takes the routes of its requests in reverse.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import product
 

@@ -1,7 +1,5 @@
 """A protocol as plain data, for `swarmscope protocols`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.compliance.declaration import FIRST_VERSION, ProtocolSpec

@@ -1,7 +1,5 @@
 """The fields of a message class, and the check of a message against their types."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import fields as dataclass_fields
 from dataclasses import is_dataclass

@@ -1,7 +1,5 @@
 """Summarizes Agent2Agent messages in versions 1.0 and 0.3, over JSON-RPC and HTTP+JSON."""
 
-from __future__ import annotations
-
 import re
 
 from engine.protocols.wire.fields import JsonObject, as_object, as_state, as_text, count_of

@@ -1,7 +1,5 @@
 """Summarizes messages of the Agent Communication Protocol 0.2.0, the REST protocol that merged into A2A."""
 
-from __future__ import annotations
-
 import re
 
 from engine.protocols.wire.fields import JsonObject, as_state, as_text, count_of

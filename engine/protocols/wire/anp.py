@@ -1,7 +1,5 @@
 """Summarizes the discovery documents of the Agent Network Protocol: agent descriptions and DID documents."""
 
-from __future__ import annotations
-
 from engine.protocols.wire.fields import JsonObject, as_text
 from engine.protocols.wire.summary import WireSummary
 

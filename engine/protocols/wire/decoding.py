@@ -1,7 +1,5 @@
 """Recognizes the envelope and the protocol of a message, and passes its contents to that protocol's decoder."""
 
-from __future__ import annotations
-
 from urllib.parse import unquote
 
 from engine.protocols.wire import a2a, acp, anp, mcp

@@ -1,7 +1,5 @@
 """Reads values from untrusted JSON. A value of the wrong type reads as empty."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.printable import clean

@@ -1,7 +1,5 @@
 """Summarizes Model Context Protocol messages, with a session (up to 2025-11-25) and without one (2026-07-28)."""
 
-from __future__ import annotations
-
 from engine.protocols.wire.fields import JsonObject, as_id, as_object, as_state, as_text, count_of
 from engine.protocols.wire.summary import WireKind, WireSummary
 

@@ -1,7 +1,5 @@
 """The result of decoding one message."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 WireProtocol = Literal["mcp", "a2a", "acp", "anp", "unknown"]

@@ -3,8 +3,6 @@
 The library is imported late, because most runs do not need it.
 """
 
-from __future__ import annotations
-
 LEVEL = 3  # higher levels take three times as long and save a few percent
 MIN_WINDOW_BITS = 21  # the default of this level
 MAX_WINDOW_BITS = 27  # a decompressor refuses larger windows by default

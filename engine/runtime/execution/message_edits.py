@@ -1,7 +1,5 @@
 """The `edit` command: changes fields of a message in flight, whatever its type."""
 
-from __future__ import annotations
-
 import builtins
 import dataclasses
 from collections.abc import Collection, Mapping

@@ -3,8 +3,6 @@
 It is separate from the calendar queue, so that scheduling a command early or just in time gives the same run.
 """
 
-from __future__ import annotations
-
 import heapq
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The kinds of fault, with the noun, the glyph and the repair of each."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import StrEnum
 from functools import partial

@@ -4,8 +4,6 @@ Messages can travel along paths of live agents, so two agents on different sides
 through others.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Sequence
 

@@ -3,8 +3,6 @@
 The engine does no I/O, so the package `scenarios` supplies the function that reads a file.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Callable, Mapping, Sequence
 from functools import lru_cache

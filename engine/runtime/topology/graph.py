@@ -4,8 +4,6 @@ A topology is a function of its kind, size and seed. Changes from joins and depa
 checkpoint holds only those.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise

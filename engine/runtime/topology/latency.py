@@ -4,8 +4,6 @@ A table holds the integer microseconds at the middle of each of 4,096 equally li
 at its 1 − 1/8192 quantile.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Sequence
 from functools import lru_cache

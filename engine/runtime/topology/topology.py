@@ -3,8 +3,6 @@
 The regular kinds are plain arithmetic. networkx is imported only for the random kinds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import isqrt

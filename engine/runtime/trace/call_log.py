@@ -3,8 +3,6 @@
 A run may have very many. Their rows are immutable, so checkpoints share them and do not pickle them.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from typing import Any
 

@@ -4,8 +4,6 @@ Every event adds a record of 25 bytes, and each block of 1,024 records is hashed
 digest does not depend on how the run was divided into slices.
 """
 
-from __future__ import annotations
-
 from hashlib import blake2b
 from struct import Struct
 from zlib import crc32

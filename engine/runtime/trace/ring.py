@@ -4,8 +4,6 @@ The buffer would be most of a checkpoint, and only its newest items are usually 
 and shared by all checkpoints that contain it, and after a restore a page is unpickled only when it is read.
 """
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain

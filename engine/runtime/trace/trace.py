@@ -1,7 +1,5 @@
 """The trace: the latest events of a run, each with its cause, and the notes recorded during them."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import starmap

@@ -1,7 +1,5 @@
 """The exhaustive search: every run with no fault, then every run with one fault, and so on up to a limit."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from engine.runtime.observers.evidence import Evidence

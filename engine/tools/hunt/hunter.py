@@ -1,7 +1,5 @@
 """The search loop: plans trials in rounds, and counts what they have covered."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from typing import NamedTuple
 

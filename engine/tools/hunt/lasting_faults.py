@@ -3,8 +3,6 @@
 Random faults rarely interrupt a broadcast or cut a single link, and they often end before the recovery does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from msgspec.structs import replace

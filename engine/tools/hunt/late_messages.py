@@ -5,8 +5,6 @@ in the short period in which that message does harm. A probe therefore gives the
 notable moments that follow. Each replay then shortens the delay so that a message arrives at one of them.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 

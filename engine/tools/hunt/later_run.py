@@ -4,8 +4,6 @@ Some bugs need a state that takes long to reach, such as a compacted log. Runnin
 of the search's time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

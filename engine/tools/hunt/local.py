@@ -5,8 +5,6 @@ then repairs them. A plan tries every fault of `event_faults.py` at those moment
 search has tried least often.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 

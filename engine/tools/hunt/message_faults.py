@@ -1,7 +1,5 @@
 """Rewrites the faults of a counterexample as commands that each name one message by its kind, sender and receiver."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from operator import itemgetter

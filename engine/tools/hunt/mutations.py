@@ -1,7 +1,5 @@
 """Generates message mutations for a Byzantine agent, in the syntax of `engine/runtime/tampering.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.streams import Stream

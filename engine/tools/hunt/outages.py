@@ -4,8 +4,6 @@ A real program has no titles or notes that tell who leads, and its timeouts are 
 most messages, and an outage that lasts for much of the test outlasts most timeouts.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Trials whose faults are all chosen before the run. They begin with the simplest schedules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """Fault schedules: the faults of one trial, and the time at which they are all repaired."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from typing import Any

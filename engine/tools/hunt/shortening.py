@@ -1,7 +1,5 @@
 """Shortens the outages of a schedule, by bisecting the time between two consecutive commands."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from math import isqrt

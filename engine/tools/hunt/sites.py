@@ -1,7 +1,5 @@
 """Finds the moments of a run at which the local search can add a fault, and chooses the least tried ones."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Sample run N is the original run up to some event, followed by the command `reseed N`, so a user can replay it.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.commands.vocabulary import Reseed, ScheduledCommand

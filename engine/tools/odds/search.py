@@ -1,7 +1,5 @@
 """Chooses the events from which to sample: first an even grid, then a bisection of the largest change in the odds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from typing import NamedTuple

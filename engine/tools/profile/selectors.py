@@ -1,7 +1,5 @@
 """The agent selectors that a profile's script can use for every protocol, and their translation for one run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

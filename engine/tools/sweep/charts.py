@@ -1,7 +1,5 @@
 """Chooses the chart that suits a sweep, and builds its view data."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import isqrt
 from statistics import fmean

@@ -1,7 +1,5 @@
 """The limit on the size of a sweep. It is checked before any range is expanded, so that a refusal is immediate."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The runs of a sweep. Every point is run with every seed, so that two settings can be compared seed by seed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import product

@@ -6,8 +6,6 @@ interval=sample 5..60:12     12 values drawn from that range, the same ones each
 attacker_share=.1,.2,.3      a list; a value that contains commas is quoted
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Sequence

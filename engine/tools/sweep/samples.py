@@ -1,7 +1,5 @@
 """Collects one metric from all runs of a sweep, and summarizes it by point."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import fsum, inf
 from statistics import fmean

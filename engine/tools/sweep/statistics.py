@@ -1,7 +1,5 @@
 """Estimates with 95% confidence intervals."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from functools import lru_cache

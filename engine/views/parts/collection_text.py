@@ -1,7 +1,5 @@
 """Describes the contents of a collection in a line of limited width."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping
 from enum import Enum

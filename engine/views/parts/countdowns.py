@@ -1,7 +1,5 @@
 """Read the timers and deadlines of agents as countdowns, and format them for the status line."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from math import ceil
 

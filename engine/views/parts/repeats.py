@@ -4,8 +4,6 @@ An exchange starts with what one agent sends in one event. It includes the messa
 other agents, up to the reply. What the first agent does next starts another exchange.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from operator import itemgetter

@@ -1,7 +1,5 @@
 """Removes theoretical values from views, while a tutorial asks the user for a prediction."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from engine.base.viewdata.main_view import StageView

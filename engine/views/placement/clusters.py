@@ -4,8 +4,6 @@ Each topology has its own way to form and arrange clusters. The members of a clu
 do not overlap.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from math import isqrt, sqrt

@@ -4,8 +4,6 @@ Links attract and all agents repel. It uses only + − × ÷ and square roots in
 same result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from math import sqrt
 

@@ -1,7 +1,5 @@
 """The positions of agents in the network diagram. Each topology has one deterministic layout."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from engine.base.viewdata.panes import Layout

@@ -1,7 +1,5 @@
 """The network layout during a partition: each side gets its own part of the width, with gaps between the sides."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import accumulate, pairwise
 from math import atan2, cos, fsum, pi, sin, sqrt

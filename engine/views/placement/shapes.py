@@ -5,8 +5,6 @@ are fractions of its height, so that a disc looks round. Positions are rounded t
 differ in the last bit between machines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from itertools import combinations, pairwise
 from math import cos, inf, pi, sin, sqrt

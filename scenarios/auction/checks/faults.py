@@ -1,7 +1,5 @@
 """Byzantine behaviours of contractors, traders and managers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.agent import handler_of

@@ -1,7 +1,5 @@
 """Status lines about failed awards and attacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

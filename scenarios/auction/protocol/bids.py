@@ -7,8 +7,6 @@ is the highest possible cost. In second-price and English auctions, truthful bid
 `rising` is true for a sale, where the highest bid wins, and false for procurement, where the lowest wins.
 """
 
-from __future__ import annotations
-
 from engine.base.portable_math import power
 from scenarios.auction.protocol.pricing import PRICE_RULES
 

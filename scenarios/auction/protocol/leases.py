@@ -4,8 +4,6 @@ See C. G. Gray and D. R. Cheriton, Leases, SOSP 1989. A holder counts its lease 
 grantor from when it received it. So the holder stops first, if both clocks run at the same rate.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.duration import SECOND, brief_duration

@@ -5,8 +5,6 @@ that contractors can reject a deposed manager. `sent` is always a reading of the
 reply, so clocks are never compared.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Literal
 
 from msgspec import Meta

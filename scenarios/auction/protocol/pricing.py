@@ -3,8 +3,6 @@
 See W. Vickrey, Counterspeculation, auctions, and competitive sealed tenders, J. Finance 16, 1961.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

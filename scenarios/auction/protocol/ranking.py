@@ -1,7 +1,5 @@
 """The ranking of bids: which of two is better, how trust weights them and who wins a tie, with the words for it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 
 from msgspec import Struct

@@ -5,8 +5,6 @@ other modes. Without them, these equal `stated_bids`. The amounts apply to every
 `contractors`. A manager pays at most twice the largest amount. With `tasks=0`, tasks arrive only through `announce`.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The current round of bidding, as notes beside the rows of the task timeline."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import islice
 from typing import Any, NamedTuple

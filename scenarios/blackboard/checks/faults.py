@@ -1,7 +1,5 @@
 """The Byzantine behaviours of knowledge sources."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The invariants of the blackboard scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The metrics of the blackboard scenario, and the observers that feed them."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from engine.base.viewdata.panes import MetricView

@@ -1,7 +1,5 @@
 """The theoretical values: the entries that a Sudoku needs, Bayes' rule and the jury theorem."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from typing import Any

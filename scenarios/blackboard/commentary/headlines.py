@@ -1,7 +1,5 @@
 """The status line of the blackboard scenario: the progress, or a missing board, controller or source."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The story of a wrong digit, from its posting to its retraction with all the entries that rest on it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.plural import plural

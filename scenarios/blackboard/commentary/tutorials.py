@@ -1,7 +1,5 @@
 """Experiments and tutorials for the blackboard scenario."""
 
-from __future__ import annotations
-
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
 from scenarios.blackboard.protocol.sudoku.puzzles import HARD

@@ -1,7 +1,5 @@
 """The board: it stores the entries, and publishes every change on its topic."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The contents of a board, as they follow from the records of its topic."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from scenarios.blackboard.protocol.entries import Entry

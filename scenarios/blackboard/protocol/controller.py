@@ -5,8 +5,6 @@ chosen source's contribution. The board applies a contribution only if nothing h
 board.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The entries of a blackboard, and the dependencies between them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from string import ascii_uppercase
 from typing import Literal

@@ -7,8 +7,6 @@ With `-p problem=identification -p evidence=A,A,A`, three sensors agree, and the
 give 0.8.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from fractions import Fraction
 

@@ -1,7 +1,5 @@
 """The records of the board's topic, and the messages between the board, the controller and the sources."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, MessageDisplay
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId

@@ -1,7 +1,5 @@
 """The base class of knowledge sources. A source reads only the board, and never talks to another source."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.display import AgentDisplay, Field

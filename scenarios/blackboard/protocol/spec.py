@@ -1,7 +1,5 @@
 """The declaration of the blackboard's protocol."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.blackboard.protocol import messages as m
 from scenarios.common.topics import Backlog, Fetch, Record

@@ -1,7 +1,5 @@
 """Finds the agents of a run and the contradiction on its board, for observers and views."""
 
-from __future__ import annotations
-
 from engine.declarations.decorators import one_of
 from scenarios.blackboard.protocol.board import Board
 from scenarios.blackboard.protocol.controller import Controller

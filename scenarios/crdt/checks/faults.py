@@ -1,7 +1,5 @@
 """The Byzantine behaviours of replicas. CRDTs assume that there are none."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

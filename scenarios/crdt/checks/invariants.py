@@ -1,7 +1,5 @@
 """The invariants of the CRDT scenario. Strong convergence and eventual delivery make up strong eventual consistency."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

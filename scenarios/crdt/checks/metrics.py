@@ -1,7 +1,5 @@
 """The metrics of the CRDT scenario, the observers that feed them, and their theoretical values."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

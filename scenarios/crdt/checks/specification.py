@@ -4,8 +4,6 @@ It follows from the requests and their vector clocks, and never from a merge, so
 have lost.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from scenarios.crdt.protocol.datatypes.lww_register import Assign

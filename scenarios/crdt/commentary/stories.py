@@ -1,7 +1,5 @@
 """The stories of an element that one side of a split adds and the other removes, and of the merge after it."""
 
-from __future__ import annotations
-
 from engine.base.errors import abbreviate
 from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair

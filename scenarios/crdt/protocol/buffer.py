@@ -1,7 +1,5 @@
 """The deltas or operations that a replica keeps for retransmission."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct, field

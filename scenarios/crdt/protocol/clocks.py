@@ -1,7 +1,5 @@
 """Comparisons of the vector clocks that count each replica's updates."""
 
-from __future__ import annotations
-
 Clock = dict[int, int]
 """A snapshot of a vector clock: the number of updates by replica id. It is never modified."""
 

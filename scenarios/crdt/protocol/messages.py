@@ -1,7 +1,5 @@
 """The messages between replicas. Each has the sender's vector clock, which acknowledges all updates that it counts."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.declarations.display import Field, Formatter, MessageDisplay

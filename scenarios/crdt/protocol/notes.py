@@ -1,7 +1,5 @@
 """The notes of replicas, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from engine.base.errors import abbreviate
 from engine.declarations.display import Field, Formatter, NoteDisplay
 from engine.declarations.notes import AgentId, Note

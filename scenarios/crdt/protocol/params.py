@@ -1,7 +1,5 @@
 """The parameters of the CRDT scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Annotated, Literal
 

@@ -15,8 +15,6 @@ whole state.
 `metadata_bytes` measures the stored state, which has the same form in every mode.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The declaration of the protocol that synchronizes the replicas."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.crdt.protocol import messages as m
 

@@ -1,7 +1,5 @@
 """Random updates. They draw on a few words, so that concurrent updates often conflict."""
 
-from __future__ import annotations
-
 from engine.base.streams import Stream
 from scenarios.crdt.protocol.datatypes.base import Payload, Request
 from scenarios.crdt.protocol.datatypes.counter import PnCounter

@@ -1,7 +1,5 @@
 """Finds the replicas of a run, for observers and views. Agents must not use these functions."""
 
-from __future__ import annotations
-
 from scenarios.crdt.protocol.replica import Replica
 from scenarios.crdt.queries.run import CrdtRun
 

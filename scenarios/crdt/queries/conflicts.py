@@ -13,8 +13,6 @@
 The `2p-set` and the `rga` keep tombstones. The `or-set` and the `mv-register` use a causal context instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """An observer's record of the updates of a run. Replicas never read it."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """The notes that observers record about conflicts, because a merged state does not show its single updates."""
 
-from __future__ import annotations
-
 from engine.declarations.notes import AgentId, Note
 
 

@@ -1,7 +1,5 @@
 """The status line, which compares the two sides."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from engine.base.plural import plural

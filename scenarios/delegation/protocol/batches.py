@@ -1,7 +1,5 @@
 """The batches of random tasks that both sides run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The parameters of the delegation scenario."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from engine.declarations.ignored_params import UNUSED_TOPOLOGY, Ignored

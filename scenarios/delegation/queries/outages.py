@@ -1,7 +1,5 @@
 """Measures what each side does while an agent is down."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.simulation import Simulation

@@ -1,7 +1,5 @@
 """Counts the tasks of each side that wait, are finished or are not reported yet, and its messages at the top."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count
 from engine.simulation import Simulation
 from scenarios.hierarchy.protocol.member import Member

@@ -1,7 +1,5 @@
 """The status line that compares proof of work with PBFT and the hybrid."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import ceil
 

@@ -1,7 +1,5 @@
 """The workload that all sides of the finality scenario share: the same payments at the same times."""
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_right
 from collections.abc import Hashable

@@ -1,7 +1,5 @@
 """Traitor strategies. They can violate IC1 or IC2 only with more than m traitors, or in OM with n ≤ 3m."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """The invariants of the generals scenario, and the observer that ends each campaign with a verdict."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.plural import abbreviate_list

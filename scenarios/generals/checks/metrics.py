@@ -1,7 +1,5 @@
 """The metrics of the generals scenario."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import Row, metric
 from engine.declarations.scenario import Scenario

@@ -1,7 +1,5 @@
 """The messages and rounds that the paper predicts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

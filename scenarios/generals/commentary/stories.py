@@ -1,7 +1,5 @@
 """The story of false or missing orders, which the lieutenants relay and then decide by majority (§3)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.duration import format_span

@@ -1,7 +1,5 @@
 """Tutorials for the Byzantine generals scenario. They follow the examples of Lamport, Shostak and Pease (1982)."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from engine.declarations.decorators import Experiment

@@ -5,8 +5,6 @@ one depth share a round. The orders that a lieutenant receives form a tree, whic
 leaves up.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 from itertools import permutations
 from typing import Literal

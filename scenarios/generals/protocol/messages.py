@@ -1,7 +1,5 @@
 """The messages between the generals."""
 
-from __future__ import annotations
-
 from typing import ClassVar, Literal
 
 from engine.declarations.display import Field, Formatter, MessageDisplay

@@ -1,7 +1,5 @@
 """The notes that the generals record, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note

@@ -1,7 +1,5 @@
 """The parameters of the generals scenario, and the bounds that the paper derives from them."""
 
-from __future__ import annotations
-
 from math import perm
 from typing import Annotated, Literal
 

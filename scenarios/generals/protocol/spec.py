@@ -1,7 +1,5 @@
 """The declaration of the protocol of the Byzantine generals."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Sends
 from scenarios.generals.protocol import messages as m
 

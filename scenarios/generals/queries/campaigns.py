@@ -6,8 +6,6 @@ nothing, so the failure is reported but no invariant is violated. Too many actua
 scenario exists to show that.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Sequence
 from typing import cast

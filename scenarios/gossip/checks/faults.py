@@ -1,7 +1,5 @@
 """Byzantine behaviours of gossip agents."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.agent import Agent

@@ -1,7 +1,5 @@
 """The safety and liveness invariants of gossip."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

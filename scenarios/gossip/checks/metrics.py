@@ -1,7 +1,5 @@
 """The metrics of a gossip run."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from engine.base.duration import seconds

@@ -1,7 +1,5 @@
 """The observers of a gossip run. They maintain the records of `queries/tally.py`, and add summary notes."""
 
-from __future__ import annotations
-
 import math
 
 from engine.base.duration import brief_duration, seconds

@@ -3,8 +3,6 @@
 `theory.py` has the formulas.
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left, bisect_right
 from collections.abc import Mapping, Sequence

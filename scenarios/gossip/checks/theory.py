@@ -8,8 +8,6 @@ whose mean time to full coverage is that of a pure birth chain. Rumours follow D
 still select among all n, and contacts with another side fail.
 """
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from collections.abc import Iterator

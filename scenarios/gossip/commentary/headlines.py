@@ -1,7 +1,5 @@
 """Status lines that show how far the latest update has spread, and the effect of warnings."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from functools import partial

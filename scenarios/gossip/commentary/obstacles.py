@@ -1,7 +1,5 @@
 """The states in which some agents cannot get an update."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from functools import partial
 

@@ -4,8 +4,6 @@ At intervals, an agent exchanges updates with a random peer: it sends its own (p
 does both. `membership.py` selects the peer, and `anti_entropy.py` or `rumour.py` decides which updates to send.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any, ClassVar
 

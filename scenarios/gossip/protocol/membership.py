@@ -7,8 +7,6 @@ With `share_reputation`, agents exchange only first-hand reports (S. Buchegger a
 System for P2P and Mobile Ad-hoc Networks). A second witness replaces that paper's Bayesian test of a report.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from operator import attrgetter

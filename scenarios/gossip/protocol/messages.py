@@ -1,7 +1,5 @@
 """The messages of the gossip protocol, and the updates and advertisements that they carry."""
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar
 
 from msgspec import Meta

@@ -1,7 +1,5 @@
 """The notes with which gossip agents record their own steps."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.item_roles import CreatesItem

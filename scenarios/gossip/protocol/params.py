@@ -1,7 +1,5 @@
 """The parameters of the gossip scenario."""
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 from engine.declarations.ignored_params import Ignored

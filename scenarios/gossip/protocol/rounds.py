@@ -1,7 +1,5 @@
 """Gossip in synchronous rounds, for either protocol."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from scenarios.common.periodic import PERIOD_TIMER

@@ -1,7 +1,5 @@
 """The declaration of the gossip protocol and its two versions."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import Change, ProtocolSpec, Reply, Sends
 from scenarios.gossip.protocol import messages as m
 

@@ -3,8 +3,6 @@
 Most read the records of `tally.py`, which `checks/observers.py` maintains.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from typing import cast

@@ -1,7 +1,5 @@
 """The notes with which observers and commands summarize a run. No agent knows what they say."""
 
-from __future__ import annotations
-
 from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Repeated

@@ -6,8 +6,6 @@ of them until it has stopped spreading, and move on at the next publication. Whi
 its update instead; see `subject.py`.
 """
 
-from __future__ import annotations
-
 from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND
 from engine.declarations.work import LONGEST_EXPONENTIAL

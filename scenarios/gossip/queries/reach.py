@@ -1,7 +1,5 @@
 """Finds the agents that an update can reach while the faults stay as they are."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind

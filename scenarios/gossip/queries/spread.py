@@ -1,7 +1,5 @@
 """Times each published version until all live agents have it or a later one, and finds the agents that lack one."""
 
-from __future__ import annotations
-
 from engine.base.duration import seconds
 from scenarios.gossip.queries import cluster, counters, propagation
 from scenarios.gossip.queries.run import GossipRun

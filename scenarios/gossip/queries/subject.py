@@ -3,8 +3,6 @@
 The story has its own record of the receipts, so that the choice of a subject changes no note and no result of the run.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from msgspec.structs import replace

@@ -3,8 +3,6 @@
 Agents never read them. Times are in µs.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ Every sample of a run needs them. Reading a thousand agents takes longer than th
 the agents that have handled an event are read again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple, cast
 

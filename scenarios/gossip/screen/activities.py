@@ -3,8 +3,6 @@
 Agents in the same situation share one activity, so that a thousand of them cost little.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple, cast
 

@@ -1,7 +1,5 @@
 """The main view, the agent rows and the selection details of a gossip run."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The faulty behaviours of leads and workers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The metrics of the hierarchy scenario, and the observers that feed them."""
 
-from __future__ import annotations
-
 from typing import Any, cast
 
 from engine.base.duration import SECOND

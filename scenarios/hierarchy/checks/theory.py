@@ -8,8 +8,6 @@ the speedup is Amdahl's 1/((1 − p) + p/N), which is 6.4 for p = 0.9 and 16 wor
 for the same values takes 0.9 as a share of the parallel run's time. That is `parallel_share=0.9931`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The story of a lead that does not answer: its team replaces it, and keeps the work that it has done."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import list_names, plural

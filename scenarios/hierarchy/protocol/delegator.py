@@ -4,8 +4,6 @@ A lead never sends changes, only a member's complete order. Progress reports say
 results, so a lost message is repaired by the next one.
 """
 
-from __future__ import annotations
-
 from heapq import heapify, heapreplace
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """The jobs that the root receives, and how it decomposes them. Times are µs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from zlib import crc32
 

@@ -3,8 +3,6 @@
 New workers are dealt to the lowest teams in turn.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 ROOT = 0  # agent id

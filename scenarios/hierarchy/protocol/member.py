@@ -4,8 +4,6 @@ If a lead misses more than three heartbeats, the oldest member of its team moves
 is back, the team returns to it.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

@@ -3,8 +3,6 @@
 A member's `epoch` grows whenever it restarts or changes its lead. Messages from an earlier epoch are ignored.
 """
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, MessageDisplay
 from engine.declarations.messages import Message
 from scenarios.common.tasks import Task

@@ -4,8 +4,6 @@ It delegates a task of a file once the task has arrived and its dependencies are
 worker are delegated at a time.
 """
 
-from __future__ import annotations
-
 from heapq import heappop, heappush
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The declaration of the delegation protocol."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.hierarchy.protocol import messages as m
 

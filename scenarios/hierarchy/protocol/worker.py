@@ -1,7 +1,5 @@
 """The worker: a member that runs tasks itself, even while it leads its siblings."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.bounded import Recent

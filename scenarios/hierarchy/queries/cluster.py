@@ -1,7 +1,5 @@
 """Finds the root of a run, for observers and views."""
 
-from __future__ import annotations
-
 from scenarios.hierarchy.protocol.layout import ROOT
 from scenarios.hierarchy.protocol.root import Root
 from scenarios.hierarchy.queries.run import HierarchyRun

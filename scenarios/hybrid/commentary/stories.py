@@ -1,7 +1,5 @@
 """The stories of missing votes, which stall finality while the chain grows, and of their return."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.base.plural import list_names
 from engine.declarations.decorators import one_of

@@ -4,8 +4,6 @@ They define justification and the slashing conditions, and do not depend on how 
 is fixed: the dynasties of section 3 and the inactivity leak of section 4.2 are not implemented.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The declaration of the hybrid protocol: proof of work, with Casper votes or an embedded PBFT committee."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import Sends
 from engine.protocols.embedding import Hosted
 from scenarios.hybrid.protocol.casper import Vote

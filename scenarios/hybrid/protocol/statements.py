@@ -4,8 +4,6 @@ Any node can forward a statement, because the signature proves its origin. Nodes
 checksums with a peer (anti-entropy, Demers et al. 1987).
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from engine.declarations.display import Field, MessageDisplay

@@ -1,7 +1,5 @@
 """Faults of single protocol messages."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.agent import Agent

@@ -1,7 +1,5 @@
 """The metrics of the interop scenario, and the observers behind them."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.declarations.decorators import Row, counter, hears, metric, one_of, percentile
 from engine.declarations.scenario import Scenario

@@ -4,8 +4,6 @@ With loss p, an attempt runs the tool with probability 1 − p, and returns a re
 therefore takes 1 / (1 − p)² attempts on average, of which 1 / (1 − p) run the tool.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

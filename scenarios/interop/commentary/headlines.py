@@ -1,7 +1,5 @@
 """The status line of the interop scenario: its tasks and tool calls, or a missing client or server."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural

@@ -1,7 +1,5 @@
 """The story of a lost or late tool result: the agent retries, and its idempotency key keeps it to one execution."""
 
-from __future__ import annotations
-
 from itertools import chain
 
 from engine.base.commands.values import MILLION

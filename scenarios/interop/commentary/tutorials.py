@@ -1,7 +1,5 @@
 """Tutorials for the interop scenario."""
 
-from __future__ import annotations
-
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
 

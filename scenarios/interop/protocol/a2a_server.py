@@ -1,7 +1,5 @@
 """The server side of A2A: the agent card, the task store and the event streams."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.bounded import Recent

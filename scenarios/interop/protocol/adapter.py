@@ -1,7 +1,5 @@
 """The adapter, which presents an ACP agent as an A2A agent."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.display import AgentDisplay, Field

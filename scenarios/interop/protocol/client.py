@@ -1,7 +1,5 @@
 """The A2A client, which discovers agents and delegates tasks to them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct

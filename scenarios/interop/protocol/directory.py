@@ -1,7 +1,5 @@
 """The client's record of the agents to which it can delegate."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable
 

@@ -1,7 +1,5 @@
 """The legacy agent, which speaks only ACP."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The notes of the interop scenario, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring

@@ -1,7 +1,5 @@
 """The parameters of the interop scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from math import ceil
 from typing import Annotated, Literal, Self

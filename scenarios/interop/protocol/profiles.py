@@ -5,8 +5,6 @@ tasks makes `calls` tool calls. The legacy agent has the skill `translate`, and 
 skills in turn.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from scenarios.interop.protocol.messages.mcp import STATELESS, WITH_SESSION

@@ -1,7 +1,5 @@
 """Signs and verifies ANP agent descriptions with the W3C cryptosuite `eddsa-jcs-2022`."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 from msgspec import json, to_builtins

@@ -1,7 +1,5 @@
 """A remote agent: an A2A server that does its tasks by calling tools over MCP."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.display import AgentDisplay, Field

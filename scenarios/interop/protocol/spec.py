@@ -18,8 +18,6 @@ With loss p and no deduplication, the theory line of `executions_per_call` is 1 
 runs.
 """
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.interop.protocol.messages import a2a, acp, anp, mcp
 from scenarios.interop.protocol.messages.envelopes import RpcError

@@ -1,7 +1,5 @@
 """The MCP server, whose tools have side effects."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.bounded import Recent

@@ -1,7 +1,5 @@
 """Finds the client of a run and its open tasks, for commands, metrics, invariants and views."""
 
-from __future__ import annotations
-
 from scenarios.interop.protocol.client import Client
 from scenarios.interop.queries.run import InteropRun
 

@@ -1,7 +1,5 @@
 """The counters and distributions of a run."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count, SampleSet
 from scenarios.interop.protocol import notes
 

@@ -1,7 +1,5 @@
 """The diagram of the tool call that a story follows: its attempts, its key and the fate of each result."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Words

@@ -1,7 +1,5 @@
 """The columns of the Agents pane, the glyphs of messages, and the names of key events."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.panes import Column
 

@@ -1,7 +1,5 @@
 """The table of routes: the protocols by which a task reaches each agent and its tools, and what each agent is doing."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from engine.base.tone import Tone

@@ -1,7 +1,5 @@
 """The views of the interop scenario: the sequence diagram, decoded messages and agent rows."""
 
-from __future__ import annotations
-
 from msgspec import json
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """The metrics and result tables of the knowledge scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The size of the closure of a chain of classes, and the rounds that it takes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Mapping
 from typing import Any, NamedTuple

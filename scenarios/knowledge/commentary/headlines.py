@@ -1,7 +1,5 @@
 """The status line of the knowledge scenario: the spread of statements, or the tasks that fail with an agent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural

@@ -1,7 +1,5 @@
 """The stories of an agent that misses gossip, of any task that fails with it, and of its graph when it is back."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection
 

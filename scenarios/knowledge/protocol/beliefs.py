@@ -8,8 +8,6 @@ confidence, wins, and the later one wins a tie. The others return if the winner 
 the two objects are the same thing (prp-fp). Here, different names are different things.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

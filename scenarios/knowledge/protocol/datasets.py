@@ -10,8 +10,6 @@ with `joins=stated`. Without the middle link, as in `--experiment inference`, 20
 inferred ones.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Facts, the statements that agents make about them, and the names that have a built-in meaning."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.declarations.display import Formatter

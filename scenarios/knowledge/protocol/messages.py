@@ -1,7 +1,5 @@
 """The messages of the gossip protocol."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, MessageDisplay
 from engine.declarations.messages import Message
 from scenarios.knowledge.protocol.facts import Statement

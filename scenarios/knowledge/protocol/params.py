@@ -1,7 +1,5 @@
 """The parameters of the knowledge scenario."""
 
-from __future__ import annotations
-
 import re
 from typing import Annotated, Literal
 

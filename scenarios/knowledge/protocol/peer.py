@@ -1,7 +1,5 @@
 """The agent of the knowledge scenario. It gossips statements, and reasons on its own."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 
 from engine.base.duration import SECOND

@@ -6,8 +6,6 @@ A task fails with its last provider, and `x depends-on y` makes `x` fail with `y
 fail with `a3`. The Agents pane counts this for every agent.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 

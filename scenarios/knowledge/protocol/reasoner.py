@@ -11,8 +11,6 @@ The rules have these names in OWL 2 RL:
 Reflexive facts, such as `A subclass A` in a cycle, are not inferred.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple

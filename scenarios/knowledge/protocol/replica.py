@@ -1,7 +1,5 @@
 """An agent's copy of all statements, kept as in Scuttlebutt (van Renesse et al. 2008)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 
 from scenarios.knowledge.protocol.facts import Fact, Statement

@@ -1,7 +1,5 @@
 """The declaration of the anti-entropy protocol that replicates the knowledge graph."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.knowledge.protocol import messages as m
 

@@ -1,7 +1,5 @@
 """Reads the facts of a Turtle file with rdflib, which is an optional dependency. Import this module on demand."""
 
-from __future__ import annotations
-
 import json
 import logging
 import re

@@ -1,7 +1,5 @@
 """Combines the graphs of the running agents, for metrics and views. Agents must not use this module."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The counters and gauges of a run."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count, Gauge
 
 REVISIONS = Count("revisions")  # changes to any agent's graph

@@ -1,7 +1,5 @@
 """The Byzantine behaviour of traders."""
 
-from __future__ import annotations
-
 from engine.base.duration import MILLISECOND
 from engine.declarations.agent import Agent
 from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of

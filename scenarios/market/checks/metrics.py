@@ -1,7 +1,5 @@
 """The metrics of the market scenario, and the observers that feed them."""
 
-from __future__ import annotations
-
 from math import sqrt
 
 from engine.base.viewdata.panes import MetricView

@@ -3,8 +3,6 @@
 The expected efficiency is a sample of up to 60,000 quotes from the same model without a network.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple

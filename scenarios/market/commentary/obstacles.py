@@ -1,7 +1,5 @@
 """The obstacles of the market scenario: a missing market maker or aggregator, and traders that are cut off."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import plural

@@ -1,7 +1,5 @@
 """The stories of a market maker that gets no orders, and of its return with the same order book."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.declarations.stories import (
     Stories,

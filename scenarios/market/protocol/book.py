@@ -1,7 +1,5 @@
 """The limit order book, and the accounts that its trades change."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ its trader learned of its latest trade, so no unit trades twice. An order that c
 that one. A period closes after `quotes` orders, or when the orders stop.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct, field

@@ -1,7 +1,5 @@
 """The topics of the market scenario, and the messages that travel on them."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from engine.declarations.display import Field, MessageDisplay

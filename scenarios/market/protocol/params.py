@@ -1,7 +1,5 @@
 """The parameters of the market scenario, and the buyers' values and sellers' costs that they define."""
 
-from __future__ import annotations
-
 import re
 from typing import Annotated, Literal
 

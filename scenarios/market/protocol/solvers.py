@@ -4,8 +4,6 @@ Each question has two possible answers. In each round, the solvers publish their
 aggregator takes the majority of the final answers, and tosses a coin after a tie.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The declaration of the market's protocol."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.common.topics import Backlog, Fetch, Record
 from scenarios.market.protocol import messages as m

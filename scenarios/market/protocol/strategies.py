@@ -3,8 +3,6 @@
 Adaptive traders use Cliff's ZIP rules, scaled to whole prices, and also subscribe to the best quotes.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.streams import Stream

@@ -1,7 +1,5 @@
 """The traders. In each period, a buyer wants one unit and a seller offers one."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from engine.base.duration import SECOND

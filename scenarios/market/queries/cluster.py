@@ -1,7 +1,5 @@
 """Finds the agents of a run, for observers and views. Agents must not use these functions."""
 
-from __future__ import annotations
-
 from engine.declarations.decorators import one_of
 from scenarios.market.protocol.maker import Maker
 from scenarios.market.protocol.messages import HOST

@@ -1,7 +1,5 @@
 """The competitive equilibrium, and the surplus of an allocation. Both depend on every trader's private limit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The recent trades and questions that the main view shows. Observers keep them in `sim.meters`."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from scenarios.market.protocol import notes

@@ -1,7 +1,5 @@
 """The views of the `solvers` mode: each solver's answers, the agent rows and the status line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.tone import Tone

@@ -1,7 +1,5 @@
 """The views of the two auctions: the order book, the trades, the agent rows and the status line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND

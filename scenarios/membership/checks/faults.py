@@ -1,7 +1,5 @@
 """Gray failures: members that keep running, but too slowly."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import field

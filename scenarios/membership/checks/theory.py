@@ -9,8 +9,6 @@
   8 s.
 """
 
-from __future__ import annotations
-
 import math
 
 MESSAGES_PER_PROBE = 2.0  # a ping and its ack

@@ -1,7 +1,5 @@
 """The obstacle of the membership scenario: members that have lost their majority."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural

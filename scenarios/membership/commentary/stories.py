@@ -1,7 +1,5 @@
 """The stories of a silent member: SWIM probes it, suspects it and declares it dead, and its return revives it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from engine.base.duration import format_span

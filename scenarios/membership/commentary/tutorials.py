@@ -1,7 +1,5 @@
 """Experiments and tutorials for the membership scenario."""
 
-from __future__ import annotations
-
 from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
 

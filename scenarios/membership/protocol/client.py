@@ -1,7 +1,5 @@
 """A client, which looks up the healthy instances of a service and sends its requests to them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

@@ -4,8 +4,6 @@ Heartbeats are checked once per period. With more than 100 members, they go to f
 `monitors` is set, and updates also go to three random members.
 """
 
-from __future__ import annotations
-
 from itertools import islice
 
 from engine.protocols.detectors import Detector, PhiAccrualDetector, TimeoutDetector

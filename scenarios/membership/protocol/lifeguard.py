@@ -8,8 +8,6 @@ Local health follows memberlist: a failed probe counts once for each missing nac
 answer.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct

@@ -9,8 +9,6 @@ Each member times its replies to clients and to a local health check. When the m
 recovers.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.display import AgentDisplay, Field

@@ -1,7 +1,5 @@
 """The messages between members, and between clients and members."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct

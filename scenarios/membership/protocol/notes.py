@@ -1,7 +1,5 @@
 """The notes of the membership scenario, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.display import Field, NoteDisplay

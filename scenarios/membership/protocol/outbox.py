@@ -1,7 +1,5 @@
 """The buffer of updates that wait to be piggybacked on other messages (SWIM §4.1)."""
 
-from __future__ import annotations
-
 from functools import cache
 from heapq import nsmallest
 from math import ceil

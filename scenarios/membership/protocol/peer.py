@@ -13,8 +13,6 @@ within a period, a victim that seemed alive becomes a suspect, as it does when m
 incarnation overrides a declaration of death, and dead members are never forgotten.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from msgspec.structs import replace

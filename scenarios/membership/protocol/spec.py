@@ -1,7 +1,5 @@
 """The declaration of the membership protocols and of service discovery."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.membership.protocol import messages as m
 

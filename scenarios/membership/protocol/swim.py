@@ -3,8 +3,6 @@
 Round robin walks the members with a random start and stride, instead of shuffling a list as SWIM does.
 """
 
-from __future__ import annotations
-
 from math import gcd
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A member's view of the group, stored as its differences from the initial member list."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from collections.abc import Iterator
 from itertools import islice

@@ -1,7 +1,5 @@
 """Summarizes the members of a run, for observers and views. Agents must not use these functions."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.views.memoize import memoize

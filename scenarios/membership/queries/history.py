@@ -1,7 +1,5 @@
 """An observer's record of the event that last changed each entry of each view. Members never read it."""
 
-from __future__ import annotations
-
 from engine.declarations.decorators import hears
 from engine.declarations.scenario import Scenario
 from engine.runtime.trace.trace import Noted

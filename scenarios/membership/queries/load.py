@@ -3,8 +3,6 @@
 A period's pings are sent before their acks, so a ratio that included the current period would be too high.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.declarations.counters import Count

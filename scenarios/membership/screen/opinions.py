@@ -1,7 +1,5 @@
 """Counts and describes the opinions of the running members about one member."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.base.viewdata.countdown_text import format_remaining
 from engine.base.viewdata.main_view import MatrixCell

@@ -4,8 +4,6 @@ The matrix of a large group samples at most 120 views and 64 members. Its rows s
 Selecting a shaded cell selects its first view.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import islice
 from math import ceil

@@ -1,7 +1,5 @@
 """The invariants of the messaging scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The obstacle of the messaging scenario: receivers from which no ack can arrive."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural

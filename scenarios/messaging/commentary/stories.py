@@ -1,7 +1,5 @@
 """The story of a lost or late ack, which makes at-least-once delivery process a message twice."""
 
-from __future__ import annotations
-
 from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural

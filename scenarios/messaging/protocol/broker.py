@@ -1,7 +1,5 @@
 """The broker, which provides topics and a work queue."""
 
-from __future__ import annotations
-
 from collections import Counter
 from fnmatch import fnmatchcase
 from typing import Any, ClassVar

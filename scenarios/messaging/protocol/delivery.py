@@ -4,8 +4,6 @@ Guaranteed Delivery, Message Expiration and Idempotent Receiver follow Hohpe & W
 sender stores a message durably until it is acked, and a receiver stores the ids that it has received.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from engine.base.bounded import Recent

@@ -1,7 +1,5 @@
 """The endpoint: an agent that sends messages at random times in the chosen pattern, and also works on tasks."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from engine.base.bounded import Recent

@@ -1,7 +1,5 @@
 """A compact set of message ids, for deduplication."""
 
-from __future__ import annotations
-
 from msgspec import Struct, field
 
 from scenarios.messaging.protocol.messages import Id

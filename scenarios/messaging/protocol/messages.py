@@ -1,7 +1,5 @@
 """The messages between endpoints and brokers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from zlib import crc32
 

@@ -1,7 +1,5 @@
 """The notes that messaging agents record, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.declarations.display import Field, Formatter, NoteDisplay

@@ -1,7 +1,5 @@
 """The parameters of the messaging scenario."""
 
-from __future__ import annotations
-
 from math import fsum
 from typing import Annotated, Literal
 

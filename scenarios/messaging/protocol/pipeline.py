@@ -1,7 +1,5 @@
 """The stages that process an order: the Composed Message Processor of Hohpe & Woolf, chapter 7."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from engine.declarations.display import AgentDisplay, Field

@@ -1,7 +1,5 @@
 """The note that an observer records, because no agent knows what it says."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId
 from scenarios.common.key_events import Recurring

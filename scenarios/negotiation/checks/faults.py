@@ -1,7 +1,5 @@
 """Faulty processes and bargainers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The metrics of the negotiation scenario, and the observers behind them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import fsum
 

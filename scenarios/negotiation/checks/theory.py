@@ -1,7 +1,5 @@
 """The published results that the Metrics pane shows beside the measured ones."""
 
-from __future__ import annotations
-
 from engine.declarations.theory import Theory, broken_premise
 from scenarios.negotiation.checks.metrics import jain_index
 from scenarios.negotiation.protocol.configuration import Configuration

@@ -1,7 +1,5 @@
 """The obstacles of the negotiation scenario: a deadlock that nobody breaks, and a missing owner."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from engine.base.plural import abbreviate_list, plural

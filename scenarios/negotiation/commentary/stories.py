@@ -1,7 +1,5 @@
 """The story of a silent holder: its lease expires, and the job that waits for its resource continues."""
 
-from __future__ import annotations
-
 from engine.base.duration import format_span
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of

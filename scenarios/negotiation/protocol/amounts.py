@@ -1,7 +1,5 @@
 """Amounts of resources, and their text form. An amount is an integer number of thousandths, so sums are exact."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ A state is safe if the processes can finish in some order, even if each first as
 needs the whole state, so one banker owns all resources.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from engine.declarations.display import AgentDisplay, Field

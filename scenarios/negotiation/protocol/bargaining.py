@@ -4,8 +4,6 @@ Two agents divide a resource of size 1. They take turns to propose a division, u
 multiplies the value of an agent's share by its discount factor.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from engine.base.duration import SECOND

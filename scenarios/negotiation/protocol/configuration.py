@@ -1,7 +1,5 @@
 """Turns the parameters into resources, owners and workloads, and rejects invalid ones."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

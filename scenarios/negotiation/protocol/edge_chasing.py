@@ -12,8 +12,6 @@ Two rules are added to this:
   so that job is the only victim. A job keeps its rank when it retries, so it does not remain the victim forever.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from scenarios.negotiation.protocol.messages import Probe, Rank

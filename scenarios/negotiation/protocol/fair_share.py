@@ -1,7 +1,5 @@
 """The owner for the policy `fair-share`. It divides one resource by max-min fairness."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The owner for the policies `first-come` and `detect`. It owns one resource, and serves requests in order."""
 
-from __future__ import annotations
-
 from scenarios.negotiation.protocol import edge_chasing, notes
 from scenarios.negotiation.protocol.amounts import total
 from scenarios.negotiation.protocol.messages import Decline, Probe

@@ -5,8 +5,6 @@ capability has one unit unless `capacity` lists it. The tasks are dealt to the p
 and each process runs one at a time. Deadlines and dependencies are ignored, with a warning.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.duration import SECOND, ceil_div

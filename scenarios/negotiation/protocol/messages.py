@@ -5,8 +5,6 @@ An `attempt` is one try at a job. A process numbers its attempts, so that both s
 counts its lease from then.
 """
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.declarations.messages import Message
 from scenarios.negotiation.protocol.amounts import Amounts, format_amounts

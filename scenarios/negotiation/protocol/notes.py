@@ -1,7 +1,5 @@
 """The notes of processes, owners and bargainers, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.formatting import format_percent
 from engine.declarations.display import Field, Formatter, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet

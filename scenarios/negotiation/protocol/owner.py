@@ -3,8 +3,6 @@
 Leases follow Gray and Cheriton (1989). A subclass is a policy, which decides who gets what.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from engine.declarations.agent import Agent

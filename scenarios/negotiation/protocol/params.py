@@ -1,7 +1,5 @@
 """The parameters of the negotiation scenario. `configuration.py` reads those that are texts."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from math import ceil

@@ -6,8 +6,6 @@ A process renews its leases five times per `lease`, and trusts each for three qu
 whose clock runs up to a third faster. A lost release is not repeated, because the lease frees the resources.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

@@ -9,8 +9,6 @@ wait, except with `demands` or philosophers. Under `fair-share`, a request that 
 any other. A process that was denied counts in `fairness` with what it has, even if that is nothing.
 """
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.negotiation.protocol import messages as m
 from scenarios.negotiation.protocol.bargaining import Agree, Offer

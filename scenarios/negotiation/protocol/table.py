@@ -1,7 +1,5 @@
 """An owner's durable record of who holds and who wants its resources."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.protocols.leases import Leases

@@ -1,7 +1,5 @@
 """The recent offers of the bargainers, which the main view shows. Observers keep them in `sim.meters`."""
 
-from __future__ import annotations
-
 from scenarios.negotiation.queries.run import NegotiationRun
 
 MILLION = 1_000_000

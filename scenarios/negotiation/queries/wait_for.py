@@ -4,8 +4,6 @@ A process is deadlocked if it is in a knot: a set of waiting processes that all 
 every resource has a single holder, a knot is the same as a cycle.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from engine.views.memoize import memoize

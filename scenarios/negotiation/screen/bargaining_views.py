@@ -1,7 +1,5 @@
 """The views of the bargaining mode: the offers, and what delay costs each bargainer."""
 
-from __future__ import annotations
-
 from engine.base.tone import Tone
 from engine.base.viewdata.formatting import format_percent
 from engine.base.viewdata.main_view import BarRow, Bars, Curve, Plot, StageView

@@ -1,7 +1,5 @@
 """The views of processes and owners: the wait-for graph, the allocations, the agent rows and the status line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import islice
 

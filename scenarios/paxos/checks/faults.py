@@ -1,7 +1,5 @@
 """Faulty acceptors and proposers. Paxos tolerates crashes and message loss, but each of these can violate agreement."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.agent import Agent

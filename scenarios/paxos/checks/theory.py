@@ -1,7 +1,5 @@
 """The expected values of the Paxos metrics."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The status line of a Paxos run: why no value is chosen, and which timer the proposers wait for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import islice
 

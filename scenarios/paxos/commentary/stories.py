@@ -1,7 +1,5 @@
 """The stories of a proposer that misses a choice, and then must adopt the chosen value (P2c)."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (

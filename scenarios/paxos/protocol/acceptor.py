@@ -1,7 +1,5 @@
 """The acceptor (§2.2)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.display import AgentDisplay, Field, Formatter

@@ -4,8 +4,6 @@ Proposers skip phase 1 and send their values straight to the acceptors, in a bal
 collide in a slot, the leader recovers with a classic ballot.
 """
 
-from __future__ import annotations
-
 from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.messages import FAST_BALLOT, NO_OP, Accepted, Value
 from scenarios.paxos.protocol.proposer import IDLE, Proposer

@@ -1,7 +1,5 @@
 """The learner (§2.3)."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import ClassVar
 

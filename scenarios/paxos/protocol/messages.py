@@ -1,7 +1,5 @@
 """The messages of Paxos, and the ballots and values that they carry."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.declarations.display import Field, Formatter, MessageDisplay

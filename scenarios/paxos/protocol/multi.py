@@ -3,8 +3,6 @@
 Flexible Paxos (Howard, Malkhi & Spiegelman 2016) uses the same proposer, with a smaller quorum for phase 2.
 """
 
-from __future__ import annotations
-
 from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.messages import NO_OP, Accepted, Ask, Value
 from scenarios.paxos.protocol.proposer import IDLE, LEADING, PREPARING, Proposals, Proposer, highest_value

@@ -1,7 +1,5 @@
 """The parameters of the Paxos scenario, and the quorum sizes that follow from them."""
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 from engine.base.duration import SECOND

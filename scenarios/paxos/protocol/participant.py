@@ -1,7 +1,5 @@
 """The base class of acceptors, learners and proposers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from engine.declarations.agent import Agent

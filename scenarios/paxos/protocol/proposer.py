@@ -3,8 +3,6 @@
 A ballot is preempted once its proposer receives a Nack. Accepts in flight can still choose its value.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable
 from typing import ClassVar

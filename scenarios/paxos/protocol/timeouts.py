@@ -4,8 +4,6 @@ A proposer waits ten times `latency` for a quorum. If promises keep arriving lat
 A prompt quorum of promises, or a promptly chosen value, restores the timeout.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct, field
 
 TIMEOUT_ROUND_TRIPS = 3

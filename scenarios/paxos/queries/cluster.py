@@ -1,7 +1,5 @@
 """Queries over all agents, which the metrics, the invariants and the end condition share."""
 
-from __future__ import annotations
-
 from engine.declarations.agent import Agent
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from scenarios.paxos.protocol.learner import Learner

@@ -1,7 +1,5 @@
 """Finds the replies in which a faulty acceptor broke a promise or hid a value, so that the views can mark them."""
 
-from __future__ import annotations
-
 from engine.views.memoize import memoize
 from engine.views.messages.traffic import MAX_IN_FLIGHT, in_flight, message_of, recent_messages
 from scenarios.paxos.protocol import notes

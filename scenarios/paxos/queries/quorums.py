@@ -1,7 +1,5 @@
 """The outside view of which values are chosen, for the invariants. Agents cannot use it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.decorators import one_of

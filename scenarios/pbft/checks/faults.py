@@ -3,8 +3,6 @@
 The fields of these classes are keys in `describe --json`, so their names are public.
 """
 
-from __future__ import annotations
-
 from hashlib import sha256
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The metrics of a PBFT run, and the observers that count notes for them and add group-level notes."""
 
-from __future__ import annotations
-
 from engine.base.duration import seconds
 from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import Row, counter, hears, live_metric, metric, one_of, percentile

@@ -3,8 +3,6 @@
 The counts exclude a replica's messages to itself, and assume no batching.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

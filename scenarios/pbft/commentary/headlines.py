@@ -1,7 +1,5 @@
 """The status line of a PBFT run: an outvoted replica, a late request, or an attack."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The states that hold up the requests of a PBFT run, and the responses that a lasting fault repeats."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The blocks would be most of a checkpoint, although few of them are new. They are
 which is encoded once for all replicas and checkpoints.
 """
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Sequence
 from functools import lru_cache

@@ -4,8 +4,6 @@ It sends a request to the primary and waits for f+1 matching replies. After a ti
 replicas.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """PBFT as a component of another protocol: a short-lived group of any size that only orders requests."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.protocols.authentication import Authenticated

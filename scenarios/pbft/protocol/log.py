@@ -1,7 +1,5 @@
 """An entry in a replica's message log."""
 
-from __future__ import annotations
-
 from msgspec import Struct, field
 
 from engine.declarations.display import Formatter

@@ -5,8 +5,6 @@ forwards; view-changes, which a new-view contains; and new-views, which replicas
 only at its direct receiver.
 """
 
-from __future__ import annotations
-
 from typing import Annotated, ClassVar
 
 from msgspec import Meta, Struct

@@ -5,8 +5,6 @@ new-view. It needs no certificates, so MACs suffice: any f+1 matching claims inc
 replicas include f+1 correct ones.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The notes in which replicas and clients record their own steps."""
 
-from __future__ import annotations
-
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.base.tone import Tone

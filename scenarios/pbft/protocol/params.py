@@ -1,7 +1,5 @@
 """The parameters of a PBFT run, and the protocol constants derived from them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Annotated, Literal, Self
 

@@ -1,7 +1,5 @@
 """Message authentication, shared by replicas and clients."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.declarations.agent import Agent

@@ -11,8 +11,6 @@ A replica has three timers:
 - "retry" runs while it may be missing messages, and makes it send a status message.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any, ClassVar, NamedTuple
 

@@ -3,8 +3,6 @@
 The agents decide by these rules, and every view and sentence takes its numbers and formulas from here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 

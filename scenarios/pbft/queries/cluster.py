@@ -1,7 +1,5 @@
 """Queries about the replicas and clients of a run, for metrics, invariants and views."""
 
-from __future__ import annotations
-
 from typing import cast
 
 from engine.declarations.agent import Agent

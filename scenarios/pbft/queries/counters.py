@@ -1,7 +1,5 @@
 """The meters of a PBFT run. The observers in `checks/metrics.py` write them."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count, Gauge, Rate, SampleSet
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.messages import Commit, NewView, Prepare, PrePrepare, ViewChange

@@ -1,7 +1,5 @@
 """Counts the replicas that have executed each recent block."""
 
-from __future__ import annotations
-
 from msgspec import Struct, field
 
 WINDOW = 256  # recent sequence numbers whose counts are kept

@@ -1,7 +1,5 @@
 """The notes that no correct agent records: summaries of the group, commands and Byzantine behaviour."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.declarations.display import Field, NoteDisplay

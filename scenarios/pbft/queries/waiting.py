@@ -1,7 +1,5 @@
 """Finds out which replicas and clients can work together, and which votes and timers they wait for."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 The phases of a request pass too quickly to read, so a row names one only if a request is late.
 """
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.base.viewdata.panes import CUT_OFF
 from scenarios.common.activities import has_queued, has_repair_since, isolated, unanswered, waits_for

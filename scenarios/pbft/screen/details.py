@@ -1,7 +1,5 @@
 """The details of an item that is selected in the main view."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -4,8 +4,6 @@ An equivocating primary proposes two batches for one sequence number. Each is a 
 either is honest. A false vote has a digest that belongs to no batch.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from operator import itemgetter
 from string import ascii_uppercase

@@ -1,7 +1,5 @@
 """The views of a PBFT run: agent rows, and the parts of the main view."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The vote matrix: the votes that each replica holds, and its view-change timer while a request is late."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from engine.base.tone import Tone

@@ -10,8 +10,6 @@ papers count it. With `premined=0`, the attacker pays at once and must mine that
 A double-spender gives up when its chance of success falls below one in a million.
 """
 
-from __future__ import annotations
-
 import math
 from typing import cast
 

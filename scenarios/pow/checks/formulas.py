@@ -1,7 +1,5 @@
 """Closed-form results for proof of work. `shares` are the miners' fractions of the hash power."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The safety and liveness invariants of proof of work."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

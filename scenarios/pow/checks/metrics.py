@@ -1,7 +1,5 @@
 """The metrics of proof of work, and the observers that derive network-wide events from the nodes' notes."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from itertools import takewhile

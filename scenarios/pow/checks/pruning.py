@@ -8,8 +8,6 @@ It discards the blocks that are `retain` below the last block that all nodes sha
 oldest retained block and its ledger.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from itertools import accumulate

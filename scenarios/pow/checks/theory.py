@@ -4,8 +4,6 @@ The formulas describe the run as it was configured. A command that changes their
 curve. Payments do not affect how blocks are found, propagated or chosen.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 from typing import Any

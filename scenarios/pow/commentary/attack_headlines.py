@@ -1,7 +1,5 @@
 """Status lines that say how each attack stands: what it waits for, its score, or how it ended."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """The status line of a proof-of-work run: whether the chain has forked, and how attacks stand."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Names groups of miners, for the stories and the status line."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 

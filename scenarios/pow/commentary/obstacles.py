@@ -1,7 +1,5 @@
 """The states in which no block is mined or the miners cannot agree, and the responses that a lasting fault repeats."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 

@@ -4,8 +4,6 @@ The compact target format, the median-time-past rule and retargeting follow Bitc
 block and its parent, so results are cached.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from hashlib import sha256

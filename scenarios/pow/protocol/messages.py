@@ -1,7 +1,5 @@
 """The messages that nodes exchange besides blocks and transfers, named as in Bitcoin's peer-to-peer protocol."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Annotated
 

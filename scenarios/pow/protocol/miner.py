@@ -1,7 +1,5 @@
 """The miner agent: a full node (`relay.py`) that passes each event to one of its parts."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The notes of a proof-of-work run. Nodes record most of them; observers record those from `Found` on."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay

@@ -1,7 +1,5 @@
 """The parameters of the proof-of-work scenario."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection
 from functools import lru_cache

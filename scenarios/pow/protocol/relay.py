@@ -1,7 +1,5 @@
 """A full node: peer selection, block relay and reorgs (Nakamoto 2008, section 5)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from itertools import takewhile

@@ -4,8 +4,6 @@ An item is requested from one announcer at a time, and from the next after a ref
 not remembered: after `MAX_ATTEMPTS` the item is dropped, and a new announcement starts over.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """The declaration of the peer-to-peer protocol of the miners."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from engine.protocols.ledger import Transfer
 from scenarios.pow.protocol import messages as m

@@ -1,7 +1,5 @@
 """A node's block tree: all its blocks, its active chain, and the ledger at the tip."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Queries about the miners and blocks of a run, for metrics, invariants and views."""
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left, bisect_right
 from collections import Counter

@@ -1,7 +1,5 @@
 """The forks of the chain: the branches that nodes follow now, and when earlier forks began and ended."""
 
-from __future__ import annotations
-
 from engine.declarations.work import ChainFork
 from engine.views.memoize import memoize
 from scenarios.pow.protocol.chain import BlockRecord

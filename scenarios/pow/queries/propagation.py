@@ -1,7 +1,5 @@
 """Finds the blocks of the canonical chain that have yet to reach a miner."""
 
-from __future__ import annotations
-
 from itertools import takewhile
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """Finds the sides of the network: the groups of running miners that can exchange blocks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from engine.views.memoize import memoize

@@ -3,8 +3,6 @@
 Every new block leaves most miners behind for a moment, so a row mentions a lag only once the block is late.
 """
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.panes import Concern

@@ -1,7 +1,5 @@
 """The details of a selected block or miner."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

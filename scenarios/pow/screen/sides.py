@@ -1,7 +1,5 @@
 """Assign the blocks of the block tree to the sides of a partition."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec.structs import replace

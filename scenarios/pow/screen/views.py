@@ -1,7 +1,5 @@
 """The agent rows and the main view of proof of work: the block tree, the hash power, and a chart."""
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_right
 from collections import defaultdict

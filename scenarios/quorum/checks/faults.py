@@ -1,7 +1,5 @@
 """Faulty nodes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.streams import Stream

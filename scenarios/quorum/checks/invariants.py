@@ -1,7 +1,5 @@
 """The invariants of the quorum scenario. The history checkers report which consistency guarantees held."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import chain
 from typing import Any

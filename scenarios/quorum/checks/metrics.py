@@ -4,8 +4,6 @@ The observers' tables have integer keys, so they identify a key of the store by 
 times are true times, and only vector clocks decide which version supersedes which.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 
 from engine.base.duration import SECOND, seconds

@@ -9,8 +9,6 @@
 - A node that joins takes 1 / (nodes + 1) of the ring on average, and no other key changes its first replica.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import comb, fsum, prod, sqrt
 from typing import Any

@@ -1,7 +1,5 @@
 """The obstacle of the quorum scenario: keys with too few reachable replicas."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.declarations.obstacles import Obstacle, Reach

@@ -1,7 +1,5 @@
 """The story of a replica that misses a write, and of the get that then repairs it."""
 
-from __future__ import annotations
-
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import (

@@ -4,8 +4,6 @@ Two nodes compare the root of a tree over the keys that they both replicate. If 
 branches, each of which covers an equal part of the ring, and exchange only the keys in the branches that differ.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A get reads from r replicas. A put or delete first does the same to obtain its c
 As in §6.4, the client is its own coordinator: it contacts the replicas and counts their replies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import islice
 from string import ascii_uppercase

@@ -1,7 +1,5 @@
 """The messages between clients and nodes, and among nodes."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from engine.declarations.display import Field, MessageDisplay

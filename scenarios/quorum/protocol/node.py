@@ -1,7 +1,5 @@
 """A storage node: it serves reads and writes, keeps hints for other nodes, and compares its keys with its peers."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 

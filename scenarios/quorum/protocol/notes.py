@@ -1,7 +1,5 @@
 """The notes of clients and nodes, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from engine.declarations.display import Field, NoteDisplay

@@ -1,7 +1,5 @@
 """Consistent hashing (§4.2) and the preference list of a key (§4.3)."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator
 from functools import cached_property, lru_cache

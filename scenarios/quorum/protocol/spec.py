@@ -17,8 +17,6 @@ Clocks decide only when a tombstone is purged: its grace period starts on the wr
 Metrics and invariants use vector clocks and true time.
 """
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.quorum.protocol import messages as m
 

@@ -1,7 +1,5 @@
 """The versions of a key, and their causal order (§4.4)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct, field

@@ -1,7 +1,5 @@
 """Finds in the trace which nodes have answered each client's latest request."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from itertools import chain
 from typing import Literal

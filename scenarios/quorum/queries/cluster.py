@@ -1,7 +1,5 @@
 """The observer's view of the whole store: the ring, the keys, and the replicas that disagree."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.views.memoize import memoize
 from scenarios.common.silence import can_exchange

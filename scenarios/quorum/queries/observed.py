@@ -1,7 +1,5 @@
 """The notes that observers record about stale reads, siblings and resurrected values."""
 
-from __future__ import annotations
-
 from scenarios.common.key_events import Recurring
 
 

@@ -1,7 +1,5 @@
 """The tables that `swarmscope run` prints after a run, and adds to `--json`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

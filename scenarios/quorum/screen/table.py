@@ -1,7 +1,5 @@
 """The default main view: which replicas answered each client's latest operation, and what each replica holds."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import islice
 

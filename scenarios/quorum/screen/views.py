@@ -1,7 +1,5 @@
 """The views of the store: the ring with each replica's versions, the agent rows, the details and the status line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 

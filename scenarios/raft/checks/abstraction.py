@@ -1,7 +1,5 @@
 """The abstract state of a Raft cluster, by which the fault search measures its coverage."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from scenarios.raft.protocol import transfer

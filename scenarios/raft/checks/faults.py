@@ -1,8 +1,6 @@
 """Faulty Raft servers, and the invariants that each can violate. Raft tolerates crashes and message loss, but not
 Byzantine servers or faulty disks."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.agent import Agent

@@ -1,7 +1,5 @@
 """The liveness and safety invariants of Raft."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

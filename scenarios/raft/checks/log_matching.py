@@ -1,7 +1,5 @@
 """The record of log entries with which the Log Matching property is checked (Figure 3)."""
 
-from __future__ import annotations
-
 from msgspec import Struct, field
 
 from engine.protocols.log import Entry, Log

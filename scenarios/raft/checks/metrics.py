@@ -1,7 +1,5 @@
 """The metrics of a Raft run, and the observers that count for them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import seconds

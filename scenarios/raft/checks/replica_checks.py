@@ -5,8 +5,6 @@ leader or a lost entry. A fault search therefore needs fewer faults to find it. 
 a server has misbehaved, because Raft does not promise them there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

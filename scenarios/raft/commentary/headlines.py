@@ -1,7 +1,5 @@
 """The status line of a Raft run without an obstacle: the leader's progress, or what a client waits for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

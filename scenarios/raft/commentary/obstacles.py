@@ -1,7 +1,5 @@
 """The states that hold up the work of a Raft cluster, and the responses that a lasting fault repeats."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

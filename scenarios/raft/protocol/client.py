@@ -1,7 +1,5 @@
 """A client of the replicated key-value store, with the messages and notes of its requests (§8)."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Cluster configurations, their quorums, and the steps from one to another (§6, thesis chapter 4)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """The RPCs between Raft servers. The first four are the requests and responses of Figure 2."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """The notes that Raft servers record, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet

@@ -1,7 +1,5 @@
 """The parameters of the Raft scenario."""
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 from engine.base.duration import SECOND, brief_duration, parse_range

@@ -4,8 +4,6 @@ Each rule is followed by its words, which every sentence about it uses. `members
 configurations.
 """
 
-from __future__ import annotations
-
 from itertools import count
 
 LastEntry = tuple[int, int]

@@ -1,7 +1,5 @@
 """A Raft server (Figure 2): its state, leader election, log replication and commitment."""
 
-from __future__ import annotations
-
 from typing import Any, Literal
 
 from engine.base.duration import NEVER, SECOND, parse_range

@@ -1,7 +1,5 @@
 """The declaration of the Raft protocol."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from engine.declarations.profile_spec import ProfileSpec
 from scenarios.raft.protocol import messages as m

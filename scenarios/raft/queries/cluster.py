@@ -1,7 +1,5 @@
 """Queries about the whole cluster, for commands, metrics and views. Servers cannot use them."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view import Countdown
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import timeout_countdown

@@ -1,7 +1,5 @@
 """The meters of a Raft run. The observers in `checks/metrics.py` write them."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count, Gauge, Rate, SampleSet
 from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.queries.run import RaftRun

@@ -1,7 +1,5 @@
 """Says whether the servers can elect a leader with the present faults, and whether they will try."""
 
-from __future__ import annotations
-
 from engine.base.duration import NEVER
 from engine.declarations.decorators import one_of
 from engine.views.memoize import memoize

@@ -1,7 +1,5 @@
 """The clients' open requests, and the present state of one, for the title of its history."""
 
-from __future__ import annotations
-
 import re
 
 from engine.base.agent_names import format_agents

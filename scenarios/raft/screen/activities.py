@@ -1,7 +1,5 @@
 """Says what each server and client does or waits for, for the Agents pane."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.base.viewdata.panes import CUT_OFF
 from scenarios.common.activities import has_queued, has_repair_since, isolated, unanswered, waits_for

@@ -1,7 +1,5 @@
 """The views of Raft: the servers' logs and the agent rows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The commands that start a run from a snapshot, and the texts that say what the run lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from typing import ClassVar

@@ -1,7 +1,5 @@
 """Captures and restores everything that decides how a run of `watch` continues."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from itertools import chain
 from typing import Annotated, Any, ClassVar, get_args, get_origin

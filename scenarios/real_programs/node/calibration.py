@@ -3,8 +3,6 @@
 The measurements use only the clients' requests, so they do not depend on the clock that the program runs on.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from typing import Any, NamedTuple

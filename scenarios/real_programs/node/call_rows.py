@@ -1,7 +1,5 @@
 """Keeps a row for each client request, for the zoomed main view."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.viewdata.main_view import CallMessage, CallRow

@@ -1,7 +1,5 @@
 """The history that checkers read: each client request with its outcome."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, Literal
 

@@ -1,7 +1,5 @@
 """The simulated clients, which send a workload's requests to the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from typing import Any
 

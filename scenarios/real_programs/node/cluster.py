@@ -1,7 +1,5 @@
 """The base of the tests in real time and in virtual time: the agents, the network and the results."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar
 

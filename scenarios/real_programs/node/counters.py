@@ -1,7 +1,5 @@
 """The counters, gauges and distributions of a test."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count, Gauge, SampleSet
 from scenarios.real_programs.node.params import SERVICES
 

@@ -3,8 +3,6 @@
 Requests depend on what all clients have done, so the scenario chooses them, and no client reads another's state.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.decorators import hears, one_of

@@ -1,7 +1,5 @@
 """Finds the requests of a violation's evidence in a replay, for its explanation."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from itertools import chain

@@ -1,7 +1,5 @@
 """Judges the nodes whose final reads all failed. A workload's checker sees only the values that nodes return."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from engine.base.duration import SECOND, brief_duration

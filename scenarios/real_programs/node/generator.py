@@ -1,7 +1,5 @@
 """The state from which the requests of all clients are generated, like the generator of a Jepsen test."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.base.streams import Stream
 from scenarios.real_programs.node import counters

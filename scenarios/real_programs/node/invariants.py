@@ -1,7 +1,5 @@
 """The checks of a test: those that every workload has, and the workload's own checker."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.decorators import InvariantSpec, hears, liveness, safety

@@ -1,7 +1,5 @@
 """The metrics of a test."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct, field

@@ -1,7 +1,5 @@
 """Generates the random faults of `--nemesis` as an ordinary script, with the shapes and timing of Jepsen's nemeses."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The agent that stands for one real process."""
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Any
 

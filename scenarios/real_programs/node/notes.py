@@ -1,7 +1,5 @@
 """The notes of nodes and clients."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import Note, Quiet
 from scenarios.real_programs.node.calls import Call

@@ -1,7 +1,5 @@
 """The parameters of a test of real nodes."""
 
-from __future__ import annotations
-
 import math
 import re
 from typing import Annotated, Literal

@@ -1,7 +1,5 @@
 """The Maelstrom protocol: one JSON message per line, with `src`, `dest` and `body`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection
 from enum import IntEnum

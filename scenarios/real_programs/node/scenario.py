@@ -1,7 +1,5 @@
 """The scenario of `swarmscope node` in real time, where commands report what the programs do."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.errors import CommandError

@@ -3,8 +3,6 @@
 The command `phase` starts a phase. No agent does, because the user may crash any agent.
 """
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND, seconds
 from engine.base.plural import plural
 from scenarios.real_programs.node import counters

@@ -1,7 +1,5 @@
 """The declarations with which `swarmscope node --hunt` searches the runs of a program, on either clock."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.tools.hunt.faults import KINDS

@@ -1,7 +1,5 @@
 """The services that nodes can build on: three key-value stores and a timestamp oracle."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from engine.declarations.agent import Agent

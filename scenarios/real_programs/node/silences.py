@@ -3,8 +3,6 @@
 If a test without faults ends with a timeout, the clients of that node follow it up with further requests.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from engine.base.duration import NEVER, SECOND, brief_duration

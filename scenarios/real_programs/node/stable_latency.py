@@ -4,8 +4,6 @@ A value is known from its acknowledgement, or from the end of the first read tha
 started last has it. Its stable latency runs from the time it is known to the start of the last read that lacks it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

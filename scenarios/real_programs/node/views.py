@@ -1,7 +1,5 @@
 """The agent rows, the main view and the status line of a test."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND, ceil_div, seconds

@@ -1,7 +1,5 @@
 """Makes the row of a span in the list of calls."""
 
-from __future__ import annotations
-
 from engine.base.partial_json import CUT
 from engine.base.viewdata.main_view import CallMessage, CallRow
 from engine.base.viewdata.short_forms import short_form

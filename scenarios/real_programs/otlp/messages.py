@@ -1,7 +1,5 @@
 """The messages that show a call from one agent to another agent, a tool or a model."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view import MessageKind
 from engine.declarations.messages import Message
 

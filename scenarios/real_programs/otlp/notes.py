@@ -1,7 +1,5 @@
 """The notes of a run that receives traces."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.display import Field, NoteDisplay

@@ -1,7 +1,5 @@
 """Spans, and the receiver that counts their calls and problems."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """The main view (a list of spans), the agent rows, the status line and the results."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Keeps a row for each call through the proxy in the run's call log."""
 
-from __future__ import annotations
-
 from itertools import count, takewhile
 from typing import Any, NamedTuple, cast
 

@@ -1,7 +1,5 @@
 """The counters and distributions of proxied traffic. Snapshots in recordings store their names."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count, SampleSet
 from scenarios.real_programs.proxy import notes
 

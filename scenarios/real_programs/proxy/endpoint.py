@@ -1,7 +1,5 @@
 """The agent that stands for the real client or the real server. Both can make calls."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Finds the work that a server receives again, and decides whether it certainly ran twice."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 from msgspec.structs import replace
 

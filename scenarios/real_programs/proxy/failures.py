@@ -1,7 +1,5 @@
 """The error with which the proxy answers in place of a failed message."""
 
-from __future__ import annotations
-
 import json
 from http import HTTPStatus
 from typing import Any

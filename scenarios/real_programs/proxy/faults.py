@@ -1,7 +1,5 @@
 """Fault rules: which messages to delay, drop, duplicate or fail."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The record of a real message, and the packet that stands for it in the simulated network."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 import msgspec

@@ -1,7 +1,5 @@
 """The notes of the client, the server and the proxy."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.tone import Tone

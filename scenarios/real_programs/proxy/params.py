@@ -1,7 +1,5 @@
 """The parameters of a proxy."""
 
-from __future__ import annotations
-
 from typing import Annotated, Literal
 
 from engine.declarations.params import NetworkParams, param

@@ -1,7 +1,5 @@
 """The agent that holds the fault rules. Only delayed and failed messages pass through it in the diagram."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Distinguishes a retry from an equal call that runs at the same time."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.duration import MILLISECOND

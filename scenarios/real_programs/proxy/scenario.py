@@ -1,7 +1,5 @@
 """The scenarios of `swarmscope watch mcp` and `swarmscope watch http`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import chain
 from typing import Any, ClassVar, cast

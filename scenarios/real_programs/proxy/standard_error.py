@@ -1,7 +1,5 @@
 """Adds a stdio server's standard error to the calls during which the server wrote it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from itertools import islice

@@ -1,7 +1,5 @@
 """Says in a few words what an MCP or A2A message asks for or answers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.partial_json import read_container

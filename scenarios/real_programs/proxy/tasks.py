@@ -1,7 +1,5 @@
 """Follows a task of MCP or A2A from the call that started it to its end."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.protocols.wire.a2a import INTERRUPTED_STATES, TERMINAL_STATES

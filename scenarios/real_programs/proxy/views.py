@@ -1,7 +1,5 @@
 """The agent rows, the main view and the status line of a proxy."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import noun_for, plural

@@ -1,7 +1,5 @@
 """The server, which holds the latest known state of its streams, and the workers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, ClassVar
 

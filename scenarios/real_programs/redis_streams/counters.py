@@ -1,7 +1,5 @@
 """The counters of a run that watches Redis Streams. Snapshots in recordings store their names."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count
 
 ACKNOWLEDGED = Count("acknowledged")

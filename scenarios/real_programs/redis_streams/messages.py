@@ -1,7 +1,5 @@
 """The messages that show what happened to an entry."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view import MessageKind
 from engine.declarations.messages import Message
 

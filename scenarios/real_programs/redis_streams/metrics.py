@@ -1,7 +1,5 @@
 """The metrics and invariants of a run that watches Redis Streams."""
 
-from __future__ import annotations
-
 from engine.base.duration import seconds
 from engine.base.plural import plural
 from engine.declarations.decorators import Row, counter, liveness, metric

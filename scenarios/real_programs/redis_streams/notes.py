@@ -1,7 +1,5 @@
 """The notes of a run that watches Redis Streams."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AnomalyNote, Note

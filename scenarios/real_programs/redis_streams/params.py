@@ -1,7 +1,5 @@
 """The parameters of a run that watches Redis Streams."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from engine.declarations.params import param

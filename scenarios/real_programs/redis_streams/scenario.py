@@ -1,7 +1,5 @@
 """The scenario of `swarmscope watch redis`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The main view (streams, groups, consumers and pending entries), the agent rows, the status line and the results."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """The Byzantine behaviours of workers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.agent import Agent

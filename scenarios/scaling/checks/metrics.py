@@ -1,7 +1,5 @@
 """The metrics of the scaling scenario, and the observers that count for them."""
 
-from __future__ import annotations
-
 from engine.base.duration import MILLISECOND, SECOND, seconds
 from engine.declarations.decorators import Row, counter, hears, live_metric, metric, percentile
 from engine.declarations.latency import mean_with_open

@@ -1,7 +1,5 @@
 """The predictions of queueing theory, for Poisson arrivals and, unless stated, exponential service times."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """The status line of a scaling run: what an attack achieves, and what the autoscaler does about a long queue."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

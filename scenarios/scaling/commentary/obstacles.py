@@ -1,7 +1,5 @@
 """The states of a worker pool that hold up its tasks, and the responses that a lasting fault repeats."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

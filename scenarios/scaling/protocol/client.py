@@ -12,8 +12,6 @@ The clients represent the outside world. They use true time, and tasks that were
 submitted when they resume.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import islice, takewhile
 from typing import Any, ClassVar, NamedTuple

@@ -1,7 +1,5 @@
 """The messages between clients, managers and workers. Times are µs."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import Annotated, Any
 

@@ -1,7 +1,5 @@
 """The notes that the agents record, and their text in the Events pane. Times are µs."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND, format_duration
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal

@@ -1,7 +1,5 @@
 """The parameters of the scaling scenario, and the initial pool that follows from them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import Annotated, Literal, Self, get_args
 

@@ -3,8 +3,6 @@
 `Health` changes the records of workers, and `Dispatcher` changes all others.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """The declaration of the protocol of the worker pool."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.scaling.protocol import messages as m
 

@@ -3,8 +3,6 @@
 It reports durations in true time, as a CPU would count them. Clock skew affects only its timers.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import Any
 

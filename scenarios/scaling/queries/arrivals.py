@@ -1,7 +1,5 @@
 """Measures the arrivals and the capacity, and tells the scenario's periodic spikes from a commanded one."""
 
-from __future__ import annotations
-
 from copy import copy
 from math import fsum
 from typing import cast

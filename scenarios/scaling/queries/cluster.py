@@ -1,7 +1,5 @@
 """Finds the agents of a scaling run, and totals their records."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import cast
 

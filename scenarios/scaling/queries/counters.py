@@ -1,7 +1,5 @@
 """The counters of a scaling run."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count, Gauge, Rate, SampleSet
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.queries.run import ScalingRun

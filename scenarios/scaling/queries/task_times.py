@@ -1,7 +1,5 @@
 """Computes the statistics of tasks that are behind the metrics."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.duration import SECOND, seconds

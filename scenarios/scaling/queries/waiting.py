@@ -1,7 +1,5 @@
 """Finds the timers that a pool waits for: leases, overdue tasks and the stabilization window."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from engine.base.duration import ceil_div

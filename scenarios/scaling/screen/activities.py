@@ -3,8 +3,6 @@
 The gaps between tasks are too short to read, so a worker's row says that it has no task only after a long one.
 """
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.countdown_text import format_remaining

@@ -1,7 +1,5 @@
 """States the autoscaler's latest decision in one line, whose result fits 80 columns."""
 
-from __future__ import annotations
-
 import re
 
 from engine.base.duration import format_span

@@ -1,7 +1,5 @@
 """The details of a selected task, worker or manager."""
 
-from __future__ import annotations
-
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.base.tone import Tone

@@ -1,7 +1,5 @@
 """Marks a task and its workers in the timelines: the selected task, or else the subject of the story."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The views of the scaling scenario: the agent rows and the main view."""
 
-from __future__ import annotations
-
 from itertools import groupby
 from math import fsum
 

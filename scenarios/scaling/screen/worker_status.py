@@ -1,7 +1,5 @@
 """Describes a worker's status, for the main view, the agent rows and the details."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.tone import Health, Tone

@@ -1,7 +1,5 @@
 """The metrics of the scheduling scenario, and the observers that feed them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The published results that the metrics are compared with. Times are µs."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from fractions import Fraction

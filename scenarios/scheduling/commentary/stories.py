@@ -1,7 +1,5 @@
 """The story of a task that the scheduler takes from a silent, slow or restarted worker, and assigns again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.duration import format_span

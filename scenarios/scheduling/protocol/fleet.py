@@ -4,8 +4,6 @@ In `capabilities`, commas separate the workers, and the list repeats. As in a ta
 capabilities of one worker. With `-p 'capabilities=gpu ssd,none'`, every second worker has both `gpu` and `ssd`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec import Struct

@@ -4,8 +4,6 @@ HEFT sorts the tasks by upward rank. It then plans each task on the worker where
 gaps between tasks that are already planned. Times are µs.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import deque
 from collections.abc import Sequence

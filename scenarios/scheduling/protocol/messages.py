@@ -1,7 +1,5 @@
 """The messages between the scheduler and its workers. Durations are µs."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, MessageDisplay
 from engine.declarations.messages import Message
 from scenarios.common.tasks import Task

@@ -1,7 +1,5 @@
 """The notes of the scheduling scenario. Times are µs."""
 
-from __future__ import annotations
-
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
 from engine.declarations.display import Field, NoteDisplay

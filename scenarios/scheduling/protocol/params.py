@@ -1,7 +1,5 @@
 """The parameters of the scheduling scenario."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from contextlib import suppress

@@ -18,8 +18,6 @@ total cost of each matching. A worker's price is charged for each busy second. A
 tasks that no idle worker can run.
 """
 
-from __future__ import annotations
-
 from bisect import insort
 from collections import deque
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """The scheduler's records of tasks and workers. Times are µs on its clock."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct, field

@@ -5,8 +5,6 @@ Arrivals and deadlines belong to the outside world, so they are true times. A dr
 A task is taken from a slow worker at most twice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The declaration of the protocol between the scheduler and its workers."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.scheduling.protocol import messages as m
 

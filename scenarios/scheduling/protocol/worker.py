@@ -1,7 +1,5 @@
 """The worker, which runs one task at a time and reports its progress."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.bounded import Recent

@@ -5,8 +5,6 @@ workload allows up to 300 workers. The optimal assignment of n tasks has a mean 
 `-p workload=assignment -p policy=optimal -p workers=10`.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Counts the tasks that arrive while the scheduler is crashed or frozen. It admits them when it resumes."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 from typing import NamedTuple
 

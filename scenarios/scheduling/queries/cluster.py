@@ -1,7 +1,5 @@
 """Finds the scheduler, and counts the tasks that are unfinished or overdue. Times are µs."""
 
-from __future__ import annotations
-
 from scenarios.scheduling.protocol.messages import SCHEDULER
 from scenarios.scheduling.protocol.scheduler import Scheduler
 from scenarios.scheduling.queries import counters

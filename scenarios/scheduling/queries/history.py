@@ -1,7 +1,5 @@
 """Records the runs of tasks on workers, for the metrics and the Gantt chart. Times are µs."""
 
-from __future__ import annotations
-
 import math
 from enum import IntEnum
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The details of a task that is selected in the Gantt chart."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import chain
 

@@ -1,7 +1,5 @@
 """Builds the Gantt chart from the recorded runs and the scheduler's plan. Times are µs."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from itertools import count, islice

@@ -1,7 +1,5 @@
 """The views of the scheduling scenario: the status line, the agent rows and the main view."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from heapq import nsmallest
 from itertools import islice

@@ -6,8 +6,6 @@ interferes with every second request or handshake on a link and relays the other
 A forged task reuses the token of the real one if the adversary can read it.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

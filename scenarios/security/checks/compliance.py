@@ -1,7 +1,5 @@
 """The compliance report: who accessed what, when and by which right, and each breach of four rules."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 

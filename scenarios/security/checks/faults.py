@@ -1,7 +1,5 @@
 """Byzantine behaviours of insiders. The attacks of the outside adversary are in `adversary.py`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import msgpack

@@ -1,7 +1,5 @@
 """The metrics of the security scenario, and the observers that collect the evidence for them."""
 
-from __future__ import annotations
-
 from engine.base.bounded import Recent
 from engine.base.duration import SECOND
 from engine.declarations.decorators import Row, counter, hears, metric, one_of, sees

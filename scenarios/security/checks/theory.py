@@ -1,7 +1,5 @@
 """The theoretical values of the metrics."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

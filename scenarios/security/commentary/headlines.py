@@ -1,7 +1,5 @@
 """The status line of the security scenario: how the attack fares, or a missing broker."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import plural

@@ -1,7 +1,5 @@
 """The stories of a forged task, which the signature check rejects, and of a replayed one, which its nonce reveals."""
 
-from __future__ import annotations
-
 from engine.declarations.stories import Effect, Stories, Story, StoryStop, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.stories.harm import has_stopped_work

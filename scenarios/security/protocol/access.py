@@ -4,8 +4,6 @@ A token is a macaroon whose caveats name its holder and role. A nurse may read, 
 For each task, the client adds caveats for the operation, the record and the expiry time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 

@@ -4,8 +4,6 @@ Every second, it asks for the signed tree head, a consistency proof from the pre
 each new entry.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

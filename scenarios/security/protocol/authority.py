@@ -1,7 +1,5 @@
 """The certificate authority, which revokes certificates."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

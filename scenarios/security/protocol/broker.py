@@ -1,7 +1,5 @@
 """The broker, through which all requests and responses pass."""
 
-from __future__ import annotations
-
 from engine.declarations.agent import Agent
 from scenarios.security.protocol import messages as m
 

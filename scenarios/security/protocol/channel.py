@@ -10,8 +10,6 @@ A responder that cannot decrypt a request in an established session sends a nack
 Without it, an altered request would look like a lost session: the initiator would back off and start a new handshake.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec import MsgspecError, msgpack

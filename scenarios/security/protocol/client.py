@@ -1,7 +1,5 @@
 """The client, which sends tasks to the workers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The decisions that agents record in their audit logs."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct, msgpack

@@ -4,8 +4,6 @@ Enrolment happens out of band: `enrol` stands for an operator who installs an ag
 comes from its own named random stream, so an agent has the same keys after a restart.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """The messages of the security scenario, and the records that they carry."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Literal
 

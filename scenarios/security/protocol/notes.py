@@ -1,7 +1,5 @@
 """The notes of the security scenario, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from engine.base.tone import Tone

@@ -1,7 +1,5 @@
 """The parameters of the security scenario."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from typing import Annotated, Literal, Self, get_args

@@ -4,8 +4,6 @@ Each party shares its number and its vote. The sum of the shares that a party ho
 those are revealed.
 """
 
-from __future__ import annotations
-
 from engine.declarations.display import AgentDisplay, Field, Formatter
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol import notes

@@ -4,8 +4,6 @@ Each loss costs a timeout, and a round trip crosses four links. After five timeo
 handshake and backs off.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from engine.declarations.agent import Agent

@@ -4,8 +4,6 @@ Each packet takes two hops, to the broker and from it, so a response does not an
 An attack sends well-formed packets over these routes: the defences and the invariants detect it, not the declaration.
 """
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.security.protocol import messages as m
 

@@ -1,7 +1,5 @@
 """The worker, which holds patients' records and executes tasks on them."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Typed access to the agents of a run, for metrics, invariants and views."""
 
-from __future__ import annotations
-
 from engine.declarations.decorators import one_of
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol.auditor import Auditor

@@ -1,7 +1,5 @@
 """The ground truth of a run. Unlike the agents, this record knows which requests were forged or repeated."""
 
-from __future__ import annotations
-
 from collections import deque
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """Faulty consumers and brokers, and the invariants that each can violate."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.agent import Agent

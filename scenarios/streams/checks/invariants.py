@@ -11,8 +11,6 @@ invariant then fails, `run` reports it as `? unknown`, with a `detail`:
   offset.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The metrics of the streams scenario, and the observers that feed them."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import Row, counter, hears, live_metric, metric, percentile

@@ -1,7 +1,5 @@
 """The expected cost of rebalances when consumers join a group whose members all subscribe to every topic."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The status line of the streams scenario: what the run is waiting for, or else the size of the lag."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import abbreviate_list, plural

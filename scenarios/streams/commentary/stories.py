@@ -1,7 +1,5 @@
 """The story of an evicted consumer: the group resumes one of its partitions at the committed offset."""
 
-from __future__ import annotations
-
 from itertools import takewhile
 
 from engine.base.duration import SECOND, format_span

@@ -7,8 +7,6 @@ On random subscriptions, the tests compare `range` and `round-robin` with kafka-
 partition. They compare the sticky assignor with kafka-python by its balance and its number of moves.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping, Sequence
 from itertools import cycle

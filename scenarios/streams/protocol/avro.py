@@ -1,7 +1,5 @@
 """Parses and validates Avro schemas, as in "Schema Declaration" of the Avro specification."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The broker, which stores replicas of partitions and leads or follows in each."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.declarations.display import AgentDisplay, Field

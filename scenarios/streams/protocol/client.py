@@ -1,7 +1,5 @@
 """The base class of the orchestrator and the consumers, which both read from and write to the brokers."""
 
-from __future__ import annotations
-
 from scenarios.streams.protocol.config import Config
 from scenarios.streams.protocol.messages import (
     Diverged,

@@ -3,8 +3,6 @@
 The tests compare its verdicts with what fastavro can read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 

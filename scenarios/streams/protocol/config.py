@@ -4,8 +4,6 @@ Heartbeats, commits, retries and fetches repeat every 500 ms, or every six `late
 three times per `session_timeout`.
 """
 
-from __future__ import annotations
-
 import re
 
 from engine.base.duration import MILLISECOND, SECOND

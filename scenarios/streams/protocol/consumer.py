@@ -3,8 +3,6 @@
 `max_poll_interval` applies to each attempt at a poison record.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Hashable, Iterable
 from typing import Literal

@@ -1,7 +1,5 @@
 """The controller, which detects failed brokers and elects the leader of each partition."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from msgspec.structs import replace

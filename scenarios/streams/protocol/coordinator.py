@@ -1,7 +1,5 @@
 """The group coordinator, which tracks the consumers, assigns partitions to them and stores their offsets."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """The leader of one partition: it appends batches, serves fetches, and tracks which followers are in sync."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """A replica's copy of a partition."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """The messages of the streams scenario. A partition is named by its topic and number, as in `t0-3`."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.plural import plural

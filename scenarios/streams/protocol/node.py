@@ -1,7 +1,5 @@
 """The base class of the agents that do periodic work, and the sending of fetches."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from engine.declarations.agent import Agent

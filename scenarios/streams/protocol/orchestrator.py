@@ -3,8 +3,6 @@
 It keeps its unacknowledged commands across a crash, and pauses at 10,000 of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from msgspec import Struct

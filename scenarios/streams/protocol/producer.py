@@ -3,8 +3,6 @@
 A producer has one batch in flight per partition, and retries it without a limit.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.runtime.context import Context

@@ -1,7 +1,5 @@
 """Records, batches and positions in a partition, and the rule that maps a key to a partition."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Sequence
 from functools import lru_cache

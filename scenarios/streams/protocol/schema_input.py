@@ -1,7 +1,5 @@
 """Reads the schemas that users give: as JSON, in a file, or as a change to the current schema."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

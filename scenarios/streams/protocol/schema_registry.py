@@ -1,7 +1,5 @@
 """The schema registry, which stores the versions of the commands' schema."""
 
-from __future__ import annotations
-
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay, Field
 from scenarios.streams.protocol import notes

@@ -1,7 +1,5 @@
 """The declaration of the protocol of the replicated log and its consumer group."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.streams.protocol import messages as m
 

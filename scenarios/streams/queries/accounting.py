@@ -6,8 +6,6 @@ The state is in `sim.meters`, so that checkpoints include it.
 expired command.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import chain, takewhile
 from typing import Literal, get_args

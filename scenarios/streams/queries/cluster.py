@@ -1,7 +1,5 @@
 """Queries about the whole run, for commands, metrics, invariants and views. Agents cannot use them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.declarations.agent import Agent

@@ -1,7 +1,5 @@
 """The counters, gauges and distributions of a run."""
 
-from __future__ import annotations
-
 from engine.declarations.counters import Count, Gauge, Rate, SampleSet
 from scenarios.streams.protocol import notes
 

@@ -1,7 +1,5 @@
 """Tracks the latest change of the consumer that owns each partition."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from scenarios.streams.queries import cluster

@@ -1,7 +1,5 @@
 """Byzantine behaviours. The protocol tolerates faulty voters, but has no defence against a faulty chair."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

@@ -4,8 +4,6 @@ With three or more candidates, every non-dictatorial rule that can elect each of
 (Gibbard 1973; Satterthwaite 1975).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import combinations, permutations
 

@@ -1,7 +1,5 @@
 """The metrics of the voting scenario."""
 
-from __future__ import annotations
-
 from engine.declarations.decorators import Row, metric
 from engine.declarations.scenario import Scenario
 from engine.views.memoize import memoize

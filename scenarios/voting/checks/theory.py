@@ -1,7 +1,5 @@
 """The expected number of messages, and the probabilities of reaching a quorum and of Condorcet's paradox."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import lru_cache
 from math import asin, comb, exp, fsum, lgamma, log, pi

@@ -1,7 +1,5 @@
 """The obstacles of the voting scenario: a missing chair, or too few voters for a quorum."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.declarations.obstacles import Obstacle, Reach

@@ -1,7 +1,5 @@
 """The stories of a poll that misses its quorum, and of the first decision after the repair."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.declarations.responses import Response, StopAt

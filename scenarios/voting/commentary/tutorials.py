@@ -1,7 +1,5 @@
 """Experiments and tutorials for the voting scenario."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from engine.declarations.decorators import Experiment

@@ -1,7 +1,5 @@
 """The ballots of an election, their limits, and the inline notation `A>B>C:3; B>C>A:2`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The messages between the chair and the voters."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, Formatter, MessageDisplay
 from engine.declarations.messages import Message
 from engine.declarations.notes import AgentId

@@ -1,7 +1,5 @@
 """The notes that the chair and the voters record, and their text in the Events pane."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, Formatter, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.note_fields import REASON

@@ -1,7 +1,5 @@
 """The parameters of the voting scenario, and the electorate that they define."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from fractions import Fraction

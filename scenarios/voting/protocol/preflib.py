@@ -11,8 +11,6 @@ The current format and the format before September 2022:
                                             17,3,{1,2}
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from functools import lru_cache

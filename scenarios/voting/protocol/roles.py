@@ -3,8 +3,6 @@
 Section numbers refer to Robert's Rules of Order Newly Revised, 12th edition.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Mapping, Sequence
 
 from msgspec import Struct

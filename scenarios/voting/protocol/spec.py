@@ -1,7 +1,5 @@
 """The declaration of the voting protocol."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.voting.protocol import messages as m
 

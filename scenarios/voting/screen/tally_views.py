@@ -1,7 +1,5 @@
 """Presents a tally: the result under each rule, as view data and as text."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from string import ascii_uppercase
 

@@ -1,7 +1,5 @@
 """The views of the voting scenario: the tally, the agent rows and the status line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The invariants of the workflow scenario."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.bounded import Recent

@@ -1,7 +1,5 @@
 """The metrics of the workflow scenario, and the observers that feed them."""
 
-from __future__ import annotations
-
 from engine.base.duration import seconds
 from engine.base.viewdata.panes import MetricView
 from engine.declarations.decorators import Row, counter, hears, metric

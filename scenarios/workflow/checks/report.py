@@ -1,7 +1,5 @@
 """The tables that `run` reports. Their times are true times, which the orchestrator's clock may not show."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import seconds

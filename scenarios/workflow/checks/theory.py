@@ -1,7 +1,5 @@
 """The ideal execution: every task starts at once and takes its mean time. It gives the theory of the metrics."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

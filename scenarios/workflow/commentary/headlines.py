@@ -1,7 +1,5 @@
 """The status line of the workflow scenario, and the phrase that says what a state is doing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.duration import SECOND

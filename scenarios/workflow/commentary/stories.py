@@ -1,7 +1,5 @@
 """The story of a step that is taken from its worker: only that step runs again, and it has its effect once."""
 
-from __future__ import annotations
-
 from engine.base.errors import abbreviate
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Stories, Story, StoryStop, stage, violation_stop

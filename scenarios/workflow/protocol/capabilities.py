@@ -1,7 +1,5 @@
 """The resources that each worker can run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 

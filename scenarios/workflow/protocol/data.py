@@ -1,7 +1,5 @@
 """The input of each execution and the outcome of each task: the user's own, or generated ones."""
 
-from __future__ import annotations
-
 from functools import cached_property, lru_cache
 from hashlib import blake2b
 from typing import Any

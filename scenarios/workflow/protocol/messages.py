@@ -1,7 +1,5 @@
 """The messages between the orchestrator, the workers and the service. A `token` identifies one attempt of a task."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, MessageDisplay
 from engine.declarations.messages import Message
 from scenarios.workflow.protocol.asl.execution import TaskRequest

@@ -1,7 +1,5 @@
 """The notes of the workflow scenario. `execution` is the number of an execution, which is shown as `e-1`."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND, brief_duration
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal

@@ -1,7 +1,5 @@
 """The orchestrator: it appends every event of an execution to a durable history before it acts on that event."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """How an attempt of a task ends."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct

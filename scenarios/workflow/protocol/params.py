@@ -1,7 +1,5 @@
 """The parameters of the workflow scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Annotated, Literal, Self
 

@@ -1,7 +1,5 @@
 """The summary that the orchestrator keeps of an execution."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

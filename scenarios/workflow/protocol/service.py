@@ -1,7 +1,5 @@
 """The service, which stands for every resource that a definition names. Tasks have their effects here."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from engine.declarations.agent import Agent

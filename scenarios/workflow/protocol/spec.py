@@ -1,7 +1,5 @@
 """The declaration of the protocol between the orchestrator, its workers and the service."""
 
-from __future__ import annotations
-
 from engine.declarations.compliance.declaration import ProtocolSpec, Reply, Sends
 from scenarios.workflow.protocol import messages as m
 

@@ -1,7 +1,5 @@
 """The tasks that wait for a worker."""
 
-from __future__ import annotations
-
 from heapq import heappop, heappush
 
 from scenarios.workflow.protocol.asl.execution import TaskRequest

@@ -1,7 +1,5 @@
 """The worker, which runs one task at a time and votes on approvals."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.bounded import Recent

@@ -1,7 +1,5 @@
 """Finds the agents of a run, for the scenario's commands, invariants and views."""
 
-from __future__ import annotations
-
 from typing import cast
 
 from scenarios.workflow.protocol.asl.execution import Thread

@@ -1,7 +1,5 @@
 """Finds the orchestrator, the execution or the task that a command needs, or says why the command cannot run."""
 
-from __future__ import annotations
-
 from engine.base.errors import CommandError, abbreviate
 from engine.base.plural import abbreviate_list
 from scenarios.workflow.protocol.asl.execution import Execution, TaskRequest, execution_name, execution_of

@@ -1,7 +1,5 @@
 """The states and the transitions of the current definition that no execution has reached."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.declarations.counters import Count

@@ -1,7 +1,5 @@
 """The texts of the main view: the list of executions, the history of one, and the details of a state."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import islice
 

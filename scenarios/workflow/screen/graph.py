@@ -1,7 +1,5 @@
 """Builds the state graph of the main view. The branches of a Parallel or a Map are drawn in line, after that state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from itertools import islice, pairwise

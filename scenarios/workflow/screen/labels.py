@@ -1,7 +1,5 @@
 """The columns of the Agents pane, and the glyphs of messages."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view import MessageKind
 from engine.base.viewdata.panes import Column
 

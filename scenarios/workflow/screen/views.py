@@ -1,7 +1,5 @@
 """The main view and the agents' rows of the workflow scenario."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from engine.base.plural import noun_for, plural

@@ -1,7 +1,5 @@
 """An exception in a widget or in a scenario's view is reported, and the application continues."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """The bounded dict."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

@@ -1,7 +1,5 @@
 """Parsing of numbers, directly and in commands."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Logarithm, exponential and normal quantile: accurate, and bit-identical on every platform."""
 
-from __future__ import annotations
-
 from decimal import Decimal, localcontext
 from fractions import Fraction
 from math import sqrt, ulp

@@ -1,7 +1,5 @@
 """Random streams: reproducible, independent and uniformly distributed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from math import exp
 

@@ -1,7 +1,5 @@
 """The consistency checkers, compared with a brute-force search of all orders."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import combinations, permutations
 from random import Random

@@ -1,7 +1,5 @@
 """Consistency guarantees, checked during a run."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import MILLISECOND

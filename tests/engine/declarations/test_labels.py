@@ -1,7 +1,5 @@
 """The labels of messages and fields, and the names that match them."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Field, MessageDisplay
 from engine.declarations.labels import display_of, field_named, is_named
 from engine.declarations.messages import Message

@@ -1,7 +1,5 @@
 """Declaring parameters, and reading their values from text and Python data."""
 
-from __future__ import annotations
-
 import math
 from typing import Annotated, Any, Literal
 

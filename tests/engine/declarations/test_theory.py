@@ -1,7 +1,5 @@
 """A theory applies to a run's initial conditions, and is withdrawn when a command changes them."""
 
-from __future__ import annotations
-
 import math
 from itertools import groupby
 

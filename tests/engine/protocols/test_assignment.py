@@ -1,7 +1,5 @@
 """The minimum-cost assignment, compared with brute force."""
 
-from __future__ import annotations
-
 from functools import cache
 from math import inf
 

@@ -1,7 +1,5 @@
 """Message authentication with MACs and signatures."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.protocols.authentication import Authenticated, Authentication, is_proven, make_authenticator

@@ -1,7 +1,5 @@
 """The UCB1 bandit finds the choice with the highest reward."""
 
-from __future__ import annotations
-
 from engine.protocols.bandits import Bandit
 
 MARGINS = (0.0, 0.1, 0.2, 0.3, 0.4, 0.5, 0.6)

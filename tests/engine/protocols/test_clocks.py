@@ -1,7 +1,5 @@
 """Logical clocks: causes come before effects."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Failure detectors, compared with worked examples and the C library's normal distribution."""
 
-from __future__ import annotations
-
 import math
 import pickle
 

@@ -1,7 +1,5 @@
 """Granting, renewing, releasing and expiring leases."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

@@ -1,7 +1,5 @@
 """Accounts and signed transfers: validation, applying and undoing."""
 
-from __future__ import annotations
-
 import pickle
 from typing import Any
 

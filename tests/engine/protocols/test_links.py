@@ -1,7 +1,5 @@
 """FIFO links deliver each message once and in order, despite network faults and crashes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The limits of a mempool, and conflicts with a block."""
 
-from __future__ import annotations
-
 from engine.protocols.ledger import ADDRESS_DIGITS, Ledger, Transfer, transfer
 from engine.protocols.mempool import MAX_NONCE_GAP, NO_ROOM, NONCE_USED, Mempool
 

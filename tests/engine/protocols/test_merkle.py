@@ -1,7 +1,5 @@
 """Merkle trees: Certificate Transparency's test vectors, inclusion proofs, and forgeries."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 
 import pytest

@@ -1,7 +1,5 @@
 """Vote tables, claims and quorum helpers."""
 
-from __future__ import annotations
-
 import pickle
 
 from engine.protocols.quorums import MAX_VOTES_PER_VOTER, Claims, Votes, highest_reached_by_quorum, value_with_quorum

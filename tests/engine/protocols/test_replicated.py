@@ -1,7 +1,5 @@
 """The replicated service: at-most-once execution, the block chain and state transfer."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.protocols.ledger import Ledger, account_of, transfer

@@ -1,7 +1,5 @@
 """The reorder buffer and the compact set of sequence numbers."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

@@ -1,7 +1,5 @@
 """Keys, signatures and authenticators."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.protocols.signing import MAC_SIZE, is_mac, is_signed, mac, public_key, secret_key, shared_key, sign

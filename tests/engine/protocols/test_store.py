@@ -1,7 +1,5 @@
 """The key-value state machine and its client sessions."""
 
-from __future__ import annotations
-
 from engine.protocols.store import Command, Outcome, Store
 
 

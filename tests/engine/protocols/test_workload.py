@@ -1,7 +1,5 @@
 """Loads: arrivals, closed loops, service times and traces."""
 
-from __future__ import annotations
-
 import itertools
 import math
 import pickle

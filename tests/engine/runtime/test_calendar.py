@@ -1,7 +1,5 @@
 """The calendar queue orders events like a heap, under any mix of insertions and removals."""
 
-from __future__ import annotations
-
 import heapq
 from typing import Any
 

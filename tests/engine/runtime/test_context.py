@@ -1,7 +1,5 @@
 """An agent's clocks, timers, work and view of the other agents."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.errors import CommunicationError, ScenarioError

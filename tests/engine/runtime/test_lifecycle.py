@@ -1,7 +1,5 @@
 """The agent lifecycle: joins, departures, crashes, restarts, freezes, slowdowns, failures and Byzantine modes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

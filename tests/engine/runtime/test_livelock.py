@@ -1,7 +1,5 @@
 """Timers never fire early by an agent's clock, and endless zero-delay events are detected as a livelock."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Messaging: requests, acknowledged delivery, time to live, floods, topics, broadcasts and causes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The network: latency, loss, duplication, reordering, bandwidth and partitions."""
 
-from __future__ import annotations
-
 from itertools import product
 from typing import Any
 

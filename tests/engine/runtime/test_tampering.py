@@ -1,7 +1,5 @@
 """Message mutations: which fields a Byzantine agent changes, for which receivers and in which round."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

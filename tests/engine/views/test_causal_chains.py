@@ -1,7 +1,5 @@
 """Which events belong to an agent or to an item of the main view."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.runtime.events import Continuation

@@ -1,7 +1,5 @@
 """The causal trace of a selection has the same numbered steps in the main view and the network view."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.simulation import Simulation

@@ -1,7 +1,5 @@
 """The active faults of a run, and how they are fitted into a line."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.viewdata.panes import Headline

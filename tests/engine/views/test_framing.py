@@ -1,7 +1,5 @@
 """Frames: the view data that panes request."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The engine's notes that are key events."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.runtime.trace.trace import Noted

@@ -1,7 +1,5 @@
 """Labels and summaries of messages, the inspector's declared fields, and the effects of a delivery."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

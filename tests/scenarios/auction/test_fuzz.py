@@ -1,7 +1,5 @@
 """Under random commands, no agent crashes, no task is awarded twice at once, and checkpoints restore exactly."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

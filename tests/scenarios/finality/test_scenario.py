@@ -1,7 +1,5 @@
 """The finality scenario: proof of work continues and reverts, while PBFT waits and never reverts."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Planted bugs in the generals' protocol. The last three show only with `algorithm=sm`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from scenarios.generals.protocol.general import General

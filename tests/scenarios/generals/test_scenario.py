@@ -1,7 +1,5 @@
 """The generals agree within the paper's bounds, whatever the traitors send, and fail beyond them."""
 
-from __future__ import annotations
-
 from itertools import combinations, product
 from typing import Any
 

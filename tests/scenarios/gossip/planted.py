@@ -1,7 +1,5 @@
 """Gossipers with typical implementation bugs, which the fault search must find."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

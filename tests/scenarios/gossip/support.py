@@ -1,7 +1,5 @@
 """Helpers for the tests of the `gossip` scenario."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from functools import cache

@@ -1,7 +1,5 @@
 """Common bugs in finality gadgets, for the fault search to find."""
 
-from __future__ import annotations
-
 from scenarios.hybrid.protocol.casper import CheckpointLink, Vote
 from scenarios.hybrid.protocol.fork_choice import CheckpointFirst
 from scenarios.hybrid.protocol.gadget import GadgetNode

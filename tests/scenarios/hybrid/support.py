@@ -1,7 +1,5 @@
 """Helpers for the tests of the `hybrid` scenario."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.simulation import Simulation

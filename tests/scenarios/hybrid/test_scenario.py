@@ -1,7 +1,5 @@
 """Hybrid consensus: when blocks are finalized, what each Byzantine behaviour breaks, and the screen."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

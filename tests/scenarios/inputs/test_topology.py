@@ -1,7 +1,5 @@
 """Reading topology files: GraphML, GML and edge lists."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

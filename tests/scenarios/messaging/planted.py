@@ -1,7 +1,5 @@
 """Planted bugs in the messaging protocols."""
 
-from __future__ import annotations
-
 from scenarios.messaging.protocol import messages
 from scenarios.messaging.protocol.broker import Broker
 from scenarios.messaging.protocol.endpoint import Endpoint

@@ -1,7 +1,5 @@
 """Each messaging pattern and delivery guarantee, with message loss and crashes."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Common bugs in Paxos implementations."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import asdict

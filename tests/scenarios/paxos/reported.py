@@ -1,7 +1,5 @@
 """Bugs modelled on public reports against Paxos implementations, each with a script that exposes it."""
 
-from __future__ import annotations
-
 from scenarios.paxos.protocol.messages import Promise
 from scenarios.paxos.protocol.proposer import Proposer
 from tests.support.planted import Planted, Report

@@ -1,7 +1,5 @@
 """Paxos: safety and progress under faults, quorums, misbehaviours and views."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Common mistakes in PBFT implementations, for `hunt` to find."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Helpers for the tests of PBFT."""
 
-from __future__ import annotations
-
 import contextlib
 import random
 from typing import Any

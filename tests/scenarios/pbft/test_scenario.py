@@ -1,7 +1,5 @@
 """The reason that a PBFT run gives for ending."""
 
-from __future__ import annotations
-
 from engine.simulation import Simulation
 from swarmscope import simulate
 

@@ -1,7 +1,5 @@
 """Common bugs in proof-of-work implementations, for the fault search to find."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import astuple, replace

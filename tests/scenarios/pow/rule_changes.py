@@ -1,7 +1,5 @@
 """Other fork choice rules, and what a test can observe of any rule."""
 
-from __future__ import annotations
-
 from functools import cache
 from itertools import permutations
 from typing import NamedTuple

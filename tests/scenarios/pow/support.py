@@ -1,7 +1,5 @@
 """Helpers that test one miner directly, or choose which miner finds each block."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

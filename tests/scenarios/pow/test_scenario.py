@@ -1,7 +1,5 @@
 """The scenario's commands, parameter warnings and end condition."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.pow.protocol.params import PowParams

@@ -1,7 +1,5 @@
 """Bugs modelled on public reports against Raft implementations, each with a script that exposes it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

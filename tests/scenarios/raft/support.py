@@ -1,7 +1,5 @@
 """Helpers that test one server directly, and a cluster in which the test delivers each message and moves each clock."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Sequence
 from typing import Any
 

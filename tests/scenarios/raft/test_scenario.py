@@ -1,7 +1,5 @@
 """Raft: safety under faults, misbehaviours, metrics and views."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Planted bugs in the worker pool."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from scenarios.scaling.protocol import messages

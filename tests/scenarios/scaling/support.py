@@ -1,7 +1,5 @@
 """Helpers for the tests of the `scaling` scenario."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

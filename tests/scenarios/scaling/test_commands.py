@@ -1,7 +1,5 @@
 """The syntax and effects of the scaling commands."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgspec

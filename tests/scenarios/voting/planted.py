@@ -1,7 +1,5 @@
 """Planted bugs in the chair and the voters, for `hunt` to find."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from scenarios.voting.protocol import messages as m

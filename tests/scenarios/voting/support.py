@@ -1,7 +1,5 @@
 """Helpers for the tests of the `voting` scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import islice
 from typing import Any

@@ -1,7 +1,5 @@
 """The voting scenario: decisions, quorums, faults, tutorials and views."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

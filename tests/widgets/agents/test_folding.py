@@ -1,7 +1,5 @@
 """The agents that a short Agents pane shows, and the activities in their rows."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """The Agents pane: its table, grid, selection and filter."""
 
-from __future__ import annotations
-
 import re
 
 import msgspec

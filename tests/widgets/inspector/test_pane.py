@@ -1,7 +1,5 @@
 """The inspector's tree."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support import views as make

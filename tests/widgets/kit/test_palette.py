@@ -1,7 +1,5 @@
 """The colours of agents."""
 
-from __future__ import annotations
-
 import pytest
 from rich.color import Color
 

@@ -1,7 +1,5 @@
 """Helpers for reading drawn pictures."""
 
-from __future__ import annotations
-
 from widgets.kit.viewport import Picture
 
 

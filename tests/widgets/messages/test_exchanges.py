@@ -1,7 +1,5 @@
 """The matrix of messages by sender and receiver."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.panes import ExchangesView
 from engine.views.framing import Framer
 from tests.support.engine import MS, puppet_run

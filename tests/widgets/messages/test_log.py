@@ -1,7 +1,5 @@
 """The log view: following, selection and the incremental filter."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.viewdata.panes import LogLine, LogView

@@ -1,7 +1,5 @@
 """The Messages pane and its views."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The sequence diagram: its view data, lanes, rows and navigation."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import product
 

@@ -1,7 +1,5 @@
 """The zoomed chart of one metric: its axes, legend, cursor and histogram."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

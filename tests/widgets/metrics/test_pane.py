@@ -1,7 +1,5 @@
 """The Metrics pane: the table, the charts and the sparklines."""
 
-from __future__ import annotations
-
 import math
 import re
 from contextlib import asynccontextmanager

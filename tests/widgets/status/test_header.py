@@ -1,7 +1,5 @@
 """The header line."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The timeline: its drawing at any width, and the requests that it posts for the mouse and the keys."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

@@ -1,7 +1,5 @@
 """Draw each resource as a bar that is divided among its holders, with its queue below or beside it."""
 
-from __future__ import annotations
-
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import Allocation, AllocationRow, Allocations
 from widgets.kit import glyphs

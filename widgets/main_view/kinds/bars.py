@@ -1,7 +1,5 @@
 """Draw a horizontal bar chart, in several columns if necessary. A bar that is still growing is shaded."""
 
-from __future__ import annotations
-
 from math import ceil
 
 from engine.base.viewdata.main_view import BarRow, Bars

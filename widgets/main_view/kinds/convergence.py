@@ -3,8 +3,6 @@
 The brief form has only the values and the conflicts.
 """
 
-from __future__ import annotations
-
 from engine.base.tone import Health
 from engine.base.viewdata.main_view import Convergence, ConvergenceMerge, ConvergenceRow
 from widgets.kit import glyphs

@@ -1,7 +1,5 @@
 """Draw a Gantt chart: a row of bars for each worker, with the deadlines of its tasks below."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Draw a hash ring with its tokens and keys, and beside it a table of each node's copies."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from functools import lru_cache
 from math import acos, cos, sin, tau

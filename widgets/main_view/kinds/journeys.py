@@ -4,8 +4,6 @@ This shows why a message is delivered twice, and what each end can know. All del
 can be compared. The time axis has a square-root scale, because messages are fast and ack timeouts are long.
 """
 
-from __future__ import annotations
-
 import math
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Draw an organization chart from the top down, with each agent's progress and the messages on the links."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import accumulate
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Draw a line plot in braille dots, with ticks at round values. Theory curves are dim and dashed."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

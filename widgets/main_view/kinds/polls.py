@@ -1,7 +1,5 @@
 """Draw polls as a table: a row per poll with the newest last, a column per voter, and the outcome."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from string import ascii_letters

@@ -1,7 +1,5 @@
 """Draw a worker pool as tiles below its queue. In a large pool each worker is one cell, shaded by its load."""
 
-from __future__ import annotations
-
 from collections import Counter
 from math import ceil
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Draw a stacked bar: the title and the segments, below a line with the threshold and the sides of a partition."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import accumulate, groupby, pairwise
 from math import fsum, inf

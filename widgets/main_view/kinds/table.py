@@ -1,7 +1,5 @@
 """Draw a table of short, coloured texts. If its rows do not all fit, it scrolls to the selection."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import accumulate, pairwise
 

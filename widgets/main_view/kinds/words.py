@@ -1,7 +1,5 @@
 """Draw a titled block of text."""
 
-from __future__ import annotations
-
 from textwrap import wrap
 
 from engine.base.viewdata.main_view import Words

@@ -1,7 +1,5 @@
 """Draw a running timer as a bar that shrinks towards the left, followed by the remaining time."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import ceil
 

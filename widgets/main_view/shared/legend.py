@@ -1,7 +1,5 @@
 """Limit a legend to the marks that are drawn."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from widgets.kit.legend import LegendEntry

@@ -1,7 +1,5 @@
 """Progress and level bars, shared by the task board and the worker pool."""
 
-from __future__ import annotations
-
 from widgets.kit.glyphs import PROGRESS_DONE, PROGRESS_REMAINING
 
 

@@ -1,7 +1,5 @@
 """How keys and clicks change the viewport of the main view, unless its primary part has rules of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Write the step numbers of a causal trace so that they do not run into other numbers: 1 beside 2 would read 12."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Measure pictures, and join them vertically or horizontally."""
 
-from __future__ import annotations
-
 from widgets.kit.text import Line, fit_line
 from widgets.kit.viewport import Picture
 

@@ -4,8 +4,6 @@ The axis covers the whole run at first, and later the last `window`. It moves in
 grows at its right end and so stays readable.
 """
 
-from __future__ import annotations
-
 import re
 from math import ceil
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The colours that tell conflicting versions of a message apart. Each version also has a letter."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view import FALSE_MESSAGE
 
 _TONES = ("blue", "rose", "violet")

@@ -4,8 +4,6 @@
 │◀───●────────────────────────────── bid ┤
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The messages that each arrow stands for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The line below the arrows: the cause of their marks."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.viewdata.panes import NetworkView

@@ -7,8 +7,6 @@ c-02 is down
 7.0s bid for t-07         c-01, c-05 → m-1
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.viewdata.flow import FlowArrow

@@ -1,7 +1,5 @@
 """Where the dots are on an arrow. Positions run from 0 at the sender to 1 at the receiver."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.duration import NEVER

@@ -1,7 +1,5 @@
 """The heading above some arrows, which names the roles at their ends: `manager m-1      contractors`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import product
 

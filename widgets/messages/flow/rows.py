@@ -1,7 +1,5 @@
 """Choose the arrows that get a row, and group them under headings. The height decides, so rows stay still."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """The total rate in the title bar."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.viewdata.passages import Lane

@@ -1,7 +1,5 @@
 """Say why messages do not arrive in time."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """Compose the zoomed network view from the table, the list and the picture, and find what a click refers to."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 from textual.geometry import Region
 

@@ -1,7 +1,5 @@
 """Draw one exchange of the list, such as `7.0s bid for t-07      c-01, c-05 → m-1`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from heapq import nlargest
 from typing import NamedTuple

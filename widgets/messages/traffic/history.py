@@ -1,7 +1,5 @@
 """Draw the history of a lane as a row of bars, whose heights are the messages that were delivered."""
 
-from __future__ import annotations
-
 from itertools import groupby
 from operator import itemgetter
 

@@ -1,7 +1,5 @@
 """Choose the lanes that get a row of their own in the table."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import IntEnum
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Group the latest messages into exchanges. One broadcast is one exchange, and so are the replies to one agent."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from operator import attrgetter

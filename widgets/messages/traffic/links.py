@@ -1,7 +1,5 @@
 """Draw the links of a topology behind the agents and their messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
 

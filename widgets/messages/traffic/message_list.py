@@ -1,7 +1,5 @@
 """The list of the latest exchanges, or of the steps of a causal trace."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.viewdata.panes import NetworkView

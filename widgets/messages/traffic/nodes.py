@@ -1,7 +1,5 @@
 """Draw the agents of the network drawing: their marks, their names, and the gaps of a partition."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 

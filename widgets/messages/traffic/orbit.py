@@ -3,8 +3,6 @@
 An agent keeps its place during a partition, and while others join and leave.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

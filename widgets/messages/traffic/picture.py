@@ -1,7 +1,5 @@
 """The picture: agents in fixed places, their links, and the trails of their messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import compress, count, pairwise
 from typing import NamedTuple

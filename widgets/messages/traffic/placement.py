@@ -1,7 +1,5 @@
 """Place the agents and their names in the cells of the network drawing. Callers should cache the result."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping
 from functools import lru_cache

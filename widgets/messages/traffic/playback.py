@@ -1,7 +1,5 @@
 """How a run is being watched, which the diagram and the zoomed pane both need."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Count the messages of a lane: its history, how many were lost or held, and whether it has stopped or appeared."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import chain
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 The picture's size does not depend on the lanes, so that agents keep their places. It is left out if they need its rows.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The legends of the picture: the sides of a partition, and how many agents are informed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from engine.base.tone import Health

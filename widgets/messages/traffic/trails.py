@@ -4,8 +4,6 @@ Positions run from 0 at the sender to 1 at the receiver. The head of a trail is 
 for `GLOW_S` of real time, so that a hop of one or two frames is still seen, and so is its direction.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The way of a message through the picture, from the cell next to its sender to the cell next to its receiver."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import NamedTuple
 

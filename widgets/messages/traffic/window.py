@@ -4,8 +4,6 @@ While the run plays, both end at the last *tick*: a whole number of real seconds
 text therefore stays still between ticks, and depends only on the run, the moment and the speed.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The list of all checks, and the loop that runs them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from msgspec import Struct

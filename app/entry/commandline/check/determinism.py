@@ -1,7 +1,5 @@
 """Checks that nothing but its inputs changes a run: no other process, checkpoint, view or shared message."""
 
-from __future__ import annotations
-
 import json
 import os
 import pickle

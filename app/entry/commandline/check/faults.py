@@ -1,7 +1,5 @@
 """Checks of runs with random faults."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from itertools import chain

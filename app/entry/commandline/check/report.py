@@ -1,7 +1,5 @@
 """The result of a check, as JSON and as text."""
 
-from __future__ import annotations
-
 from app.base.reports.formatting import GAP, wrap_after_prefix
 from app.base.reports.output import Data
 from app.base.reports.run_options import repeat_options

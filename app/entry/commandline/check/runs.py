@@ -1,7 +1,5 @@
 """Checks of runs without faults: with the given parameters, on each topology, and at extreme sizes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

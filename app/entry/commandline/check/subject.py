@@ -1,7 +1,5 @@
 """The scenario under test, the problems that it can have, and the judgement of one of its runs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

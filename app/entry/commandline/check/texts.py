@@ -1,7 +1,5 @@
 """Checks of what a scenario tells its users: help texts, displays, the guide, responses and tutorials."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`swarmscope watch attach`: open the screen of a running relay."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 from typing import Any

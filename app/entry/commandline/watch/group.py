@@ -1,7 +1,5 @@
 """The `watch` command group."""
 
-from __future__ import annotations
-
 import click
 
 from app.entry.commandline.watch.attach import attach

@@ -1,7 +1,5 @@
 """`swarmscope watch http`: a reverse proxy for MCP over HTTP and for A2A."""
 
-from __future__ import annotations
-
 import os
 from functools import partial
 from typing import Any

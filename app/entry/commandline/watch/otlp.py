@@ -1,7 +1,5 @@
 """`swarmscope watch otlp`: receive OpenTelemetry traces from agent frameworks."""
 
-from __future__ import annotations
-
 import os
 from typing import Any
 

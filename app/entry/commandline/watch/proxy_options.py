@@ -1,7 +1,5 @@
 """The option and the parameters that the relay and the HTTP proxy share."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import click

@@ -1,7 +1,5 @@
 """`swarmscope watch redis`: watch Redis Streams, and crash the workers that read them."""
 
-from __future__ import annotations
-
 import os
 from typing import Any
 

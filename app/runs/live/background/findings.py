@@ -1,7 +1,5 @@
 """Keeps the findings of each branch of a live run up to date, while they are shown."""
 
-from __future__ import annotations
-
 from app.runs.rewinding.history import History
 from engine.analysis.analyzer import Analyzer
 from engine.analysis.findings import Finding

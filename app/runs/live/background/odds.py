@@ -1,7 +1,5 @@
 """Finds the event that decided the outcome of a run, by running samples on the cores of this machine."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

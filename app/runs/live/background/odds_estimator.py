@@ -1,7 +1,5 @@
 """Estimates in idle time when the outcome of a condition was decided in the run on the screen."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from app.runs.live.background.odds import BaselineRun

@@ -1,7 +1,5 @@
 """Describes how a run's metric compares with the same metric in runs with other seeds."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.duration import brief_duration

@@ -1,7 +1,5 @@
 """Commands with their arguments filled in for a run, from the commands' declarations."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import zip_longest
 from string import digits

@@ -1,7 +1,5 @@
 """The state that faults change, as a mapping, and its conversion from and to commands."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple

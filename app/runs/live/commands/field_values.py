@@ -1,7 +1,5 @@
 """Reads the fields of the forms that give commands, so that all of them accept the same numbers, units and names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Validates a script for a running simulation: each line is parsed and tried on a copy before anything is executed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 

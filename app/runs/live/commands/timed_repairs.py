@@ -1,7 +1,5 @@
 """Faults that end by themselves. Each repair is an ordinary command with a time."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

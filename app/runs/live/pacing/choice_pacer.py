@@ -1,7 +1,5 @@
 """Plays a dictated schedule one choice at a time. Its deliveries take no virtual time, so no speed separates them."""
 
-from __future__ import annotations
-
 from app.runs.rewinding.history import History
 from engine.base.commands import vocabulary as c
 from engine.runtime.events import KIND, MESSAGE, Kind

@@ -1,7 +1,5 @@
 """Keeps a run at a fixed speed in step with the real clock, and measures the speed that it reaches if it cannot."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 
 MAX_LAG_S = 0.25  # a run catches up on this much real time, and drops the rest

@@ -4,8 +4,6 @@ Neither says which commands belong together. Each command therefore counts as on
 scheduled repairs count as one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import takewhile
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The runs that a driver paces: one history, and in subclasses others that follow it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from app.runs.rewinding.branches import Branch, ForkPoint

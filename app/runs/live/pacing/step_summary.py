@@ -1,7 +1,5 @@
 """Summarizes one event in a line: who received what, what changed, and what follows."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import takewhile

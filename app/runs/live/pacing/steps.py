@@ -1,7 +1,5 @@
 """Stepping through a run by one or more events, with a summary of the last step."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from app.runs.live.pacing.driver import Driver

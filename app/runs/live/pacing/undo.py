@@ -1,7 +1,5 @@
 """The user's actions in a run, and the branch on which the run continues without the latest one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Compares how the branches of a run end before and after an edit, for each liveness invariant."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from app.runs.recordings.check import RunReplay, Steps

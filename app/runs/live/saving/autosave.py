@@ -1,7 +1,5 @@
 """Saves runs automatically, so that the menu can list them under Saved runs."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 It is a state file, with a folder of autosaved recordings beside it (app/runs/live/saving/autosave.py).
 """
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable, Mapping, Sequence

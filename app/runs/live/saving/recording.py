@@ -1,7 +1,5 @@
 """Records the run on the live screen while it is in progress."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from hashlib import file_digest

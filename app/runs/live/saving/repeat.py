@@ -1,7 +1,5 @@
 """The shell command that repeats a run after the user has quit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from app.base.storage.files import shell_quote

@@ -1,7 +1,5 @@
 """Counts and shares in the faults of agents. A command also draws agents that are down, and then skips them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 

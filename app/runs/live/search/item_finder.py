@@ -1,7 +1,5 @@
 """Finds the items that a search names, such as `task 4` or `t-02`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from string import ascii_lowercase

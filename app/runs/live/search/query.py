@@ -1,7 +1,5 @@
 """A search in the list of actions, divided into its words, agents, amounts and times."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

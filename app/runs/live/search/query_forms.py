@@ -1,7 +1,5 @@
 """Fills in the forms of commands with the agents, amounts and duration of a search."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

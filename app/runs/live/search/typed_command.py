@@ -1,7 +1,5 @@
 """Recognizes a search that is itself a command."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

@@ -3,8 +3,6 @@
 The original run stays paused. Both sides are extra simulations in its branch tree.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple, Self

@@ -1,7 +1,5 @@
 """Side-by-side runs, which share one speed, one clock and the same commands."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 
 from app.runs.live.pacing.runs import Runs

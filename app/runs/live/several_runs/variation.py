@@ -1,7 +1,5 @@
 """Variations: the same run with one parameter, the seed or one command changed, played beside the original."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

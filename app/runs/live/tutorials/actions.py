@@ -4,8 +4,6 @@ Commands match by effect, not by spelling: `crash s4` matches `crash leader` whi
 match `crash a-1,a-2`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from fnmatch import fnmatchcase
 from typing import NamedTuple

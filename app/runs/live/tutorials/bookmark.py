@@ -1,7 +1,5 @@
 """Bookmarks: where the user left an unfinished tutorial. A bookmark refers to an autosaved recording of the run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Plays an exercise headless. This finds the mistakes that depend on the run, and gives the result of each step."""
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from collections.abc import Callable, Sequence

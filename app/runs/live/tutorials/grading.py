@@ -1,7 +1,5 @@
 """Grade a recording against a tutorial: how many of its steps the run completed."""
 
-from __future__ import annotations
-
 from app.runs.live.launch import combine_runs
 from app.runs.live.tutorials.runner import MAX_STEP_EVENTS, TutorialRunner
 from app.runs.live.tutorials.timeline import locate_recorded_commands

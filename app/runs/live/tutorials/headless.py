@@ -1,7 +1,5 @@
 """Play a tutorial headless, with no user, to check it or to get its results."""
 
-from __future__ import annotations
-
 import time
 
 from app.runs.live.launch import launch_runs

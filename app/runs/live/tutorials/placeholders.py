@@ -1,7 +1,5 @@
 """Fill the placeholders in a step's explanation and conditions with values from the run."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Build the tutorial panel's view data from a runner."""
 
-from __future__ import annotations
-
 from app.runs.live.tutorials.attempt import Attempt
 from app.runs.live.tutorials.runner import TutorialRunner
 from engine.base.viewdata.tutorial import Choice, KeyHint, TutorialView, Verdict

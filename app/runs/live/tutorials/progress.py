@@ -1,7 +1,5 @@
 """Course progress: the tutorials that the user has completed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from app.base.storage.state import StateFile

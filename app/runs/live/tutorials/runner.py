@@ -1,7 +1,5 @@
 """Run a tutorial's steps in order. The screen, the narrator and the grader all use this."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Moments in a tutorial's run, and the commands that the user gave between them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import takewhile
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Evaluate one step's conditions as the run advances."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import takewhile
 from typing import NamedTuple

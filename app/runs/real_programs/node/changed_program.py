@@ -1,7 +1,5 @@
 """Replays a recording of nodes with a program that has changed since."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from app.runs.recordings.carry_over import ChangedCode, carry_over, is_same_value

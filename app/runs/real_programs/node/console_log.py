@@ -1,7 +1,5 @@
 """Prints what the nodes log, send and receive, for `--log-stderr`, `--log-net-send` and `--log-net-recv`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Turns the options of `swarmscope node` into a test. Nothing here depends on how the programs are run."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The result of `swarmscope node`, as JSON data, text and warnings. Nothing here reads the wall clock."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Plans the fault search of `swarmscope node --hunt`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """Runs one process for each node of the `node` scenario."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """Runs tests of a program in virtual time, and repeats those that fail."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, Self
 

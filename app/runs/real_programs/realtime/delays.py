@@ -1,7 +1,5 @@
 """Detects that a busy machine delays a real-time run: Swarmscope's event loop, or a thread of a program."""
 
-from __future__ import annotations
-
 import os
 import sys
 import time

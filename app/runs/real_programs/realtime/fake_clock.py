@@ -4,8 +4,6 @@ A false monotonic clock makes many runtimes hang, because libfaketime 0.9.10 pas
 kernel unchanged. So only Node.js, which is not affected, gets one from libfaketime. Python uses `python_startup`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -7,8 +7,6 @@ It then removes the program's temporary FOLDER, unless that argument is empty.
 It reports on the socket with the lines `pid N`, `exit STATUS` and `error TEXT`. It imports only the standard library.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import select

@@ -1,7 +1,5 @@
 """Serves a headless real-time run."""
 
-from __future__ import annotations
-
 import asyncio
 
 from app.base.system.interrupts import handle_termination_signals

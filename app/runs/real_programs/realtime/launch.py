@@ -1,7 +1,5 @@
 """Sets up a real-time run and its recording."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Starts, stops and kills real programs, and exchanges lines with them in the asyncio event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

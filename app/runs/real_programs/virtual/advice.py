@@ -1,7 +1,5 @@
 """Explains why a program does not work in virtual time, and what to do instead."""
 
-from __future__ import annotations
-
 import mmap
 import os
 import re

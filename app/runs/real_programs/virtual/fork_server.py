@@ -1,7 +1,5 @@
 """Starts and stops the processes of a program through a fork server, which loads the runtime only once."""
 
-from __future__ import annotations
-
 import socket
 import tempfile
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Builds the WebAssembly module for a `go run` command."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """A command line with its folder and environment, and the runtime that it names."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

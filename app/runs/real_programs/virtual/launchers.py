@@ -4,8 +4,6 @@ The launcher runs once, in real time, until one of its processes reads standard 
 needs no knowledge of a launcher's options, or of shell syntax.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import select

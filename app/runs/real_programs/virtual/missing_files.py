@@ -1,7 +1,5 @@
 """Finds the file, folder or module that a node has missed because its working folder is empty."""
 
-from __future__ import annotations
-
 import glob
 import os
 import re

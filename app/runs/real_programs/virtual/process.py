@@ -1,7 +1,5 @@
 """A process of a node in virtual time. guest/channel.py describes what it exchanges with Swarmscope."""
 
-from __future__ import annotations
-
 import json
 import os
 import select

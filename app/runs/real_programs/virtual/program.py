@@ -1,7 +1,5 @@
 """Recognizes the kind of a program, and builds the command line of its fork server."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Finds out whether a program reacts to the same input in the same way."""
 
-from __future__ import annotations
-
 from itertools import zip_longest
 from typing import NamedTuple
 

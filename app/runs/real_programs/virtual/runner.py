@@ -1,7 +1,5 @@
 """Keeps processes at the states that simulations need."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Finds the user's own line in a stack trace of Python or Node.js."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from urllib.parse import unquote

@@ -1,7 +1,5 @@
 """Tells whether a process that takes long to answer is computing, is blocked, or only lacks a free core."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

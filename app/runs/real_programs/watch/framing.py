@@ -1,7 +1,5 @@
 """Splits a byte stream into lines or server-sent events, without changing a byte."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Keeps the history of a long session within its limit, by starting a new run from a snapshot."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator, Sequence
 from gc import collect

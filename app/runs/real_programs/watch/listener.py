@@ -1,7 +1,5 @@
 """An HTTP server for programs on this machine. It refuses requests that a web page could have made."""
 
-from __future__ import annotations
-
 import asyncio
 import ipaddress
 import logging

@@ -1,7 +1,5 @@
 """The base of sources that observe a system without carrying its traffic."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from app.base.reports.plaintext import print_error

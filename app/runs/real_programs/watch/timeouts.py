@@ -1,7 +1,5 @@
 """Tells an error that reports a timeout from one that rejects an argument with that name."""
 
-from __future__ import annotations
-
 import re
 
 _EXPIRED = re.compile(r"timed.?out|deadline.?exceeded", re.IGNORECASE)

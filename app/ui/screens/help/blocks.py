@@ -1,7 +1,5 @@
 """The headings, paragraphs and tables of the help, and the widget that draws them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from itertools import zip_longest

@@ -1,7 +1,5 @@
 """The section of the help that lists the keys, as the user has bound them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The help screen."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import ClassVar
 

@@ -1,7 +1,5 @@
 """The titles, descriptions and search words of the entries in the list of actions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Copying the selection or a link, and pasting commands."""
 
-from __future__ import annotations
-
 from app.runs.live.session import play_command_for
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.live.controls.commands import CommandController

@@ -1,7 +1,5 @@
 """Finds the keys that are unavailable at the moment. The footer dims them, and the help marks them."""
 
-from __future__ import annotations
-
 from app.runs.live.pacing.runs import Runs
 from app.ui.bindings.actions import MUTATING, UNDO_ID
 from app.ui.guides.repairs import down_agents, link_resets

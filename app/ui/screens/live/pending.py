@@ -1,7 +1,5 @@
 """The keys of the pending view, and manual mode. They only give commands, so the run records what they do."""
 
-from __future__ import annotations
-
 from app.ui.screens.live.controls.commands import CommandController
 from app.ui.screens.live.controls.playback import PlaybackController
 from app.ui.screens.live.controls.screen_state import ScreenState

@@ -1,7 +1,5 @@
 """The run that a live screen shows."""
 
-from __future__ import annotations
-
 from functools import cached_property
 from pathlib import PurePath
 

@@ -1,7 +1,5 @@
 """Arranges the sections of a list in columns."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import ceil
 

@@ -1,7 +1,5 @@
 """The user's progress through the course."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The dialog that compares two saved runs: where they diverge, and how their metrics differ."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The data that a tab supplies to the menu: entries, grouped in sections."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple, Protocol
 

@@ -1,7 +1,5 @@
 """The menu's list widget: sections of entries in one or more columns, with a cursor."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import ClassVar
 

@@ -1,7 +1,5 @@
 """The menu's footer, which lists the keys that work for the selected entry and the focused widget."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from textual.widget import Widget

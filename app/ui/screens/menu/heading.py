@@ -1,7 +1,5 @@
 """The heading of the selected entry: its title, its summary and the keys that apply to it."""
 
-from __future__ import annotations
-
 from textual.geometry import Size
 
 from app.ui.bindings.actions import BY_ID

@@ -1,7 +1,5 @@
 """The fault search screen: the schedules tried so far, their coverage, and the schedule that violates an invariant."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import ClassVar
 

@@ -1,7 +1,5 @@
 """A pane that shows short items in columns: the tutorials or the parameter values of the selected entry."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import ceil
 from typing import NamedTuple

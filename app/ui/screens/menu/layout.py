@@ -1,7 +1,5 @@
 """Places the menu's list beside the selected entry's page, or in columns above it."""
 
-from __future__ import annotations
-
 from textual.geometry import Size
 
 from app.ui.screens.menu.entry_list import EntryList

@@ -1,7 +1,5 @@
 """Which list the menu shows: the current tab, or one scenario's tutorials or experiments on top of it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from app.ui.screens.menu.entries import EntrySource

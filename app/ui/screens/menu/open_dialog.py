@@ -1,7 +1,5 @@
 """The dialog that opens a recording or a sweep folder."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The values that the user typed into the parameter form, kept for each launcher while the menu is open."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from app.ui.screens.fields import SEED

@@ -1,7 +1,5 @@
 """The Saved runs tab: recent runs and recordings, newest first."""
 
-from __future__ import annotations
-
 import time
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """The search line above the menu's footer."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from textual.app import ComposeResult

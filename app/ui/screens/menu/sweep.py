@@ -1,7 +1,5 @@
 """The screen for a sweep folder: a chart of the results, and a list of its points."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from textual import on

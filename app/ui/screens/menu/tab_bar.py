@@ -1,7 +1,5 @@
 """The menu's top line: the program's name, the tabs and the progress of the course."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from textual import events

@@ -1,7 +1,5 @@
 """The dialog that breaks the next call of one tool or method."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from textual import on

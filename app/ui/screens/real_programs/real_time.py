@@ -1,7 +1,5 @@
 """The live screen of a run with real programs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

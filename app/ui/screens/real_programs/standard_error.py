@@ -1,7 +1,5 @@
 """The dialog that shows the standard error of real programs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import ClassVar
 

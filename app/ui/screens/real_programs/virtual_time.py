@@ -1,7 +1,5 @@
 """The live screen of a run whose real programs are in virtual time."""
 
-from __future__ import annotations
-
 from app.runs.real_programs.node.virtual_time import TimedStandardError
 from app.ui.bindings.actions import LIVE, REAL_TIME, bindings
 from app.ui.screens.live.screen import LiveScreen

@@ -1,7 +1,5 @@
 """General-purpose parts of the main view: plots, bar charts, matrices and text."""
 
-from __future__ import annotations
-
 from typing import ClassVar, Self
 
 from msgspec import Struct

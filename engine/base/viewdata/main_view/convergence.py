@@ -1,7 +1,5 @@
 """The data of a view of replicas that accept updates independently and merge them."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.tone import Health

@@ -1,7 +1,5 @@
 """The data of a block tree that follows the fork of a story. These types are private."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """The data of the view of a replicated store: its hash ring, and each node's copy of each key."""
 
-from __future__ import annotations
-
 from typing import ClassVar, Literal
 
 from msgspec import Struct

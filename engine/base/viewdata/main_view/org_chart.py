@@ -1,7 +1,5 @@
 """The data of an organization chart: a tree of agents, drawn from the top down."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from msgspec import Struct

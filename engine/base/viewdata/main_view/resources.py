@@ -1,7 +1,5 @@
 """The data of views about shared resources: a wait-for graph, and the holders of each resource."""
 
-from __future__ import annotations
-
 from typing import ClassVar, Literal
 
 from msgspec import Struct

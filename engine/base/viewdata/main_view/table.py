@@ -1,7 +1,5 @@
 """The data of a table of short, coloured texts."""
 
-from __future__ import annotations
-
 from typing import Self
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """The data of the task board and the worker pool."""
 
-from __future__ import annotations
-
 from typing import ClassVar, Literal
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """The data of running timers, which several kinds of parts show."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.base.tone import Tone

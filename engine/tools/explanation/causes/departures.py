@@ -1,7 +1,5 @@
 """Finds the decision that made an agent leave, which its causal chain lacks if the agent first finished its work."""
 
-from __future__ import annotations
-
 from engine.runtime.trace.trace import TraceEvent
 from engine.simulation import Simulation
 from engine.tools.explanation.shared.trace_queries import named_agents

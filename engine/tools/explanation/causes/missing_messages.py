@@ -1,7 +1,5 @@
 """Finds the messages that an agent lacked because of a fault, by comparing the run with a replay that repairs it."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 

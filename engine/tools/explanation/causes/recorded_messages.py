@@ -1,7 +1,5 @@
 """Records which messages each fault withheld in the user's run, and what the run's messages mention."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from itertools import chain
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Writes the sentences that name the cause of an event or a harm, from the evidence that a search has found."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

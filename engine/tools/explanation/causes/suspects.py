@@ -1,7 +1,5 @@
 """Lists the user's faults that a search for a cause can leave out of a replay."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import chain
 

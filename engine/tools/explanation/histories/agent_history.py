@@ -1,7 +1,5 @@
 """The history of one agent: its own faults, counts of its messages that faults affected, and the warnings since."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from operator import attrgetter

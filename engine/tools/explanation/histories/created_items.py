@@ -1,7 +1,5 @@
 """Finds the item, such as a request or a task, that a command has just created."""
 
-from __future__ import annotations
-
 from itertools import chain
 from typing import NamedTuple
 

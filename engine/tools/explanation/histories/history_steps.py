@@ -1,7 +1,5 @@
 """The steps in the history of an item or an agent, and those that tell the start and the end of a fault."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

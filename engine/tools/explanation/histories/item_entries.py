@@ -1,7 +1,5 @@
 """Finds the notes and the messages that are about one item, such as a request or a task."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Lists the items that have a history, such as requests and tasks, so that a user can ask for one by its name."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from msgspec import Struct

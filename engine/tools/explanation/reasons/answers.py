@@ -1,7 +1,5 @@
 """Turns the points that a scenario's reasons yield into an answer of at most three."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import islice
 from typing import Any, NamedTuple

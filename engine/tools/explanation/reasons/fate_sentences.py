@@ -1,7 +1,5 @@
 """Says what became of the messages that a rule waited for, and of each agent that sent none."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import chain, islice
 

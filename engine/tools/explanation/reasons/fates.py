@@ -1,7 +1,5 @@
 """Records the outcomes of the messages that a rule waited for."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from enum import Enum, auto
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Says what a fault has done in any scenario: it has stopped an agent, or affected messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.plural import plural

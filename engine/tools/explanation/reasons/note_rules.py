@@ -1,7 +1,5 @@
 """The reasons that follow from the `rule` of a `NoteDisplay`, in any scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import islice
 from typing import Any

@@ -1,7 +1,5 @@
 """A point of an answer: a rule of the protocol, the facts of this run, or both."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

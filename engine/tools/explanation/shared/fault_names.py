@@ -1,7 +1,5 @@
 """Names a fault and its period in a sentence."""
 
-from __future__ import annotations
-
 from engine.base.agent_names import format_agents
 from engine.base.commands.values import MILLION, format_percent
 from engine.base.commands.vocabulary import ScenarioCommand

@@ -4,8 +4,6 @@ The record has one span for each agent or set of links. `crash r0,r1` thus start
 one fault.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """The messages in the trace and in flight, each with what a fault did to it. Nothing is replayed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any, Literal
 

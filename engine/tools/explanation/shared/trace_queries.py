@@ -1,7 +1,5 @@
 """Reads the notes in a run's trace, and says how far back the trace reaches."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

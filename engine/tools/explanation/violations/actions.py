@@ -1,7 +1,5 @@
 """Describes what an agent did during an event: its messages, its timers, and the agents that it spawned."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from engine.base.duration import brief_duration

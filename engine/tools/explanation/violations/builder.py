@@ -1,7 +1,5 @@
 """Selects the few events that explain a violation, and adds the list of what happened to its agents."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple

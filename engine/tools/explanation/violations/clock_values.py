@@ -4,8 +4,6 @@ An agent computes a deadline by adding a round duration to its clock, or to a ti
 result has the same microseconds as that time, which another number has only by a chance of 1 in 1,000.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator, Mapping

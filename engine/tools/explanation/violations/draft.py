@@ -1,7 +1,5 @@
 """An explanation while its events are being selected."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind

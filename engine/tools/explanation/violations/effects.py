@@ -1,7 +1,5 @@
 """Describes how an event changed its agent: its notes and its state."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import accumulate
 

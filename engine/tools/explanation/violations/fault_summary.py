@@ -1,7 +1,5 @@
 """Adds the faults to an explanation, with examples of their effects."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping, Sequence
 
 from engine.base.commands.vocabulary import Byzantine

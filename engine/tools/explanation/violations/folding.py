@@ -1,7 +1,5 @@
 """Finds the lines of a list that repeat each other, so that the last one can stand for all of them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Lists the events around the evidence: all that happened to its agents if that is short, or else the rare ones."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

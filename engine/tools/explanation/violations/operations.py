@@ -1,7 +1,5 @@
 """The client operations that violate a consistency guarantee, including the update that a read missed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 

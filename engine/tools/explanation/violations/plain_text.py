@@ -1,7 +1,5 @@
 """Writes the events of an explanation as plain text, in which a word replaces the bold type of the screen."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 MARK = "main"

@@ -1,7 +1,5 @@
 """Follows a liveness invariant through a replay: when it held, and when it failed again."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from engine.declarations.decorators import method_named

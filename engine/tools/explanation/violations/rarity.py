@@ -1,7 +1,5 @@
 """Ranks the events of all agents by rarity. Under load, a bug usually acts in a path that the run seldom takes."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Hashable, Iterator, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The client requests in the evidence of a violation, and the messages that belong to them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import takewhile
 from typing import ClassVar, NamedTuple

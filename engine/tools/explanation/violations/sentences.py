@@ -1,7 +1,5 @@
 """The sentences of an explanation, without their full stops."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 

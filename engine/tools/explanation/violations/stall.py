@@ -5,8 +5,6 @@ agents that the invariant names, or that have made no progress for longest, and 
 the invariant holds and fails again and again, the explanation shows the last cycle.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Sequence
 
 from engine.runtime.events import CAUSE, KIND, SOURCE, TARGET, Kind

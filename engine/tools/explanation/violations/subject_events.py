@@ -1,7 +1,5 @@
 """Ranks the events about one subject: its changes, and the messages that were lost or ignored."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterable, Sequence
 from itertools import chain, takewhile, zip_longest

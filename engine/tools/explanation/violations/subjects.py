@@ -1,7 +1,5 @@
 """Follows one task, request or other item through the messages, timers and attributes that mention it."""
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from typing import Any, NamedTuple

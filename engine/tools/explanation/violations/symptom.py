@@ -1,7 +1,5 @@
 """The things that can be explained: a violated or overdue invariant, and an exception."""
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 from engine.checkers.checker import Anomaly

@@ -1,7 +1,5 @@
 """The timers that each event of a replay set or cancelled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from engine.declarations.agent import Agent

@@ -1,7 +1,5 @@
 """Formats the values in an explanation: times with units, and of a collection the entries that matter."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

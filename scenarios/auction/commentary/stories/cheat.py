@@ -1,7 +1,5 @@
 """The story of a defaulter: a contractor that underbids, reports progress and never delivers."""
 
-from __future__ import annotations
-
 from engine.base.duration import format_span
 from engine.base.plural import abbreviate_list
 from engine.declarations.decorators import one_of

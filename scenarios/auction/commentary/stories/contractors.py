@@ -1,7 +1,5 @@
 """The stories of a contractor that is absent, loses a task, or returns."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from engine.base.duration import NEVER, format_span

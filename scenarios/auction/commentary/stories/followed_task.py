@@ -1,7 +1,5 @@
 """The task that a story follows. The sentences and the task timeline both read it."""
 
-from __future__ import annotations
-
 from copy import copy
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The story of a network so slow that no reply arrives within the time for bids."""
 
-from __future__ import annotations
-
 from engine.base.duration import NEVER, format_span
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import Effect, Story, StoryStop, stage

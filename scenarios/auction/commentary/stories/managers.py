@@ -1,7 +1,5 @@
 """The stories of a voter that is absent or returns: a market's leader, its standby, or the witness."""
 
-from __future__ import annotations
-
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of

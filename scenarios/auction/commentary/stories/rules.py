@@ -1,7 +1,5 @@
 """The rules by which the Contract Net absorbs a fault that ends no lease and causes no failover."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from engine.declarations.agent import Agent

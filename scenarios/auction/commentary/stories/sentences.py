@@ -1,7 +1,5 @@
 """Sentences that several stories use: about an absence, an award, a contractor's trust, and a task's end."""
 
-from __future__ import annotations
-
 from engine.base.commands.values import format_percent
 from engine.base.duration import format_span
 from engine.base.plural import plural

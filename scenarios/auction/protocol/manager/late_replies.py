@@ -3,8 +3,6 @@
 A slow network differs from a passing delay, such as an agent that was frozen and answers all its messages at once.
 """
 
-from __future__ import annotations
-
 from msgspec import Struct
 
 FAST_REPLY_DIVISOR = 4  # a reply is fast within the timeout divided by this, so it also fits half the timeout twice

@@ -10,8 +10,6 @@ solutions gets one of them. `puzzle` may have spaces or line breaks, and dots fo
 Naked singles alone solve the default puzzle with 51 entries, in rounds of 4, 5, 7, 6, 5, 3, 2, 7, 10 and 2.
 """
 
-from __future__ import annotations
-
 from itertools import islice
 
 from scenarios.blackboard.protocol import messages as m

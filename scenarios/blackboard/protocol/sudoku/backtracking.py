@@ -1,7 +1,5 @@
 """Dependency-directed backtracking (Stallman and Sussman 1977): which entry to retract after a contradiction."""
 
-from __future__ import annotations
-
 from scenarios.blackboard.protocol.entries import Claim, Entries, Entry, Proposal, with_dependents, with_support
 from scenarios.blackboard.protocol.sudoku.grid import Grid, grid_of
 

@@ -3,8 +3,6 @@
 A set of digits is a bit mask, with the bit `1 << digit` for each.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cached_property
 

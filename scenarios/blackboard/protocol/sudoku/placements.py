@@ -5,8 +5,6 @@ a digit in a row, a column or a box. A solution has exactly one placement from e
 examine all 81 groups of a rule at once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """The geometry of a Sudoku, and puzzles as text. Cells are numbered from 0 to 80, row by row."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The interface of a CRDT, for state-based, delta-based and operation-based replication."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The PN-Counter (Specification 7; its operations follow Specification 5)."""
 
-from __future__ import annotations
-
 from msgspec import field
 
 from engine.declarations.display import Formatter

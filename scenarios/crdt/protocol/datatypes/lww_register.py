@@ -1,7 +1,5 @@
 """The last-writer-wins register (Specifications 8 and 9)."""
 
-from __future__ import annotations
-
 from engine.declarations.display import Formatter
 from scenarios.crdt.protocol.datatypes.base import Operation, Payload, Request
 

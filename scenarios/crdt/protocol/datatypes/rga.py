@@ -1,7 +1,5 @@
 """The replicated growable array, RGA (Specification 19), with one vertex per character."""
 
-from __future__ import annotations
-
 from itertools import compress
 
 from msgspec import field

@@ -4,8 +4,6 @@ Both give each value a unique tag, and an update removes only the tags that its 
 tombstones: a tag that is in the causal context but has no entry was removed (Almeida et al. 2018).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 from typing import Self

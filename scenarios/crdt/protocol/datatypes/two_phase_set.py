@@ -1,7 +1,5 @@
 """The two-phase set (Specification 12)."""
 
-from __future__ import annotations
-
 from msgspec import field
 
 from engine.declarations.display import Formatter

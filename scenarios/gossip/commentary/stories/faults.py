@@ -1,7 +1,5 @@
 """The stories of the faults that stop or slow some exchanges. Gossip keeps to its one rule under all of them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.commands.values import MILLION

@@ -1,7 +1,5 @@
 """The stories of false and invented updates, which gossip does not tolerate, and of the end of such an attack."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.plural import plural

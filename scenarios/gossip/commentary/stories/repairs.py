@@ -1,7 +1,5 @@
 """The stories of the repairs: ordinary exchanges bring what was missed, unless it is a rumour that has died out."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from engine.declarations.stories import Stage, Story, StoryStop, stage

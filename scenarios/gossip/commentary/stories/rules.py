@@ -1,7 +1,5 @@
 """The rules for the faults that need no response, and for the runs in which no story follows an update."""
 
-from __future__ import annotations
-
 from engine.declarations.stories import Effect, Rule, StoryStop
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.gossip.commentary.why import exchanges

@@ -1,7 +1,5 @@
 """The stops that the stories share: an update is published, and reaches every agent that it can reach."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The phrases that the stories share."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import NamedTuple
 

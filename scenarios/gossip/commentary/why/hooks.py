@@ -1,7 +1,5 @@
 """The table of this scenario's reasons."""
 
-from __future__ import annotations
-
 from engine.tools.explanation.reasons.hooks import Reasons
 from scenarios.gossip.commentary.headlines import explained_headlines
 from scenarios.gossip.commentary.why.agents import explain_gossiper, explain_stopped_gossiper

@@ -1,7 +1,5 @@
 """A2A 1.0 over JSON-RPC: the agent card, a streamed task, and `GetTask`."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """ACP 0.2.0: listing the agents of a server, and a synchronous run."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct

@@ -1,7 +1,5 @@
 """ANP discovery: a signed agent description, and the `did:wba` document that holds the key."""
 
-from __future__ import annotations
-
 from msgspec import Struct, field
 
 from engine.declarations.display import Field, MessageDisplay

@@ -1,7 +1,5 @@
 """The envelopes that the protocols share: JSON-RPC 2.0, and plain HTTP requests."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from msgspec import Struct, json

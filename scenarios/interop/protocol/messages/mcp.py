@@ -1,7 +1,5 @@
 """MCP: `tools/call`, and how a client starts in the versions 2025-11-25 and 2026-07-28."""
 
-from __future__ import annotations
-
 from typing import Literal
 
 from msgspec import Struct, field

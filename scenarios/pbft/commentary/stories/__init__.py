@@ -1,7 +1,5 @@
 """PBFT's responses to faults and repairs."""
 
-from __future__ import annotations
-
 from engine.declarations.stories import Stories
 from scenarios.pbft.commentary.obstacles import PATTERNS, obstacles
 from scenarios.pbft.commentary.stories.absorbed import RULES, IdleAttack, response_time

@@ -1,7 +1,5 @@
 """The rules by which PBFT absorbs a fault without a view change."""
 
-from __future__ import annotations
-
 from engine.base.duration import format_span
 from engine.declarations.stories import Effect, Rule, Story, StoryStop
 from engine.runtime.stories.change import FaultOrRepair

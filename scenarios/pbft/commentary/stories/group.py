@@ -1,7 +1,5 @@
 """Queries for the stories: which replicas can work together, what is in flight, and whether they agree."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from typing import Any, NamedTuple
 

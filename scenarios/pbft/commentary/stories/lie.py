@@ -1,7 +1,5 @@
 """The primary equivocates: it proposes two batches, A and B, with one sequence number."""
 
-from __future__ import annotations
-
 from engine.declarations.stories import Effect, StoryStop, stage
 from engine.protocols.replicated import Batch
 from engine.runtime.events import MESSAGE, SENT, TARGET

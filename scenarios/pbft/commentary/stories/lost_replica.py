@@ -1,7 +1,5 @@
 """A replica crashes, freezes, falls silent or is cut off, and the others are still a quorum."""
 
-from __future__ import annotations
-
 from engine.base.duration import format_span
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import StoryStop, fitting_brief, stage

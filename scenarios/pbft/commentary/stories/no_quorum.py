@@ -1,7 +1,5 @@
 """Too few replicas run, or closed links leave no quorum among them."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.stories import StoryStop, stage, violation_stop

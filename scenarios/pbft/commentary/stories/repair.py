@@ -1,7 +1,5 @@
 """A restart, a thaw or a heal: a waiting request commits, or a replica copies what it missed."""
 
-from __future__ import annotations
-
 from engine.declarations.stories import Effect, Story, StoryStop, stage
 from engine.runtime.events import KIND, MESSAGE, TARGET, Kind
 from engine.runtime.liveness.stalls import stall_of

@@ -1,7 +1,5 @@
 """The base of PBFT's stories, which follows one request and the view changes that it needs."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from typing import ClassVar
 

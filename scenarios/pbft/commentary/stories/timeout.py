@@ -1,7 +1,5 @@
 """A replica times out although the primary works with a quorum: votes are lost or late, or the primary is Byzantine."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from statistics import median_low
 

@@ -1,7 +1,5 @@
 """How a replica that is behind asks for what it missed, and the logs of all replicas."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view.phase_diagram import LaneState, LogEntry, PhaseColumn
 from engine.runtime.events import TARGET
 from engine.views.parts.replicated import LABEL_DIGITS, execution_at

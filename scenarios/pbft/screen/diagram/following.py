@@ -1,7 +1,5 @@
 """Finds the request that the diagram follows: the selected one, or a recent one when no story has any."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The five phases of one request, with the votes that each replica holds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

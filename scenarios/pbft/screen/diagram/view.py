@@ -1,7 +1,5 @@
 """Chooses the figure that the diagram shows, and gives it a heading, lanes and the committed chain."""
 
-from __future__ import annotations
-
 from engine.base.duration import NEVER, format_moment, format_span
 from engine.base.viewdata.main_view.phase_diagram import DiagramLane, DiagramSubject, LogEntry, PhaseDiagram
 from engine.protocols.replicated import Request

@@ -1,7 +1,5 @@
 """The way from a request without a result to a new view: the resend, the timers, the votes and the new-view."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from engine.base.duration import NEVER, format_span

@@ -1,7 +1,5 @@
 """The responses of proof of work to faults and repairs."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.declarations.stories import Stories
 from scenarios.pow.commentary.obstacles import PATTERNS, obstacles

@@ -1,7 +1,5 @@
 """The stories of a miner that hides its blocks, or sends invalid blocks or transactions."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from engine.base.plural import plural

@@ -1,7 +1,5 @@
 """The base class of the stories of proof of work."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view.followed_fork import FollowedFork
 from engine.declarations.stories import Story

@@ -1,7 +1,5 @@
 """The two branches that a story follows. Its sentences and the block tree both read them from here."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from operator import attrgetter
 from typing import NamedTuple

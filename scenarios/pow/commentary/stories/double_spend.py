@@ -1,7 +1,5 @@
 """The story of one attempt to spend the same coins twice, whether it succeeds or fails."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

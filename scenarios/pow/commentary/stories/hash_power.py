@@ -1,7 +1,5 @@
 """The stories of the hash power: a miner gets another share of it, stops, or returns."""
 
-from __future__ import annotations
-
 import math
 from itertools import takewhile
 

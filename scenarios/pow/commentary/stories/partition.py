@@ -1,7 +1,5 @@
 """The stories of a partition into two sides, which forks the chain, and of its heal, which reverts one branch."""
 
-from __future__ import annotations
-
 import math
 from itertools import combinations, product
 

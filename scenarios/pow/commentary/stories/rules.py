@@ -1,7 +1,5 @@
 """The rules by which proof of work absorbs a fault without a response."""
 
-from __future__ import annotations
-
 from engine.base.duration import brief_duration, format_span
 from engine.declarations.stories import Effect, Rule, StoryStop
 from engine.runtime.stories.change import FaultOrRepair

@@ -1,7 +1,5 @@
 """The stories of a network that delays or loses blocks, and of the miners' return to one chain."""
 
-from __future__ import annotations
-
 import math
 from statistics import median_low
 

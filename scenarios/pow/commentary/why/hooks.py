@@ -1,7 +1,5 @@
 """The table of this scenario's reasons."""
 
-from __future__ import annotations
-
 from engine.tools.explanation.reasons.hooks import Reasons
 from scenarios.pow.commentary.headlines import explained_headlines
 from scenarios.pow.commentary.why.agents import explain_miner, explain_stopped_miner

@@ -1,7 +1,5 @@
 """Raft's responses to faults and repairs."""
 
-from __future__ import annotations
-
 from engine.declarations.stories import Stories
 from scenarios.raft.commentary.obstacles import PATTERNS, obstacles
 from scenarios.raft.commentary.stories.elections import Disruption, Election, LeaderCutOff, LeaderStops

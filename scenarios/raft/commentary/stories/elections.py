@@ -1,7 +1,5 @@
 """The stories in which a majority elects a new leader."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from engine.base.plural import plural

@@ -1,7 +1,5 @@
 """The stories of a server that the leader loses, and of one that returns."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.plural import plural

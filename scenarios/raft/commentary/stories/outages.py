@@ -1,7 +1,5 @@
 """The stories in which Raft cannot make progress: it has no majority, or its network is too slow."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from engine.base.duration import format_span

@@ -1,7 +1,5 @@
 """The rules by which Raft absorbs a fault without an election or a repair of a log."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from engine.base.duration import MILLISECOND, NEVER, format_span

@@ -1,7 +1,5 @@
 """The base of Raft's stories: a subject that the main view marks, and the stops that several stories share."""
 
-from __future__ import annotations
-
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of

@@ -1,7 +1,5 @@
 """Says why a server's election timer ran out, and which lasting fault makes that happen again."""
 
-from __future__ import annotations
-
 from enum import StrEnum, auto
 
 from engine.base.commands.values import format_percent

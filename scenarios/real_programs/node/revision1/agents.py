@@ -1,7 +1,5 @@
 """The clients and services of release 0.2.0."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The `kafka` workload of release 0.2.0, whose final polls cover only the most recent keys."""
 
-from __future__ import annotations
-
 from engine.base.streams import Stream
 from scenarios.real_programs.node.calls import Call, Violation
 from scenarios.real_programs.node.generator import Generator

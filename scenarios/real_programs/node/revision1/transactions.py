@@ -1,7 +1,5 @@
 """The transactions of release 0.2.0: uniformly chosen keys from a window that moves with time."""
 
-from __future__ import annotations
-
 from engine.base.streams import Stream
 from scenarios.real_programs.node.generator import Generator
 from scenarios.real_programs.node.protocol import Body

@@ -1,7 +1,5 @@
 """The agent that gives a real program its input and its time."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Hashable, Sequence
 from typing import NamedTuple

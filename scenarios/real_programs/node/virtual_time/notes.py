@@ -1,7 +1,5 @@
 """The notes of nodes in virtual time."""
 
-from __future__ import annotations
-
 from engine.declarations.notes import Note, Quiet
 from scenarios.real_programs.node.virtual_time.programs import Stimulus
 

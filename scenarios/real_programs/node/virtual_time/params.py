@@ -1,7 +1,5 @@
 """The parameters of a test in virtual time."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 from engine.declarations.params import param

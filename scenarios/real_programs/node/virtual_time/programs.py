@@ -1,7 +1,5 @@
 """The output of the programs, as a function of everything that they have received."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from hashlib import blake2b
 from typing import Protocol

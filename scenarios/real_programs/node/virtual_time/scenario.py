@@ -1,7 +1,5 @@
 """The scenario of `swarmscope node --virtual-time`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any, ClassVar, Self
 

@@ -1,7 +1,5 @@
 """The scenario with which `swarmscope node --hunt` searches the runs of a program in virtual time."""
 
-from __future__ import annotations
-
 import gc
 from typing import Any, ClassVar
 from weakref import WeakSet

@@ -1,7 +1,5 @@
 """Minimizes a failed test of a program: its faults, and also its nodes and its requests."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """`g-counter` and `pn-counter`: every node ends with the sum of all additions."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from engine.base.plural import plural

@@ -4,8 +4,6 @@ Every written value is unique, so each read identifies its writer. A transaction
 another one read its write.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """`echo`: a node returns what it is sent."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.streams import Stream

@@ -1,7 +1,5 @@
 """The search for the dependency cycles that a consistency model forbids (Adya 1999)."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Iterator, Sequence
 from typing import Literal, NamedTuple

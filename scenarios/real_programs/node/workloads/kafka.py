@@ -1,7 +1,5 @@
 """`kafka`: append-only logs with offsets, which clients send to, poll and commit."""
 
-from __future__ import annotations
-
 import sys
 from typing import Any
 

@@ -1,7 +1,5 @@
 """`lin-kv`: a linearizable key-value store with read, write and compare-and-set."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The checker of the `kafka` workload."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from itertools import chain

@@ -1,7 +1,5 @@
 """The consistency models for transactions. Their names and the anomalies that they forbid are Elle's."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from engine.base.commands.selection import suggest

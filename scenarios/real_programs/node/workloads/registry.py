@@ -1,7 +1,5 @@
 """Finds a workload by name."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from importlib import import_module
 

@@ -1,7 +1,5 @@
 """`broadcast` and `g-set`: every acknowledged value eventually reaches every node."""
 
-from __future__ import annotations
-
 import math
 from typing import Any, ClassVar
 

@@ -1,7 +1,5 @@
 """`txn-list-append` and `txn-rw-register`: transactions of reads and writes on several keys."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, ClassVar
 

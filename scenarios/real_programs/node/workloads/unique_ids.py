@@ -1,7 +1,5 @@
 """`unique-ids`: nodes generate ids that are unique in the whole cluster."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.streams import Stream

@@ -1,7 +1,5 @@
 """The interfaces of workloads and their checkers."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, ClassVar, get_origin
 

@@ -1,7 +1,5 @@
 """The responses of a worker pool to faults and repairs."""
 
-from __future__ import annotations
-
 from engine.declarations.stories import Stories
 from scenarios.scaling.commentary.obstacles import PATTERNS, obstacles
 from scenarios.scaling.commentary.stories.load import Burst, Overload

@@ -1,7 +1,5 @@
 """The stories of a load spike: a burst, and an overload."""
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND, format_span
 from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, fitting_brief, stage

@@ -1,7 +1,5 @@
 """The stories of a network that loses or delays all messages, and of its repair."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from engine.base.commands.values import MILLION

@@ -1,7 +1,5 @@
 """The stories of the coordinator and the clients: one of them stops or is cut off, and later returns."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from engine.base.duration import format_span

@@ -1,7 +1,5 @@
 """The base of the stories of a worker pool: the guarantee, and the decisions of the autoscaler."""
 
-from __future__ import annotations
-
 from engine.base.plural import plural
 from engine.declarations.stories import Story, StoryStop, stage, violation_stop
 from engine.views.parts.countdowns import timer_countdown

@@ -1,7 +1,5 @@
 """The rules that absorb a fault for which the pool has no response."""
 
-from __future__ import annotations
-
 from math import inf
 
 from engine.base.duration import SECOND

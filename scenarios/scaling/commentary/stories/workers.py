@@ -1,7 +1,5 @@
 """The stories of one worker: it falls silent, returns, or is late with its results."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Load forecasting by exponential smoothing with a trend and a season (Holt 1957, Winters 1960)."""
 
-from __future__ import annotations
-
 import statistics
 from itertools import pairwise
 

@@ -3,8 +3,6 @@
 It is that of the Horizontal Pod Autoscaler of Kubernetes (autoscaling/v2). Each calculation has its words beside it.
 """
 
-from __future__ import annotations
-
 from fractions import Fraction
 from functools import partial
 from math import ceil

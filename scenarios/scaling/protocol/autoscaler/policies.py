@@ -3,8 +3,6 @@
 Times are µs on the caller's clock.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from fractions import Fraction
 from typing import Literal

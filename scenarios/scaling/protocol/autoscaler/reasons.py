@@ -1,7 +1,5 @@
 """Writes the numbers and the limits in the reason for a pool size, so that a reader can repeat the calculation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from fractions import Fraction
 from math import floor

@@ -17,8 +17,6 @@ At zero workers, the next scaling decision after an arrival starts the pool. Eac
 budget policy keeps `min_workers`, and one worker while tasks are open, even if that exceeds the budget.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator, Sequence
 from fractions import Fraction

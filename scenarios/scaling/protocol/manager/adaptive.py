@@ -6,8 +6,6 @@ system, so tasks shift towards the rule with the lowest slowdown. The main view 
 tasks. The bandit does not forget, so it reacts slowly when another rule becomes the best.
 """
 
-from __future__ import annotations
-
 from engine.protocols.bandits import Bandit
 from scenarios.scaling.protocol.params import Routing
 from scenarios.scaling.protocol.records import Task

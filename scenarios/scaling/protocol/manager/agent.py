@@ -4,8 +4,6 @@ Each part calls only the earlier ones: dispatcher, health, sizing. Every event e
 stays queued while a worker could take it.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from engine.declarations.display import AgentDisplay, Field

@@ -1,7 +1,5 @@
 """The order in which a scale-down removes workers, and the reason that it gives for each."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.plural import plural

@@ -4,8 +4,6 @@ The failure detector is a timeout or phi accrual (Hayashibara et al. 2004). A wo
 (Gray & Cheriton 1989).
 """
 
-from __future__ import annotations
-
 from engine.base.duration import SECOND, brief_duration
 from engine.protocols.detectors import PhiAccrualDetector, TimeoutDetector
 from engine.protocols.leases import Leases

@@ -3,8 +3,6 @@
 The signature is a chain of HMACs. Any holder can add a caveat, and nobody can remove one without the secret.
 """
 
-from __future__ import annotations
-
 import hmac
 from functools import lru_cache
 

@@ -7,8 +7,6 @@
 All state is bytes, so that checkpoints can store it.
 """
 
-from __future__ import annotations
-
 import hmac
 from functools import lru_cache
 from hashlib import sha256

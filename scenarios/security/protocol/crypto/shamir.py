@@ -4,8 +4,6 @@ The secret is the value at 0 of a polynomial of degree t, and a party's share is
 fit every secret equally well, and t + 1 shares determine it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from engine.base.streams import Stream

@@ -1,7 +1,5 @@
 """Cultures: statistical models of an electorate. Each yields an endless sequence of rankings."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator, Sequence
 

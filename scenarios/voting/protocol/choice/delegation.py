@@ -1,7 +1,5 @@
 """Liquid democracy: a voter may delegate its vote to another voter, who may delegate it again (Ford 2002)."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 

@@ -1,7 +1,5 @@
 """Rankings of candidates, and preference profiles, which give the number of votes for each ranking."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence

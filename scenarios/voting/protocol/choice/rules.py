@@ -19,8 +19,6 @@ The first five are majority rules. They decide between `yes` and `no`, and `no` 
 other candidates they count first places, and may elect none.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from fractions import Fraction
 from itertools import product

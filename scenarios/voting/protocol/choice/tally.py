@@ -7,8 +7,6 @@ Ties go to the alphabetically first candidate, and `irv` eliminates the last. Th
 them.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from functools import cached_property

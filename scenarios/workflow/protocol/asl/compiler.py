@@ -1,7 +1,5 @@
 """Validates a document and compiles it to a `Definition`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property, lru_cache
 from typing import Any

@@ -1,7 +1,5 @@
 """Compiles the condition of a Choice Rule."""
 
-from __future__ import annotations
-
 import operator
 import re
 from collections.abc import Callable

@@ -6,8 +6,6 @@
 In both languages, Assign reads the result of the work, and its variables are visible from the next state on.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from typing import Any
 

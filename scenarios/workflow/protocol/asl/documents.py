@@ -1,7 +1,5 @@
 """Loads a JSON or YAML file."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """Runs one execution without agents: every task starts at once, and a subclass says how it ends."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from heapq import heappop, heappush
 from itertools import count

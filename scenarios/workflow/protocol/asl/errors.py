@@ -1,7 +1,5 @@
 """Errors in a document, and errors that a state raises while it runs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

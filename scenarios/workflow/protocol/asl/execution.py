@@ -1,7 +1,5 @@
 """The state of one execution. It is plain data, which `interpreter.py` changes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Reads the fields of one object in a definition, and reports those that are missing, unknown or of the wrong type."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from difflib import get_close_matches
 from typing import Any

@@ -1,7 +1,5 @@
 """The dialect of python-jsonpath for filters. Import this module on first use, because the library loads slowly."""
 
-from __future__ import annotations
-
 import re
 
 from jsonpath import JSONPathEnvironment

@@ -1,7 +1,5 @@
 """The intrinsic functions (Appendix B). Each raises ValueError for an argument that it cannot use."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json

@@ -3,8 +3,6 @@
 `time` is in µs on the orchestrator's clock, and `token` identifies one attempt of a task.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec import Struct

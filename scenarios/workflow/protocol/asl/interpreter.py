@@ -4,8 +4,6 @@ The interpreter is deterministic and does no work itself. It tells a `Listener` 
 set, and learns their outcomes from later events.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Sequence
 from typing import Any, Protocol

@@ -1,7 +1,5 @@
 """Compiles calls of intrinsic functions, such as `States.Format('Hello, {}', $.name)`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Parses JSON. Unlike the `json` module, it records positions and accepts a bare `${placeholder}` as a value."""
 
-from __future__ import annotations
-
 import json
 import re
 from bisect import bisect_right

@@ -1,7 +1,5 @@
 """JSONata expressions in a definition: what they can read, and the errors that they raise."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

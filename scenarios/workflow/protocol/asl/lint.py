@@ -1,7 +1,5 @@
 """Warnings about values that the language allows, but that are probably mistakes."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Prepares the items of a Map state for its iterations, and processes their results."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from scenarios.workflow.protocol.asl import model

@@ -1,7 +1,5 @@
 """Compiles the fields of a Map state."""
 
-from __future__ import annotations
-
 from scenarios.workflow.protocol.asl import model
 from scenarios.workflow.protocol.asl.dataflow import read_flow
 from scenarios.workflow.protocol.asl.errors import QUERY_EVALUATION_ERROR, RUNTIME

@@ -1,7 +1,5 @@
 """Decides whether a running execution can move to another definition."""
 
-from __future__ import annotations
-
 from scenarios.workflow.protocol.asl import model
 from scenarios.workflow.protocol.asl.compiler import Definition
 from scenarios.workflow.protocol.asl.execution import Execution

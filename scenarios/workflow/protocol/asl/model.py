@@ -1,8 +1,6 @@
 """The states of a valid definition. State names are unique in the whole definition, so states refer to each other by
 name."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, NamedTuple
 

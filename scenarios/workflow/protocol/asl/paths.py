@@ -1,7 +1,5 @@
 """Paths and Reference Paths. A path starts at the data (`$`), the Context Object (`$$`) or a variable (`$name`)."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Rewrites the language's own fields in a definition that is not compiled yet. The user's data in it stays as it is."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from typing import Any

@@ -1,7 +1,5 @@
 """The values that an expression can read. Paths, templates and JSONata all compile to an `Expression`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, Protocol
 

@@ -3,8 +3,6 @@
 python-jsonpath evaluates them. AWS uses the Jayway dialect, so this module translates where the two differ.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

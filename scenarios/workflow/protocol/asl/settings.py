@@ -1,7 +1,5 @@
 """Typed settings of a state, such as `TimeoutSeconds`: a literal, a placeholder, a JSONata expression or a path."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """A parsed JSON or YAML document that remembers where each value is in the file."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from scenarios.workflow.protocol.asl.errors import DocumentError, Problem

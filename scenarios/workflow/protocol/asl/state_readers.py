@@ -1,7 +1,5 @@
 """Compiles the fields that are specific to each type of state, except for those of a Map."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, Protocol
 

@@ -1,7 +1,5 @@
 """Compiles the fields that compute values: paths, Payload Templates, and values that contain JSONata."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

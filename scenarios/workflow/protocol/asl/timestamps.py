@@ -1,7 +1,5 @@
 """RFC 3339 timestamps. Virtual time 0 is `EPOCH`."""
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime, timedelta
 

@@ -1,7 +1,5 @@
 """JSON values: their types, their text and their limits. Values are shared, so nothing may modify one."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

@@ -5,8 +5,6 @@ YAML 1.1, as on AWS. In a definition, CloudFormation's `!Ref`, `!GetAtt` and `!S
 every tag becomes the long form of its function.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The values of unquoted YAML scalars. The two versions of YAML differ in their truth values and numbers."""
 
-from __future__ import annotations
-
 import re
 from functools import reduce
 from typing import Any

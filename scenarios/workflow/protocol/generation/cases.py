@@ -1,7 +1,5 @@
 """A case: the generated data of one execution, as edits of the usual samples."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

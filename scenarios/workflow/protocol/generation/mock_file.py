@@ -1,7 +1,5 @@
 """Expresses generated cases as a mock file in the format of Step Functions Local."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container
 from itertools import count, groupby

@@ -1,7 +1,5 @@
 """Proposes changes to a case: those that take another transition, and those that may avoid an evaluation error."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cached_property
 from itertools import islice

@@ -1,7 +1,5 @@
 """The cases that the executions of a run use, and their order."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache, partial
 from typing import Any, NamedTuple

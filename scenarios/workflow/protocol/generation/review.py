@@ -1,7 +1,5 @@
 """Runs the generated cases of a definition for `swarmscope check`, and summarizes them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Turns a slot into a JSON value."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Mapping, Sequence
 from enum import Enum

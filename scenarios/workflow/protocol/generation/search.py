@@ -1,7 +1,5 @@
 """Searches for cases that reach the states and the transitions of a definition."""
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Callable, Iterable
 from itertools import islice

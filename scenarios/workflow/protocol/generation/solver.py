@@ -1,7 +1,5 @@
 """Finds edits that make formulas true or false."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 

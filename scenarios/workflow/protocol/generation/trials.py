@@ -1,7 +1,5 @@
 """Runs a case in the interpreter, and records what it reaches."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple

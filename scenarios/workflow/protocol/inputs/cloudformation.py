@@ -1,7 +1,5 @@
 """Evaluates the intrinsic functions of a CloudFormation template, as far as that is possible without deploying it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

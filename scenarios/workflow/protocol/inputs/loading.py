@@ -1,7 +1,5 @@
 """Loads the definition and the input of a run."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Task results from a mock file in the format of Step Functions Local."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any, NamedTuple

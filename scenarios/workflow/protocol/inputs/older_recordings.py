@@ -3,8 +3,6 @@
 Those releases accepted what `Unsupported` describes, and misread templates in ways that could hide an error.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from contextlib import suppress

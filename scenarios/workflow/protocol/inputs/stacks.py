@@ -1,7 +1,5 @@
 """Finds the state machines in a CloudFormation, SAM or Serverless Framework template, and their definitions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that each glyph has an ASCII fallback of the same width."""
 
-from __future__ import annotations
-
 import pytest
 from rich.cells import cell_len
 

@@ -1,7 +1,5 @@
 """Python writes UTF-8 in every locale, so commands must print ASCII in a locale with another encoding."""
 
-from __future__ import annotations
-
 import json
 import sys
 

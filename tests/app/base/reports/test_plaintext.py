@@ -1,7 +1,5 @@
 """Users' text never acts as a terminal control sequence, as markup, or as a spreadsheet formula."""
 
-from __future__ import annotations
-
 import ast
 import csv
 import io

@@ -1,7 +1,5 @@
 """The driver can tell whether the event loop has other work."""
 
-from __future__ import annotations
-
 import asyncio
 
 from app.base.system.loop_activity import has_ready_callbacks

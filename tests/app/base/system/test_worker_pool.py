@@ -1,7 +1,5 @@
 """Tests of the process pool."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

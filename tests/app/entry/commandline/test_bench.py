@@ -1,7 +1,5 @@
 """`swarmscope bench`: the measurements in its JSON and text output."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """`swarmscope check`: each check passes a correct scenario and detects a planted bug."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

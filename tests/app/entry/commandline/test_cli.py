@@ -1,7 +1,5 @@
 """The output and exit status of each subcommand, run in the test process."""
 
-from __future__ import annotations
-
 import io
 import json
 import subprocess

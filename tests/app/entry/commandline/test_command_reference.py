@@ -1,7 +1,5 @@
 """`swarmscope commands`, `describe` and the manual document the command language from the same tables."""
 
-from __future__ import annotations
-
 import inspect
 import json
 import re

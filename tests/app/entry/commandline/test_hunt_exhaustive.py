@@ -1,7 +1,5 @@
 """`swarmscope hunt --exhaustive`: the statement of coverage, the counterexample and the options."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`--narrate` prints a run's events as plain text."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

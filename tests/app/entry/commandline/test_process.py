@@ -1,7 +1,5 @@
 """The program as a separate process: its imports, pipes, signals and shadowing packages."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

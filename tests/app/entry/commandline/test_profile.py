@@ -1,7 +1,5 @@
 """`swarmscope profile`, and the measurements behind it."""
 
-from __future__ import annotations
-
 import json
 import re
 from itertools import combinations

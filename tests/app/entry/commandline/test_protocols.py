@@ -1,7 +1,5 @@
 """`swarmscope protocols`."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of `swarmscope sweep`: its runs, files, resumption and output."""
 
-from __future__ import annotations
-
 import csv
 import json
 import sys

@@ -1,7 +1,5 @@
 """Worksheets, and verifying the recordings that students submit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Screenshots and animations match the live screen, cell by cell."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

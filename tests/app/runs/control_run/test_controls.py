@@ -1,7 +1,5 @@
 """Which control run belongs to a fault period."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.runs.control_run.controls import ControlRuns

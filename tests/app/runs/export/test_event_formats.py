@@ -1,7 +1,5 @@
 """The exports that write single events: JSON Lines, sequence diagrams, ShiViz executions and asciicast markers."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass

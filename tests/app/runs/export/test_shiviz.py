@@ -1,7 +1,5 @@
 """The ShiViz log matches its own regular expression, and its vector clocks encode happened-before."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

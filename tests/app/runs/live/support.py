@@ -1,7 +1,5 @@
 """A pair for tests: gossip that tells against gossip that asks, each with a chain on its stage."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Random actions in single and side-by-side runs. A rewind never changes a run, and whatever is saved repeats it."""
 
-from __future__ import annotations
-
 import io
 import random
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Writing, reading, replaying and comparing recordings, and the errors for invalid ones."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

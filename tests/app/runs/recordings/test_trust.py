@@ -1,7 +1,5 @@
 """A recording can name a Python file, but that file runs only with the user's consent."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A simulated user who moves through a run and checks that each revisited state is unchanged."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """Tests that every earlier state of a run can be restored exactly."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import Any
 

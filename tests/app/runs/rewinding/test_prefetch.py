@@ -1,7 +1,5 @@
 """Tests of the checkpoints that are taken in idle time."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 import pytest

@@ -1,8 +1,6 @@
 """Whatever the scenario, its parameters, the seed and the commands: any walk of steps, jumps, branches and returns ends
 at the digest that running straight there gives, and its recording tells all of it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any

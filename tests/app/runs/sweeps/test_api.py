@@ -1,7 +1,5 @@
 """Sweeps, series and charts from Python."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Annotated, Any, Literal
 

@@ -1,7 +1,5 @@
 """The lists of actions agree with the screens, and no two actions share an id or a key."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A key in the settings either matches what the terminal sends for it, or gives a warning."""
 
-from __future__ import annotations
-
 import re
 import string
 

@@ -1,7 +1,5 @@
 """Each kind of false claim in a guide is detected."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.ui.guides.effects import false_claims

@@ -1,7 +1,5 @@
 """The keys that a guide names give its command."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.ui.guides.effects import complete_command

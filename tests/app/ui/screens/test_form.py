@@ -1,7 +1,5 @@
 """The keys, fields, colours and key bar of dialogs."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

@@ -1,7 +1,5 @@
 """Notices and hints name the user's keys, and never read a user's text as the name of a key."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A terminal that is too small for a while. Enlarging it again restores the screen's state."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -4,8 +4,6 @@ After an intended change, `pytest tests/app/ui/screens/test_snapshots.py --snaps
 Review each one first.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Awaitable, Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The one-shot timer that screens use."""
 
-from __future__ import annotations
-
 import asyncio
 from itertools import chain, repeat
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """The settings file: what it can set, how the user's keys displace defaults, and the warning for each bad line."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Built-in themes, users' themes, and the saved choice of theme."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import combinations
 from pathlib import Path

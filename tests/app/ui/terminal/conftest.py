@@ -1,7 +1,5 @@
 """Fixtures for tests in a pseudo-terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

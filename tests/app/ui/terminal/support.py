@@ -1,7 +1,5 @@
 """A pseudo-terminal with Swarmscope running in it."""
 
-from __future__ import annotations
-
 import errno
 import os
 import select

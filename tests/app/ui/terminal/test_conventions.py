@@ -1,7 +1,5 @@
 """Common conventions of terminal applications, each tested in a real pseudo-terminal."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests of copying, suspending and fast typing in a real pseudo-terminal."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """Tests that no terminal input ends the program, and that keys are parsed correctly."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

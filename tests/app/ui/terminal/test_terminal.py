@@ -1,7 +1,5 @@
 """The program in a real pseudo-terminal: what is on its screen, how it ends, and that it leaves no traces."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

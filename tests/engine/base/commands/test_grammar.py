@@ -1,7 +1,5 @@
 """The command language: syntax, error messages, and the round trip between text and data."""
 
-from __future__ import annotations
-
 from typing import Any, get_args
 
 import msgspec

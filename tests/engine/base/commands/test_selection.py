@@ -1,7 +1,5 @@
 """Resolving selectors: names, roles, globs, and samples drawn from the seed."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

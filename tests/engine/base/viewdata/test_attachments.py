@@ -1,7 +1,5 @@
 """The large bodies that are kept beside a run."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.attachments import Attachment, Attachments
 
 

@@ -1,7 +1,5 @@
 """A malformed guide is refused when it is declared."""
 
-from __future__ import annotations
-
 import pytest
 
 from swarmscope import FaultToTry, Guide, ScenarioError

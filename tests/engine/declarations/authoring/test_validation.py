@@ -1,7 +1,5 @@
 """Mistakes in a scenario are reported early, with a clear message."""
 
-from __future__ import annotations
-
 import json
 import re
 import sys

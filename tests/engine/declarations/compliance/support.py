@@ -1,7 +1,5 @@
 """A small protocol for the tests of declarations and of the monitor."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any
 
 from msgspec import Meta

@@ -1,7 +1,5 @@
 """Protocol declarations, and the protocols that are derived for scenarios without one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

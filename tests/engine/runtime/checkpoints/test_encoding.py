@@ -1,7 +1,5 @@
 """Checkpoints: a restored run continues exactly like the original."""
 
-from __future__ import annotations
-
 import gc
 import pickle
 import tracemalloc

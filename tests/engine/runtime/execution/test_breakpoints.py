@@ -1,7 +1,5 @@
 """When a breakpoint is hit."""
 
-from __future__ import annotations
-
 import pytest
 
 from swarmscope import CommandError, ScenarioError, metric, simulate

@@ -1,7 +1,5 @@
 """Conditions and breakpoints, such as `stop when r2 crashed`."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -1,7 +1,5 @@
 """A command skips the agents that have left, with a warning."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.errors import CommandError

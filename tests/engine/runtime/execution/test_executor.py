@@ -1,7 +1,5 @@
 """Commands: their effects, how they are logged, and that a refused one changes nothing."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Which pending messages and timers a pattern can name."""
 
-from __future__ import annotations
-
 from engine.base.commands.values import ANY_KIND, LinkSelector, MessagePattern, Selector, SelectorTerm, TimerPattern
 from engine.runtime.events import MESSAGE, NUMBER, TARGET
 from engine.runtime.execution.matching import matching_messages, matching_timers, pending_messages, pending_timers

@@ -1,7 +1,5 @@
 """The commands that name one pending message or timer."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.errors import CommandError

@@ -1,7 +1,5 @@
 """`reseed N` changes all later random draws, and the run stays reproducible."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

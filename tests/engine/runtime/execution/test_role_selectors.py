@@ -1,7 +1,5 @@
 """Selecting agents by title, role, state, health or attribute when a command executes."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.commands.completion import complete

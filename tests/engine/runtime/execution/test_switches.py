@@ -1,7 +1,5 @@
 """The `switch` command loses no work, and its effect survives restarts, rewinding and replay."""
 
-from __future__ import annotations
-
 from itertools import permutations
 from typing import Any
 

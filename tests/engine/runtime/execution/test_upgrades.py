@@ -1,7 +1,5 @@
 """Rolling upgrades, and how mixed versions appear on the screen."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.commands.completion import complete

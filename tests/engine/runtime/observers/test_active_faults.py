@@ -1,7 +1,5 @@
 """Which settings of the network and the agents count as active faults."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.runtime.observers.active_faults import built_in_faults

@@ -1,7 +1,5 @@
 """The compliance monitor reports each kind of breach, and nothing that it cannot be sure of."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

@@ -1,7 +1,5 @@
 """The record of faults: what starts and ends a span."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.commands.grammar import parse

@@ -1,7 +1,5 @@
 """Invariants are checked during a run, and a violation is reported once with its time and event."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Meters: counters, gauges, rates, percentiles in bounded memory, and samples over time."""
 
-from __future__ import annotations
-
 import math
 import pickle
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Partitions: blocked links, reachability and their descriptions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import ClassVar
 

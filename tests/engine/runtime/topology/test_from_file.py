@@ -1,7 +1,5 @@
 """Runs on a topology from a file, and the parameter `degree`."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from pathlib import Path

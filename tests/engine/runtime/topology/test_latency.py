@@ -1,7 +1,5 @@
 """Delay tables match the quantiles of their distributions."""
 
-from __future__ import annotations
-
 from hashlib import blake2b
 from math import erf, log, sqrt
 

@@ -1,7 +1,5 @@
 """Topologies: their links, reproducibility, and repair after joins and departures."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import subprocess

@@ -1,7 +1,5 @@
 """The running digest depends on every event, and not on how the run is sliced."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st

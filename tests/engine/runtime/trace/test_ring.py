@@ -1,7 +1,5 @@
 """A ring buffer holds the tail of a list across saves and loads, and decodes pages only on access."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

@@ -1,7 +1,5 @@
 """At which events a filtered step stops."""
 
-from __future__ import annotations
-
 from engine.runtime.trace.step_filters import AgentFilter, NoteFilter, PhaseFilter
 from tests.support.engine import S, puppet_run
 

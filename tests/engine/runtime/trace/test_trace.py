@@ -1,7 +1,5 @@
 """The trace: the last events and notes, each with its cause, in bounded memory."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

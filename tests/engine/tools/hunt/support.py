@@ -1,7 +1,5 @@
 """A scenario that is small enough to enumerate plainly: a client repeats one request until the server confirms it."""
 
-from __future__ import annotations
-
 from engine.base.duration import MILLISECOND
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import Role, liveness, safety

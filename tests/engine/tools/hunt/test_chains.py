@@ -1,7 +1,5 @@
 """Fault chains aim at title holders, keep to the fault model, and replay as ordinary schedules."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 import pytest

@@ -1,7 +1,5 @@
 """Each fault at an event has the effect and the length that it describes."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND

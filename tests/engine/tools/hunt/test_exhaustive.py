@@ -1,7 +1,5 @@
 """The exhaustive search executes every run that it claims to cover, and its counterexamples have the fewest faults."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

@@ -1,7 +1,5 @@
 """The search finds planted bugs and nothing else, and its counterexamples are short and reproducible."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import islice

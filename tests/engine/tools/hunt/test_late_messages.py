@@ -1,7 +1,5 @@
 """The late strategy exposes code that accepts outdated messages, and keeps to the fault model."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 import pytest

@@ -1,7 +1,5 @@
 """The local search tries further faults at the steps of a recovery, while the earlier fault is still active."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import groupby, islice
 

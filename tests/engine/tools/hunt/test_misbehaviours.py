@@ -1,7 +1,5 @@
 """For each misbehaviour of Raft and Paxos, the search finds a violation that the misbehaviour declares."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 import pytest

@@ -1,7 +1,5 @@
 """The benchmark's deeper bugs are real: each has a script that the correct protocol survives and the bug does not."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.declarations.scenario import Scenario

@@ -1,7 +1,5 @@
 """Minimization shortens outages, and reduces steady faults to the messages that matter."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

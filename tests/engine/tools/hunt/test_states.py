@@ -1,7 +1,5 @@
 """Abstract states, and how a search counts them."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 import pytest

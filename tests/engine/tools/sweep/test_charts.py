@@ -1,7 +1,5 @@
 """The choice of chart for a sweep, and its layout."""
 
-from __future__ import annotations
-
 import io
 from typing import Any
 from xml.etree import ElementTree

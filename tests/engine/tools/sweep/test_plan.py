@@ -1,7 +1,5 @@
 """Tests of the values, points and seeds of a sweep."""
 
-from __future__ import annotations
-
 from typing import Annotated, Any, Literal
 
 import pytest

@@ -1,7 +1,5 @@
 """Estimates and confidence intervals, compared with SciPy."""
 
-from __future__ import annotations
-
 import statistics as standard
 
 import pytest

@@ -1,7 +1,5 @@
 """Layouts: each agent has a distinct position within the margins, and each topology has its usual shape."""
 
-from __future__ import annotations
-
 from itertools import combinations, pairwise
 from math import dist
 

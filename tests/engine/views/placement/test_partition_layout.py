@@ -1,7 +1,5 @@
 """The network diagram separates the sides of a partition."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.runtime.topology.topology import make_topology

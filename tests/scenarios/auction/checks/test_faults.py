@@ -1,7 +1,5 @@
 """The auction under crashes, partitions and Byzantine agents, and a violation of each invariant."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The auction matches published results: revenue by rule, truthfulness, message counts and optimal assignment."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

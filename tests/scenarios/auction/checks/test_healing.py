@@ -1,7 +1,5 @@
 """After any faults that heal, every task ends, and each that was delivered is paid for exactly once."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The invariants on payments, checked on single notes."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.declarations.misbehaviour import world_of

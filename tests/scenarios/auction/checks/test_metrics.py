@@ -1,7 +1,5 @@
 """The auction metrics: their values, when they are missing, and their expected values."""
 
-from __future__ import annotations
-
 import itertools
 import math
 from typing import Any

@@ -1,7 +1,5 @@
 """The predicted revenue of an auction with a reserve price."""
 
-from __future__ import annotations
-
 import math
 
 import pytest

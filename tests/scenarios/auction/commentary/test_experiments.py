@@ -1,7 +1,5 @@
 """Each auction experiment shows the effect that it describes, for several seeds."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The status line of an auction."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.declarations.stories import obstacle_of

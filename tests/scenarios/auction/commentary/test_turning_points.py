@@ -1,7 +1,5 @@
 """Events reports each turning point in the agents' state, and the numbers on the screen give each winner and price."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

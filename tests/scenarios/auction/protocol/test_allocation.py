@@ -1,7 +1,5 @@
 """When a manager announces a task, and when it gives up on it."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

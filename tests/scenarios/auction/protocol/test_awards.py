@@ -1,7 +1,5 @@
 """How a manager renews and revokes awards, and accepts results."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

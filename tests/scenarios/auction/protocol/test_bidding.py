@@ -1,7 +1,5 @@
 """How a manager collects bids and closes a round."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

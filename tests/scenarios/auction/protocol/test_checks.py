@@ -1,7 +1,5 @@
 """No value in any field of an auction message crashes an agent."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

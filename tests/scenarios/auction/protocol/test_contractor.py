@@ -1,7 +1,5 @@
 """The contractor's rules for bids, leases, payments and terms."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """Manager failover after crashes and under clock skew."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

@@ -1,7 +1,5 @@
 """Tells a slow network from a passing delay."""
 
-from __future__ import annotations
-
 from scenarios.auction.protocol.manager.late_replies import LateReplies
 
 

@@ -1,7 +1,5 @@
 """A manager's takeover, restart and replication."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

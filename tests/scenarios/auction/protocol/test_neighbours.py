@@ -1,7 +1,5 @@
 """Trading between neighbours: no task is lost or duplicated, and the total cost never rises."""
 
-from __future__ import annotations
-
 import math
 from itertools import pairwise
 from typing import Any

@@ -1,7 +1,5 @@
 """The warnings about parameters that have no effect, or a surprising one."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.declarations.ignored_params import ignored_warnings

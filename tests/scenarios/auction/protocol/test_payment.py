@@ -1,7 +1,5 @@
 """Each task is paid for once, because managers replicate before paying and contractors keep their receipts."""
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import partial
 

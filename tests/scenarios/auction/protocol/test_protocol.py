@@ -1,7 +1,5 @@
 """The Contract Net and the auction rules, without faults and with lost, late or duplicated messages."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import Any
 

@@ -1,7 +1,5 @@
 """After a lost message or a slow period, the market works as well as it did before."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

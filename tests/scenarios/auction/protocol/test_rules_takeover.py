@@ -1,7 +1,5 @@
 """A new leader adopts the tasks that only its partner knew."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from scenarios.auction.protocol import messages

@@ -1,7 +1,5 @@
 """The endless stream of tasks, and which of them are discarded."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """The two-phase transfer of a task between neighbours, and its owner's record."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """The auction views: the timeline, the board, task details, agent rows and events."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import Any
 

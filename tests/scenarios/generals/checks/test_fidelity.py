@@ -1,7 +1,5 @@
 """Compare with the paper: the cost of OM, and the number of traitors that each algorithm tolerates."""
 
-from __future__ import annotations
-
 from itertools import product
 
 import pytest

@@ -1,7 +1,5 @@
 """Gossip under crashes, partitions, membership changes and Byzantine agents."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Gossip matches published results: rounds to full coverage, the tables of Demers et al., and the SI epidemic."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

@@ -1,7 +1,5 @@
 """No edited message crashes an agent, exhausts its memory or stops other agents."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

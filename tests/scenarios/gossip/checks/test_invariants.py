@@ -1,7 +1,5 @@
 """Each gossip invariant detects a Byzantine agent, an edited message or a planted bug."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The gossip metrics: their values, when they are missing, and their accuracy after faults."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

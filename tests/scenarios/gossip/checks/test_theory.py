@@ -1,7 +1,5 @@
 """The gossip models match published values, exact Markov chains and closed forms."""
 
-from __future__ import annotations
-
 import math
 import statistics
 from bisect import bisect_left

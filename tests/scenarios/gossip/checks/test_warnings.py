@@ -1,7 +1,5 @@
 """With `share_reputation`, agents warn each other about silent peers."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.gossip.commentary import headlines

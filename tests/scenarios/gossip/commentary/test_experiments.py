@@ -1,7 +1,5 @@
 """Each gossip experiment shows the effect that it describes, for several seeds."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The status line of a gossip run with warnings about a peer."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

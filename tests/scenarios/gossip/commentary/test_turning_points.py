@@ -1,7 +1,5 @@
 """Events and Metrics report the turning points that the agents' databases show, with their numbers and times."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

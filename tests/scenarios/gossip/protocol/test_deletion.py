@@ -1,7 +1,5 @@
 """Deletion and death certificates (Demers et al. 1987, §2)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

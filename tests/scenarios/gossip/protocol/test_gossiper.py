@@ -1,7 +1,5 @@
 """The rules of an agent for exchanges, its database and death certificates."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

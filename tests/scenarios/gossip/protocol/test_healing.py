@@ -1,7 +1,5 @@
 """After all faults heal, every live agent receives every update that a live agent holds."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

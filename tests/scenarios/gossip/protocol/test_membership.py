@@ -1,7 +1,5 @@
 """The rules of an agent for advertisements and reputation."""
 
-from __future__ import annotations
-
 import pickle
 
 import pytest

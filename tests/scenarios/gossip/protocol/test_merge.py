@@ -1,7 +1,5 @@
 """Merging updates is independent of order, repetition and batching."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise, permutations
 

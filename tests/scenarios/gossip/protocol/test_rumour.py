@@ -1,7 +1,5 @@
 """Rumour mongering: an agent spreads a hot rumour until it has made too many unnecessary contacts."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Version 2 of gossip: longer answers are compatible with version 1, and checksums are not."""
 
-from __future__ import annotations
-
 import pytest
 
 from swarmscope import simulate

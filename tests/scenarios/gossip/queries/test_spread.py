@@ -1,7 +1,5 @@
 """The spread of an update for every mode, timing and topology, and the effects of fanout, loss and latency."""
 
-from __future__ import annotations
-
 import math
 import statistics
 import subprocess

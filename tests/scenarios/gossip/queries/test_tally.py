@@ -1,7 +1,5 @@
 """The observers' records of updates, receipts and agents."""
 
-from __future__ import annotations
-
 from scenarios.gossip.protocol.messages import Advert, Entry, Push
 from scenarios.gossip.queries import cluster, observed, propagation
 from scenarios.gossip.queries.tally import NO_SENDER, Receipt, Update, Version, tally_of

@@ -1,7 +1,5 @@
 """The gossip views: propagation and its theory curve, the update matrix, metrics, agent rows and events."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

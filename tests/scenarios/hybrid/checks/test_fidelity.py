@@ -1,7 +1,5 @@
 """Casper FFG matches its paper: the finality delay, the stall threshold, and accountable safety."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.scenarios.hybrid.support import played

@@ -1,7 +1,5 @@
 """The rules of Casper FFG, on votes alone."""
 
-from __future__ import annotations
-
 from itertools import combinations, permutations
 
 import pytest

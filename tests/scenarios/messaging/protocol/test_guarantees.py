@@ -1,7 +1,5 @@
 """The delivery guarantees hold under load, and the metrics and invariants report what went wrong."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.messaging.protocol import endpoint, messages, notes, pipeline

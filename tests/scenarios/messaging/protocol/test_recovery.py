@@ -1,7 +1,5 @@
 """Recovery from lost messages: the broker's polls, late workers, and expired requests."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """Version 2 of messaging: repeated acks are compatible with version 1, and frames are not."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.runtime.events import MESSAGE, NUMBER

@@ -1,7 +1,5 @@
 """The views of the messaging scenario."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Paxos against its papers: how many one-way delays a value takes."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.launch import launch

@@ -1,7 +1,5 @@
 """Paxos: when a ballot starts, and what the screen says about it."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.simulation import Simulation

@@ -1,7 +1,5 @@
 """PBFT under crashes, partitions and Byzantine replicas, and the recovery of lagging replicas."""
 
-from __future__ import annotations
-
 import itertools
 from typing import Any
 

@@ -1,7 +1,5 @@
 """PBFT matches the published message counts per request and per view change, and doubles its timeouts."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import pytest

@@ -1,7 +1,5 @@
 """Each PBFT invariant is violated by a replica that breaks its rule, and names that replica."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -1,7 +1,5 @@
 """Replicas recover lost messages, no client is starved, and votes survive a crash."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Correct replicas never disagree with at most f Byzantine replicas, whatever other faults occur."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Each PBFT experiment shows what its text promises, with any seed."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

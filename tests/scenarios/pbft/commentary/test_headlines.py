@@ -1,7 +1,5 @@
 """The status line during a view change that cannot succeed, and while a request is late."""
 
-from __future__ import annotations
-
 from engine.declarations.stories import obstacle_of
 from scenarios.pbft.commentary.why.hooks import REASONS
 from tests.support.demos import recorded_demo

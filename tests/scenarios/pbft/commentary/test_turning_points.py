@@ -1,7 +1,5 @@
 """Events reports the executions, view changes and checkpoints that the replicas' state shows, when they happen."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

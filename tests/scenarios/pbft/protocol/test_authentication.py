@@ -1,7 +1,5 @@
 """Authentication covers every field, forwarded messages are signed, and no message can crash an agent."""
 
-from __future__ import annotations
-
 import contextlib
 import random
 from collections import defaultdict

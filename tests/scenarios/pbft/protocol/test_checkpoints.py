@@ -1,7 +1,5 @@
 """When a checkpoint becomes stable, and when a replica fetches one."""
 
-from __future__ import annotations
-
 from engine.protocols.replicated import Snapshot
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.replica import MAX_CHECKPOINTS_PER_REPLICA

@@ -1,7 +1,5 @@
 """A client's rules for requests and replies."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The results that PBFT's clients receive are checked for linearizability."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.launch import launch

@@ -1,8 +1,6 @@
 """The view-change decision procedure never replaces a committed batch, and always decides once it has the
 view-changes of all correct replicas (Castro & Liskov, TOCS 2002, §3.2.4)."""
 
-from __future__ import annotations
-
 import itertools
 import random
 

@@ -1,7 +1,5 @@
 """The rules of a replica for requests, pre-prepares, votes and execution."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """PBFT in the normal case: phases, message counts, ordering, batches, watermarks, checkpoints and metrics."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

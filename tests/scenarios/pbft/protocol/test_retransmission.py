@@ -1,7 +1,5 @@
 """Status messages, claims of commits, and state transfer."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.declarations.misbehaviour import world_of

@@ -1,7 +1,5 @@
 """The rules of a replica for view-changes and new-views."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """The details of a sequence number count the votes that do not match a replica's pre-prepare."""
 
-from __future__ import annotations
-
 from scenarios.pbft.checks.faults import wrong_digest
 from scenarios.pbft.protocol.messages import Prepare
 from scenarios.pbft.screen.details import detail

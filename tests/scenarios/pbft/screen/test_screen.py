@@ -1,7 +1,5 @@
 """The screen of a PBFT run with a larger group, stopped agents, or batches that cannot fill."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The views of PBFT: vote matrix, sequence diagram, chain, details, agent rows, metrics and events."""
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 from typing import Any

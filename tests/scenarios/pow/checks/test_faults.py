@@ -1,7 +1,5 @@
 """Attacks on proof of work, and their limits."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

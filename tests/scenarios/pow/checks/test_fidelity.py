@@ -1,7 +1,5 @@
 """Proof of work matches published results for block intervals, stale blocks, retargeting and attacks."""
 
-from __future__ import annotations
-
 import math
 from statistics import NormalDist
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """No edited message crashes a node, makes it use unbounded memory, or does more harm than losing the message."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from typing import Any

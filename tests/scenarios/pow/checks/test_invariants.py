@@ -1,7 +1,5 @@
 """Each proof-of-work invariant detects a faulty node, and no command makes an honest node violate one."""
 
-from __future__ import annotations
-
 import random
 from contextlib import suppress
 from typing import Any

@@ -1,7 +1,5 @@
 """The rows of the Metrics pane for proof of work."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.viewdata.formatting import format_metric

@@ -1,7 +1,5 @@
 """The formulas for proof of work, and that they are shown only while their assumptions hold."""
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The status line reports each attack's progress and outcome."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """Each proof-of-work experiment shows its intended result on several seeds."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

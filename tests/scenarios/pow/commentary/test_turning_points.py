@@ -1,7 +1,5 @@
 """Events reports the blocks, forks and reorgs that the miners' chains show, with their numbers and times."""
 
-from __future__ import annotations
-
 import math
 
 import pytest

@@ -1,7 +1,5 @@
 """Targets, block validation, the block tree and the mempool."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from typing import Any
 

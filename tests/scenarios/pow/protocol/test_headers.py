@@ -1,7 +1,5 @@
 """Headers-first synchronization."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """When a merchant ships, and when it has lost the payment."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.pow.protocol import notes

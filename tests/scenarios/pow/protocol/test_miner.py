@@ -1,7 +1,5 @@
 """A miner's timers, restarts and changes of strategy."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

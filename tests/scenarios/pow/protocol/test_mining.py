@@ -1,7 +1,5 @@
 """The search for a block: its timing, its count of hashes, and its block templates."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Proof-of-work nodes: mining, relay, payments, synchronization, crashes and partitions."""
 
-from __future__ import annotations
-
 import math
 from typing import Any
 

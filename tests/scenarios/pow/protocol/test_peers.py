@@ -1,7 +1,5 @@
 """Peer selection and the eclipse filter."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.declarations.misbehaviour import world_of

@@ -1,7 +1,5 @@
 """Block download: one announcer is asked at a time, and a failed download does not invalidate the block."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The download tracker: one announcer is asked at a time, and the next after a refusal or timeout."""
 
-from __future__ import annotations
-
 import pickle
 
 from scenarios.pow.protocol.requests import MAX_ANNOUNCERS, MAX_ATTEMPTS, MAX_ITEMS_PER_PEER, Requests

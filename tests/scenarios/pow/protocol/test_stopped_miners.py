@@ -1,7 +1,5 @@
 """A crashed or frozen miner has no hash power, and its chain is not the one that the views compare others with."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.pow.screen import views

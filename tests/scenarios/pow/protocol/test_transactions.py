@@ -1,7 +1,5 @@
 """How a node relays transfers, and follows them through a reorg."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

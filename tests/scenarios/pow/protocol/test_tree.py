@@ -1,7 +1,5 @@
 """The block tree's locator, pruning and snapshots."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.pow.protocol.messages import GetHeaders

@@ -1,7 +1,5 @@
 """A node's own payments."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

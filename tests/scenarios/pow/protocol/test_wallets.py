@@ -1,7 +1,5 @@
 """A wallet keeps its transactions until they are mined, despite reorgs, message loss and crashes."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The details of a block: its status, its proof of work and its arrival times."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from engine.declarations.misbehaviour import world_of

@@ -1,7 +1,5 @@
 """The drawn block tree agrees with the run, under random faults, heals and rewinds."""
 
-from __future__ import annotations
-
 import random
 import re
 

@@ -1,7 +1,5 @@
 """The views of proof of work: the block tree, agent rows, details, metrics and events."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

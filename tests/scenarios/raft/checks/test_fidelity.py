@@ -1,7 +1,5 @@
 """Raft agrees with the published results: election time, split vote rate and message counts."""
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import cache
 from math import comb

@@ -1,7 +1,5 @@
 """The record of log entries finds the same contradictions as a lookup of every entry."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """The invariants that compare servers fail before those of Figure 3."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.launch import launch

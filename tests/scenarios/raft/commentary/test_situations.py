@@ -1,8 +1,6 @@
 """etcd's data-driven Raft tests (github.com/etcd-io/raft, testdata), with the states that etcd reaches. Each docstring
 names the etcd file."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.raft.protocol import reconfiguration, snapshots, transfer

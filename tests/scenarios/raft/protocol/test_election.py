@@ -1,7 +1,5 @@
 """The rules of a server for terms, votes and pre-votes (§5.1, §5.2, §5.4.1, thesis §9.6)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

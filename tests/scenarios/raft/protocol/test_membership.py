@@ -1,7 +1,5 @@
 """The quorums of a configuration, and the steps of a membership change (§6, thesis chapter 4)."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.raft.protocol.membership import Membership

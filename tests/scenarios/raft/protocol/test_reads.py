@@ -1,7 +1,5 @@
 """Reads through the log, with ReadIndex and with a lease (§8, thesis §6.4)."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

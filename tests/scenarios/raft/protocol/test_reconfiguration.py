@@ -1,7 +1,5 @@
 """The rules of a server for joining, catching up and removal (§6, thesis chapter 4)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

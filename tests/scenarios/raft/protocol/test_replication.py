@@ -1,7 +1,5 @@
 """The rules of a server for replicating, committing and applying entries (§5.3, §5.4.2)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Log compaction and InstallSnapshot (§7, Figure 13)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Leadership transfer (thesis §3.10)."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Builds histories for the checkers, and runs the scenario with Python functions in place of processes."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from itertools import count

@@ -1,7 +1,5 @@
 """The pool tolerates faulty workers, leads and coordinators, and each invariant can fail."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

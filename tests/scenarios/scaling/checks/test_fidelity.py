@@ -1,7 +1,5 @@
 """Scaling agrees with the published results: Erlang C, Pollaczek and Khinchine, Little, two choices, Kubernetes."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Random commands raise no errors and violate no invariants, and checkpoints reproduce the run."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.streams import Stream

@@ -1,7 +1,5 @@
 """Violations of the scaling invariants, and the end of a run whose clients leave."""
 
-from __future__ import annotations
-
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.queries import cluster
 from swarmscope import simulate

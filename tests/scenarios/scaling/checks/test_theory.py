@@ -1,7 +1,5 @@
 """The limits of the queueing formulas."""
 
-from __future__ import annotations
-
 import math
 
 from scenarios.scaling.checks import theory

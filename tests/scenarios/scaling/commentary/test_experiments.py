@@ -1,7 +1,5 @@
 """Each scaling experiment shows what it describes, with any seed."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The status line of a scaling run."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.simulation import Simulation

@@ -1,7 +1,5 @@
 """The obstacles and patterns of a scaling run."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """Events reports each turning point in the coordinator's state, with its time and with numbers that give the result."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from fractions import Fraction

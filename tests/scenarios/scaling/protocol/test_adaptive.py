@@ -1,7 +1,5 @@
 """Adaptive routing shifts towards the rule that performs best."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.scaling.protocol import messages

@@ -1,7 +1,5 @@
 """How the clients resend tasks and time out."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

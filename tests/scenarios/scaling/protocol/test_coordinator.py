@@ -1,7 +1,5 @@
 """How the coordinator admits tasks, and how it and the team leads recover lost ones."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

@@ -1,7 +1,5 @@
 """How a dispatcher tracks the health and the sessions of its workers."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

@@ -1,7 +1,5 @@
 """When a manager ejects a worker, how many it replaces at once, and which workers it takes back."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The seasonal forecast of the arrival rate."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.scaling.protocol.autoscaler.forecast import MIN_RATE, Forecast

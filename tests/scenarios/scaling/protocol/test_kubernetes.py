@@ -1,8 +1,6 @@
 """The autoscaler matches a pod-by-pod reference implementation of the Kubernetes documentation
 (Horizontal Pod Autoscaling: algorithm details, configurable scaling behaviour)."""
 
-from __future__ import annotations
-
 import itertools
 import math
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """Whole runs in which one worker or link stays faulty. That costs about as much as the worker's crash."""
 
-from __future__ import annotations
-
 from statistics import mean
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The generated tasks, the load forecast, and the queueing formulas."""
 
-from __future__ import annotations
-
 import math
 import pickle
 from typing import Any

@@ -1,7 +1,5 @@
 """Whole runs in which messages are lost or stale: the pool keeps up, and replaces only faulty workers."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

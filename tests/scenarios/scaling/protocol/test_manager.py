@@ -1,7 +1,5 @@
 """How a manager sizes its pool, picks the workers to remove, and sheds load."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.scaling.protocol import messages, notes

@@ -1,7 +1,5 @@
 """The sentences of the scaling notes in the Events pane."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

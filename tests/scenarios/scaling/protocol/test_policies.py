@@ -1,7 +1,5 @@
 """The scaling policies, checked against the Kubernetes documentation and by hand."""
 
-from __future__ import annotations
-
 import pickle
 from fractions import Fraction
 

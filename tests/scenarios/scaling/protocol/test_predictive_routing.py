@@ -1,7 +1,5 @@
 """Predictive routing chooses the worker with the earliest predicted finish."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

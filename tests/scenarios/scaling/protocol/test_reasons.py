@@ -1,7 +1,5 @@
 """The numbers in the reason for a pool size give that size."""
 
-from __future__ import annotations
-
 from fractions import Fraction
 
 import pytest

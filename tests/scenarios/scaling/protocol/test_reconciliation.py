@@ -1,7 +1,5 @@
 """How a manager uses heartbeats to find lost assignments, results and registrations."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

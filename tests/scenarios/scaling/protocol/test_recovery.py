@@ -1,7 +1,5 @@
 """The pool recovers from faults and edited messages: all tasks end, no load is lost, and Little's law holds."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """A scale-down reports the rule that chose each worker."""
 
-from __future__ import annotations
-
 from scenarios.scaling.protocol import messages, notes
 from tests.scenarios.scaling.support import busy_coordinator, idle_agent
 from tests.support.handlers import notes_of, receive, restarted

@@ -1,7 +1,5 @@
 """With `min_workers=0`, an idle pool terminates all workers, and the next task pays for a cold start."""
 
-from __future__ import annotations
-
 from itertools import groupby
 
 import pytest

@@ -1,7 +1,5 @@
 """How a scheduler queues, routes, plans and retries tasks."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

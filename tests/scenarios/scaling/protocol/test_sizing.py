@@ -1,7 +1,5 @@
 """How a sizer applies its policy and its limits, also after crashes."""
 
-from __future__ import annotations
-
 from statistics import mean
 from typing import Any
 

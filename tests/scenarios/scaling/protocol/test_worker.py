@@ -1,7 +1,5 @@
 """A worker's rules for assignments, heartbeats and sessions."""
 
-from __future__ import annotations
-
 from engine.base.duration import MILLISECOND, SECOND
 from engine.declarations.misbehaviour import world_of
 from scenarios.scaling.protocol import messages

@@ -1,7 +1,5 @@
 """Properties of whole runs: a manager does not remove healthy workers in place of faulty ones."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st

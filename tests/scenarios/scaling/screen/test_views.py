@@ -1,7 +1,5 @@
 """The metrics, main view, details, rows and events of the scaling scenario, at small and large sizes."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

@@ -1,7 +1,5 @@
 """The rules of a partition's leader for appends, fetches, the high watermark and the in-sync replicas."""
 
-from __future__ import annotations
-
 import pytest
 
 from scenarios.streams.protocol import messages as m

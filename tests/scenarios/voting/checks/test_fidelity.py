@@ -1,7 +1,5 @@
 """Published results on voting: the winner under each rule, and the probabilities of a paradox and of a quorum."""
 
-from __future__ import annotations
-
 from itertools import combinations, islice
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Checks the search for a manipulation against brute force."""
 
-from __future__ import annotations
-
 from itertools import combinations, permutations, product
 
 import pytest

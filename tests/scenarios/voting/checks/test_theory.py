@@ -1,7 +1,5 @@
 """Checks the probabilities of a paradox and of a quorum against enumeration and published values."""
 
-from __future__ import annotations
-
 from itertools import permutations, product
 
 import pytest

@@ -1,7 +1,5 @@
 """Checks the voting rules against brute-force versions of their definitions, and against known theorems."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import combinations, islice, pairwise, permutations
 

@@ -1,7 +1,5 @@
 """Horizontal bar charts."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view import BarRow, Bars
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT

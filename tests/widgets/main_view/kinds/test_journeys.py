@@ -1,7 +1,5 @@
 """Message deliveries: attempts go down, acks go up, and a lost message has a cross."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import MILLISECOND, SECOND

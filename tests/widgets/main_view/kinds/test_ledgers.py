@@ -1,7 +1,5 @@
 """Ledgers: a row per agent and a column per transaction."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

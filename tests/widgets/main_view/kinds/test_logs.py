@@ -1,7 +1,5 @@
 """Replicated logs."""
 
-from __future__ import annotations
-
 import pytest
 from msgspec.structs import replace
 

@@ -1,7 +1,5 @@
 """The table of polls and their outcomes."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.main_view import MatrixCell, Poll, Polls
 from scenarios.launch import launch
 from scenarios.paxos.screen import main_view

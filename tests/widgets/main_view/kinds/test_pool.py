@@ -1,7 +1,5 @@
 """The worker pool: exact lines for small pools, and size limits for any pool."""
 
-from __future__ import annotations
-
 import math
 import re
 

@@ -1,7 +1,5 @@
 """The tree outline: expanding, collapsing and scrolling."""
 
-from __future__ import annotations
-
 from itertools import product
 
 from engine.base.viewdata.main_view import MatrixCell, Tree, TreeNode

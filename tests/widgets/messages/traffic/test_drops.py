@@ -1,7 +1,5 @@
 """No view draws a drop as current after its fault has ended, under random faults, repairs and rewinds."""
 
-from __future__ import annotations
-
 from collections import Counter
 from contextlib import suppress
 

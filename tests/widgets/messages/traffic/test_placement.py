@@ -1,7 +1,5 @@
 """The placement of agents, names and clusters in the network drawing."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from tests.support import views as make

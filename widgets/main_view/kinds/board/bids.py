@@ -1,7 +1,5 @@
 """Draw the bids for a task as bars, followed by the refusals."""
 
-from __future__ import annotations
-
 import math
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Draw one task of the auction's board, as a block or as a single line."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

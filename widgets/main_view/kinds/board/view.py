@@ -3,8 +3,6 @@
 The slots depend only on the size, and tasks fill them in order, so a bid or an award moves nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The time axis that the visible calls share, and their bars."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Sequence
 from itertools import pairwise

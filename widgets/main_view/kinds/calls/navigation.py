@@ -1,7 +1,5 @@
 """Decides which calls are visible, and moves through them. The list follows the newest call until one is selected."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from typing import NamedTuple

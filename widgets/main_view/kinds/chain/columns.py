@@ -1,7 +1,5 @@
 """Assign the heights of a block tree to columns, and fold those at which no branch starts or ends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

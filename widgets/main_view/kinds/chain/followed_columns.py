@@ -1,7 +1,5 @@
 """Choose the heights that the picture of a followed fork shows, and fold the others."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from widgets.main_view.kinds.chain.columns import HeightColumn

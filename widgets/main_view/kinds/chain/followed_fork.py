@@ -3,8 +3,6 @@
 Both branches share the columns, so the longer one looks longer. All other blocks of the tree are folded.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.plural import plural

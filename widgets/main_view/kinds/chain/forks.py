@@ -1,7 +1,5 @@
 """Find the competing branches of a block tree, and draw the summary below it: their lengths, or recent reorgs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Place the blocks of a block tree in cells: choose the tile size, the visible columns, and the rows of each band."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.viewdata.main_view import Chain, ChainBlock

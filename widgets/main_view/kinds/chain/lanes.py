@@ -1,7 +1,5 @@
 """Divide the visible blocks of a band into branches, and stack those in lanes so that no link crosses a branch."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple

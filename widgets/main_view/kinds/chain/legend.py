@@ -1,7 +1,5 @@
 """The glyphs of the block tree, and the header line that explains them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from engine.base.viewdata.main_view import BlockStatus, Chain, ChainBlock

@@ -4,8 +4,6 @@ A link turns only in the cell after the parent's tile. Each cell of that column 
 no two branches cross or merge.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.viewdata.main_view import ChainBlock

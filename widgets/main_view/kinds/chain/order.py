@@ -4,8 +4,6 @@ The order is that of a depth-first traversal, so the tree can be drawn in it wit
 fork keep their order, whichever leads. The winner moves up only after the fork has ended and its reorg is old.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from engine.base.viewdata.main_view import Chain, ChainBlock, ChainSide

@@ -1,7 +1,5 @@
 """Draw the rules of an election side by side, each as a chart with a bar for every candidate."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import Election, RuleRow
 from widgets.kit.glyphs import CURSOR, OMITTED

@@ -1,7 +1,5 @@
 """Draw an election: the ballots received, a bar and a winner for each voting rule, and the pairwise matrix."""
 
-from __future__ import annotations
-
 from collections import Counter
 from itertools import accumulate
 

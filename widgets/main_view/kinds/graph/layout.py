@@ -1,7 +1,5 @@
 """Place the nodes of a state graph on a grid of columns and lanes, and size the grid to fit a pane."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from itertools import accumulate
 from typing import NamedTuple

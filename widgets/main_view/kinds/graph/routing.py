@@ -3,8 +3,6 @@
 Edges with a common source or target may share cells. Others may only cross at a right angle.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from heapq import heappop, heappush
 from typing import NamedTuple

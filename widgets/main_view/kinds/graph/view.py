@@ -3,8 +3,6 @@
 A graph that is larger than the pane scrolls to the selected state, or else to the state in focus.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import lru_cache
 

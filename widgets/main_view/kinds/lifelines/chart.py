@@ -1,7 +1,5 @@
 """The chart above lifelines: the first curve filled on an axis, and the others as steps that carry their values."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 from math import ceil, floor, log10

@@ -1,7 +1,5 @@
 """Draw a matrix that has room to spare as a ruled table, whose cells spell out their values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from engine.base.viewdata.main_view import Matrix, MatrixCell

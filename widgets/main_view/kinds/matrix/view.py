@@ -1,7 +1,5 @@
 """Draw a matrix of agents by items. Many agents share a line, and even more share a cell, which is then shaded."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 from math import ceil

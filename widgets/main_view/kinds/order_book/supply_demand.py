@@ -1,7 +1,5 @@
 """Draw the demand and supply of a market as step curves, with their equilibrium and the prices of the trades."""
 
-from __future__ import annotations
-
 from engine.base.viewdata.formatting import format_decimal
 from engine.base.viewdata.main_view import OrderBook
 from widgets.kit.legend import LegendEntry, put_title

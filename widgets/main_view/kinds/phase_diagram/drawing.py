@@ -1,7 +1,5 @@
 """Draw a phase diagram: its heading, its lanes, and the arrows and the states of each phase."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from itertools import groupby
 

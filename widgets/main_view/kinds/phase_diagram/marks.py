@@ -1,7 +1,5 @@
 """Draw what the agents of a phase diagram have reached: votes, timers and log entries."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Place the rows and the columns of a phase diagram. They depend on its size, and not on its messages or votes."""
 
-from __future__ import annotations
-
 from itertools import accumulate, pairwise
 from typing import NamedTuple
 

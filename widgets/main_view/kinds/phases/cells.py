@@ -1,7 +1,5 @@
 """Draw one cell of a vote grid: the votes that a replica holds in one phase of one request."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from engine.base.viewdata.main_view import PhaseCell

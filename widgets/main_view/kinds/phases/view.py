@@ -3,8 +3,6 @@
 A replica's view-change timer follows its note, or takes its place in a narrow grid.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The columns of a sequence diagram: phases of messages, marks on the lanes, and long silences, from left to right."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

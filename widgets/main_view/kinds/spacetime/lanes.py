@@ -1,7 +1,5 @@
 """Choose which agents have a lane in a sequence diagram, and in which row. With too many, the rest share one."""
 
-from __future__ import annotations
-
 from itertools import zip_longest
 from typing import NamedTuple
 

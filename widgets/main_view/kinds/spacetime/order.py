@@ -5,8 +5,6 @@ continues along the receiver's lane, and ends after that event. A message that a
 after a column of marks, continues along the sender's lane instead, to a trunk with a label of its own.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The bars of work in a sequence diagram, whose time axis is not to scale."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Iterable, Mapping, Sequence

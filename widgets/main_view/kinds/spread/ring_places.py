@@ -3,8 +3,6 @@
 The two sides of a partition each take one half, so a partition into the first and the second half moves no agent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from math import cos, pi, sin, sqrt

@@ -1,7 +1,5 @@
 """Place the nodes of a wait-for graph around a rectangle, and route its edges inside it."""
 
-from __future__ import annotations
-
 from collections import deque
 from functools import lru_cache
 from typing import NamedTuple

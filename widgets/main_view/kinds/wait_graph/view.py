@@ -3,8 +3,6 @@
 Agents that wait for the same holders share one line, which has an arrowhead at each holder.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import ceil
 

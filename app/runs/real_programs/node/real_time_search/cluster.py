@@ -1,7 +1,5 @@
 """A test of real processes that the fault search can drive like any other simulation."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextlib import ExitStack

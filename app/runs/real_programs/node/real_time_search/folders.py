@@ -1,7 +1,5 @@
 """Working folders that keep the files of one cluster from those of the others."""
 
-from __future__ import annotations
-
 import subprocess
 import tempfile
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """The result of a test in real time, and whether the load of the machine may have caused its violation."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

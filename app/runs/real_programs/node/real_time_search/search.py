@@ -1,7 +1,5 @@
 """Plans and runs the fault search in real time."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Callable, Generator, Mapping

@@ -1,7 +1,5 @@
 """Minimizes a failed test in real time, where a trial takes seconds and several can run at once."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import closing
 

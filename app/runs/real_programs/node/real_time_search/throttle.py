@@ -1,7 +1,5 @@
 """Limits the number of clusters that run at once, so that they do not delay each other."""
 
-from __future__ import annotations
-
 import threading
 from collections import deque
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Runs the trials of a search in real time. Each has a thread, in which it mostly waits."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections import Counter

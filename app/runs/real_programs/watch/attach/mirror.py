@@ -1,7 +1,5 @@
 """The screen's side of `watch attach`."""
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Sequence

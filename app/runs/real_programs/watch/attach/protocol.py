@@ -1,7 +1,5 @@
 """The messages between a relay and a screen. Each connection starts with one `AttachRequest`."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import msgspec

@@ -4,8 +4,6 @@ Python has no Unix sockets on Windows. There, a relay listens on a loopback port
 with the port and a token. The relay keeps that file open, so it can be removed only after the relay has ended.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import secrets

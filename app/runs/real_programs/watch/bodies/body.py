@@ -1,7 +1,5 @@
 """Redacts the start of a body at once, and holds the rest until it can be redacted too."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Adds whole bodies to the attachments of a run, and drops the oldest at the size limit."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable

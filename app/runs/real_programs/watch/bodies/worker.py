@@ -4,8 +4,6 @@ Redaction takes up to a millisecond for each kilobyte. In the proxy's process, e
 The worker reads jobs from standard input and writes results to standard output. It exits when its input ends.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

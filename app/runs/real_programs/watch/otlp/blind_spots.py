@@ -1,7 +1,5 @@
 """Says what the spans of a program lack, and how to export it."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from app.runs.real_programs.watch.otlp.conventions import Attributes, lacks_arguments

@@ -4,8 +4,6 @@ A span is exported when it ends, so children arrive before their parents. Only t
 call, so it waits for them.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass

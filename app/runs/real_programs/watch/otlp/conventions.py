@@ -1,7 +1,5 @@
 """Reads the attributes of a span by OpenTelemetry's conventions for generative AI, or by those of OpenInference."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, Literal, NamedTuple
 

@@ -4,8 +4,6 @@ A failed span only passes on a failure if it has its descendant's message, or if
 failure. It then shows `child failed`, and is not counted again.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import NamedTuple
 

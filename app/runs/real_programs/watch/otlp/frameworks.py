@@ -3,8 +3,6 @@
 Each rule recognizes its framework by the span's own name and attributes, and returns None for any other span.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Finds the agent that has handed off to another one. Their spans are usually siblings."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from engine.base.bounded import Recent

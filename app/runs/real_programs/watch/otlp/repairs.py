@@ -3,8 +3,6 @@
 JavaScript's SDK cuts a string at its length limit even inside an emoji, which leaves half of a surrogate pair.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

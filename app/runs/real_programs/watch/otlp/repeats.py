@@ -10,8 +10,6 @@ A repetition is intended if the earlier call succeeded, no span around only that
 between. That verdict waits for the ancestors of both calls.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Receives traces over HTTP, and passes their spans and calls to a run."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """Converts OTLP spans to the scenario's, and redacts them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, NamedTuple

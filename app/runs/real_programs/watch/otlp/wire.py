@@ -1,7 +1,5 @@
 """OTLP over HTTP: export requests in protobuf or JSON, with or without gzip, and their responses."""
 
-from __future__ import annotations
-
 import gzip
 import io
 import json

@@ -1,7 +1,5 @@
 """The things that a proxy cannot see, and their remedies."""
 
-from __future__ import annotations
-
 from scenarios.real_programs.blind_spots import BlindSpot
 
 RUNNING_TASKS = BlindSpot(

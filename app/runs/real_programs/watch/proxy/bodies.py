@@ -1,7 +1,5 @@
 """Reads and parses the bodies of HTTP messages, within the size limit."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Mapping
 

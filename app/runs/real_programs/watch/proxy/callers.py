@@ -1,7 +1,5 @@
 """Tells apart and names the MCP clients that make calls through one proxy."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from engine.base.bounded import Recent

@@ -1,7 +1,5 @@
 """Chooses the forward proxy for a connection to a server, and explains why a connection failed."""
 
-from __future__ import annotations
-
 import ssl
 from functools import lru_cache
 from typing import NamedTuple

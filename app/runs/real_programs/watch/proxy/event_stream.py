@@ -1,7 +1,5 @@
 """Passes a response of server-sent events to the client, event by event."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import NamedTuple

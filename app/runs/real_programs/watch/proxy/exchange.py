@@ -1,7 +1,5 @@
 """Passes one HTTP request to the upstream server, and its response back."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

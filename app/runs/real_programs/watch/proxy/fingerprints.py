@@ -1,7 +1,5 @@
 """Recognizes the requests in which one client asks for the same work, and the rounds of one call."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import secrets

@@ -1,7 +1,5 @@
 """Submits real messages to the run, and reports when the simulation delivers them."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Decodes and redacts real messages, and pairs replies with their requests."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from itertools import count
 from typing import Any, NamedTuple

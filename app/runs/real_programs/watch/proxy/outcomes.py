@@ -1,7 +1,5 @@
 """Reads what a message says about the work of its call, and checks that a reply matches a request."""
 
-from __future__ import annotations
-
 import json
 from http import HTTPStatus
 from typing import Any

@@ -1,7 +1,5 @@
 """Parses messages as JSON, and says why a strict parser would refuse one. Python's own accepts more than RFC 8259."""
 
-from __future__ import annotations
-
 import json
 import re
 from codecs import BOM_UTF8

@@ -1,7 +1,5 @@
 """Reads and writes file descriptors in the event loop. Unlike asyncio's streams, they may also be regular files."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The stdio relay of `swarmscope watch mcp`."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Awaitable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The reverse proxy of `swarmscope watch http`."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Collection
 

@@ -3,8 +3,6 @@
 It wraps a message in a narrow column, even within a word. Redaction would not recognize the parts of a secret.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The process of the MCP server that the relay starts. No descendant of it outlives the relay."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Collects the standard error of a stdio server, and redacts it."""
 
-from __future__ import annotations
-
 from app.runs.real_programs.watch.proxy.rich_logs import unwrap_records
 from app.runs.real_programs.watch.redaction import Redactor
 from engine.base.printable import strip_escape_sequences

@@ -1,7 +1,5 @@
 """Connects the event streams of the HTTP proxy with the later requests that continue them."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from urllib.parse import parse_qsl, urlsplit
 

@@ -3,8 +3,6 @@
 Each has a thread that blocks on its own copy of the descriptor, because Windows cannot close one that is in use.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import select

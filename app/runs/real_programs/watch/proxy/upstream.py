@@ -1,7 +1,5 @@
 """The fixed upstream of the HTTP proxy: where requests go, and which addresses in replies lead back to the proxy."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from typing import Any, NamedTuple
 from urllib.parse import unquote, urlsplit

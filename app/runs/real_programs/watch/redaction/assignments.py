@@ -1,7 +1,5 @@
 """Finds the strings that source code assigns to a secret name without a separator directly after that name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

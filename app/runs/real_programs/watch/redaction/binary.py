@@ -1,7 +1,5 @@
 """Describes binary content by its type and size. Nobody can read its Base64, and no search can redact it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Classifies the line of source code around a secret name."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Keeps the end of a streamed text, so that a secret is followed into the next chunk."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from app.runs.real_programs.watch.redaction.spans import Span

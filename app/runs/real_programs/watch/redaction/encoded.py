@@ -1,7 +1,5 @@
 """Finds Base64 whose decoded text holds a credential."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 Only short generated words depend on this list. The long ones are hidden everywhere, so a new place needs no entry here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 

@@ -4,8 +4,6 @@ JSON inside a JSON string has `\\"` for a quote, and one level deeper it has `\\
 whole text removes one level everywhere. That needs no parser, so the text may be prose, cut or malformed.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from bisect import bisect_left

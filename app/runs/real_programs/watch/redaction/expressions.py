@@ -1,7 +1,5 @@
 """Reads an expression of source code, in the syntax that Python and the languages of the C family share."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container
 from typing import NamedTuple

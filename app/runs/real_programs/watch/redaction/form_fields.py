@@ -1,7 +1,5 @@
 """Recognizes the password fields of web forms, and finds what a browser's tool or a script types into them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

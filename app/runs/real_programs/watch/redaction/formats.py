@@ -1,7 +1,5 @@
 """Finds credentials by their format, at one level of escaping."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 A word looks generated if it has a stretch in which many pairs of adjacent characters are unusual in identifiers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Decides which values of HTTP headers may be shown."""
 
-from __future__ import annotations
-
 import re
 
 from app.runs.real_programs.watch.redaction.spans import REDACTED

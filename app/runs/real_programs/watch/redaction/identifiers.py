@@ -3,8 +3,6 @@
 Only the whole path of a member decides. An `id` or a `name` among a tool's arguments could hold anything.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

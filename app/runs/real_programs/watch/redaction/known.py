@@ -1,7 +1,5 @@
 """Remembers the credentials that have appeared, so that they are also removed where no name precedes them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import chain, islice

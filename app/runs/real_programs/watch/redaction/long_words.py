@@ -1,7 +1,5 @@
 """Finds the long generated words, which are hidden in every text, and gives equal words the same tag."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from bisect import bisect_left

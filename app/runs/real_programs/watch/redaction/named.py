@@ -3,8 +3,6 @@
 Each search starts at a name and not at the start of a document, so it also works in prose and in fragments.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Decides which names are secret, and which members of a parsed JSON object or array they name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache

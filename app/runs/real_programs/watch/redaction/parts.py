@@ -1,7 +1,5 @@
 """Reads the parts of a message as one text. An agent may put each token of a model in a part of its own."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections import defaultdict

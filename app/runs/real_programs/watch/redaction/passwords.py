@@ -3,8 +3,6 @@
 Code has such punctuation too, so only a whole value counts: a quoted string, or all that stands between two spaces.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Finds the passwords in command lines, where only the program says what a short option or a position means."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple

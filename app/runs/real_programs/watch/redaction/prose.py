@@ -1,7 +1,5 @@
 """Recognizes a reason or a description after a secret name and a colon, as in `invalid token: expired`."""
 
-from __future__ import annotations
-
 import re
 
 from app.runs.real_programs.watch.redaction.names import is_password_name

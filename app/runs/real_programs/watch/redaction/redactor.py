@@ -1,7 +1,5 @@
 """Redacts texts, JSON values, URLs, headers and command lines."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

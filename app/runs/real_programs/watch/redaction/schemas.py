@@ -1,7 +1,5 @@
 """Recognizes the JSON Schema of a parameter with a secret name. Only its values, such as `default`, are secret."""
 
-from __future__ import annotations
-
 from typing import Any
 
 SCHEMA_MAPS = ("properties", "patternProperties", "$defs", "definitions", "schemas")

@@ -3,8 +3,6 @@
 A text may mix code with settings and logs. So each value must itself look like code, or it is redacted as usual.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Sequence

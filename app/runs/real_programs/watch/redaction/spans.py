@@ -1,7 +1,5 @@
 """The parts of a text that hold credentials, and their replacement."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import Any, NamedTuple

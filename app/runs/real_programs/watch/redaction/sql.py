@@ -1,7 +1,5 @@
 """Finds the passwords in SQL statements, where a keyword or the title of a column marks them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

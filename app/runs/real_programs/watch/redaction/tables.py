@@ -1,7 +1,5 @@
 """Finds the cells of secret columns: in CSV, in the tables of Markdown and SQL shells, and in arrays of rows."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -3,8 +3,6 @@
 The text may be cut or malformed. A value whose end cannot be found extends to the end of the text.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Tells words and identifiers from generated values such as keys."""
 
-from __future__ import annotations
-
 import re
 
 _WORD = re.compile(r"[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\d+")

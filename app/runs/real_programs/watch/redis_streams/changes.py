@@ -1,7 +1,5 @@
 """Turns the differences between two polls of a Redis server into commands."""
 
-from __future__ import annotations
-
 import json
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Works out what became of a group's entries between two polls: acknowledged, removed unread, or unknown."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 from typing import NamedTuple

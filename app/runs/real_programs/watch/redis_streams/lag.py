@@ -4,8 +4,6 @@ XINFO GROUPS reports no lag before Redis 7, and none while XDEL has left a gap a
 counting the entries that a group has missed, for as long as the group exists.
 """
 
-from __future__ import annotations
-
 from app.runs.real_programs.watch.redis_streams.snapshots import GroupSnapshot, Remaining, StreamSnapshot
 
 FIRST_EXACT_VERSION = 8

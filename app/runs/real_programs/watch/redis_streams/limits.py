@@ -1,7 +1,5 @@
 """Says which parts of a Redis server exceed the limits, and so are missing from the run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from app.runs.real_programs.watch.redis_streams.reader import MAX_GROUPS, MAX_STREAMS

@@ -1,7 +1,5 @@
 """Polls the streams of a Redis server. After logging in, it sends only HELLO, SCAN, XINFO, XPENDING and XREVRANGE."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping, Sequence
 from typing import Any

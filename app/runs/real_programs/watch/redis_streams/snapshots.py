@@ -1,7 +1,5 @@
 """The state of a stream and its groups at one poll."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 MAX_CONSUMERS = 100  # of one group; those with the most pending entries

@@ -1,7 +1,5 @@
 """Connects a Redis server and the worker processes to a run."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Mapping, Sequence
 

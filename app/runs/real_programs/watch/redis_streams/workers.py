@@ -1,7 +1,5 @@
 """Runs one process for each worker of the `watch-redis` scenario."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache

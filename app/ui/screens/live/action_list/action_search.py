@@ -1,7 +1,5 @@
 """Searches the list of actions. No result acts on other agents than the search names, or drops one of its values."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from functools import cached_property, partial

@@ -1,7 +1,5 @@
 """The dialog that lists what the user can do in a run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 from typing import ClassVar

@@ -1,7 +1,5 @@
 """The entries of the list of actions that open the history of an item, such as a task or a request."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cached_property, partial
 

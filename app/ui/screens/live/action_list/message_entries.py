@@ -1,7 +1,5 @@
 """The entries of the list of actions that filter the log of Messages by a type of message."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cached_property, partial
 

@@ -1,7 +1,5 @@
 """The entries that open a form on one field or one value. The list of actions shows them only in a search."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterator
 from functools import partial

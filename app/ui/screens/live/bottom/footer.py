@@ -1,7 +1,5 @@
 """The footer of the live screen."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from textual.binding import Binding

@@ -1,7 +1,5 @@
 """The offer of the next suggested fault, to the right of the timeline."""
 
-from __future__ import annotations
-
 from app.ui.bindings.actions import BY_ID
 from app.ui.screens.key_hints import Hint, KeyHints, displayed_key
 from widgets.kit.text import Line, cells, clean, clip

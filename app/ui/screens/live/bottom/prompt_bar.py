@@ -1,7 +1,5 @@
 """The prompt at the bottom of the live screen, with completion and history."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The selection line, to the left of the timeline: what is selected, and the keys that act on it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import NamedTuple
 

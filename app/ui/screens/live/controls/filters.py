@@ -1,7 +1,5 @@
 """The filter of each pane, and the keys that move between its matches."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from app.ui.screens.live.bottom.prompt_bar import PromptBar

@@ -1,7 +1,5 @@
 """Saving, resetting, reloading, suspending and closing the run of a live screen."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from pathlib import Path

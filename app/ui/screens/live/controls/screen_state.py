@@ -1,7 +1,5 @@
 """Remembers the live screen when a mode starts, so that the mode can give it back."""
 
-from __future__ import annotations
-
 from app.ui.screens.live.controls.selection import SelectionController
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.layout.layout import LayoutController

@@ -1,7 +1,5 @@
 """The selection of the live screen. All panes share it, and only one item is selected at a time."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from app.ui.bindings.actions import LIST_ID

@@ -1,7 +1,5 @@
 """The undo key, and its notifications."""
 
-from __future__ import annotations
-
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.commands.in_words import selectors_in_words

@@ -1,7 +1,5 @@
 """Applies a filter to the view of any pane."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The dialog that gives an agent a Byzantine fault."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from rich.table import Table

@@ -1,7 +1,5 @@
 """The dialog that edits the fields of a pending message."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

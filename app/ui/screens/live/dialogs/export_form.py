@@ -1,7 +1,5 @@
 """The base of the export dialogs: a format, and a file whose suffix agrees with it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from os.path import splitext
 

@@ -1,7 +1,5 @@
 """The dialog that saves a picture of the current moment."""
 
-from __future__ import annotations
-
 from textual.app import ComposeResult
 
 from app.runs.export.request import STILL_FORMATS

@@ -1,7 +1,5 @@
 """The base of the dialogs whose fault can end by itself."""
 
-from __future__ import annotations
-
 from textual.widgets import Input
 
 from app.runs.live.commands.field_values import read_duration

@@ -1,7 +1,5 @@
 """The dialog that goes to a virtual time or an event."""
 
-from __future__ import annotations
-
 import re
 
 from textual.app import ComposeResult

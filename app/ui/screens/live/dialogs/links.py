@@ -1,7 +1,5 @@
 """The dialog that sets link faults."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The dialog that adds a fault to the traffic of a proxy."""
 
-from __future__ import annotations
-
 from textual.app import ComposeResult
 from textual.widgets import Input, Select
 

@@ -1,7 +1,5 @@
 """The dialogs that repeat a run with an edited scenario file, and report what has changed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import ClassVar
 

@@ -1,7 +1,5 @@
 """The dialog that saves the run as a recording."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from textual.app import ComposeResult

@@ -1,7 +1,5 @@
 """The dialog that checks a pasted script before it runs."""
 
-from __future__ import annotations
-
 from asyncio import TimerHandle
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """The dialog that offers to save the traffic of `watch` before its screen closes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import ClassVar
 

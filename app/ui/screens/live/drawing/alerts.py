@@ -1,7 +1,5 @@
 """Notifies the user when a run stops or its scenario raises an exception."""
 
-from __future__ import annotations
-
 from app.base.recovery.internal_errors import ErrorLog
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun

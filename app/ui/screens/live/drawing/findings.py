@@ -1,7 +1,5 @@
 """Feeds the Findings view of the Events pane, and acts on the selected finding."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from app.runs.live.background.findings import LiveFindings

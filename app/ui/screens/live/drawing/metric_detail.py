@@ -1,7 +1,5 @@
 """Computes the histogram and the other-seed runs for the enlarged metric while it is visible."""
 
-from __future__ import annotations
-
 from app.runs.live.background.other_seeds import OtherSeedRuns
 from app.runs.live.pacing.driver import Driver
 from engine.base.viewdata.panes import FigureView, OtherSeeds

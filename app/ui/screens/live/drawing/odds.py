@@ -1,7 +1,5 @@
 """The odds curve on the timeline: how likely an outcome was at each point of the run."""
 
-from __future__ import annotations
-
 from msgspec.structs import replace
 
 from app.runs.live.background.odds_estimator import OddsEstimator

@@ -1,7 +1,5 @@
 """Decides which parts of the screen are redrawn in which frame while the run is playing."""
 
-from __future__ import annotations
-
 from app.runs.live.pacing.driver import FRAME
 
 MANY_AGENTS = 500

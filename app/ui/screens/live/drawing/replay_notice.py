@@ -1,7 +1,5 @@
 """Names the command that a rewound run will repeat."""
 
-from __future__ import annotations
-
 from app.ui.bindings.actions import BY_ID
 from app.ui.screens.key_hints import displayed_key
 from app.ui.screens.live.host import ScreenHost

@@ -1,7 +1,5 @@
 """The layout of the live screen: the preset, the pane sizes, the focus and the zoom."""
 
-from __future__ import annotations
-
 from asyncio import TimerHandle
 from collections.abc import Sequence
 from typing import NamedTuple

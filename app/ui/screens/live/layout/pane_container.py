@@ -1,7 +1,5 @@
 """The containers that hold the panes of the live screen."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from textual import events

@@ -1,7 +1,5 @@
 """Computes the regions of the panes, and of the borders between them, from a division of the screen."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import accumulate, pairwise
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The widgets of the live screen."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from textual.app import ComposeResult

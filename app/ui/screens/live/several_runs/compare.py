@@ -1,7 +1,5 @@
 """The screen that compares two branches. The live screen of their run stays paused behind it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """The controllers that behave differently when two branches are compared."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from textual.geometry import Size

@@ -1,7 +1,5 @@
 """The live screen of a side-by-side scenario. Every command applies to all sides."""
 
-from __future__ import annotations
-
 from app.runs.live.pacing.driver import Driver
 from app.runs.live.session import Session
 from app.runs.live.several_runs.side_by_side_frames import SidesFramer

@@ -1,7 +1,5 @@
 """Compares a run with a variation of it, in which one parameter, one command or the seed differs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The screen of an opened call: its request, its reply and the events of its stream."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from rich.text import Text

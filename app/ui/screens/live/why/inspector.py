@@ -1,7 +1,5 @@
 """The inspector: the state, timers, messages and recent events of one agent, or of two side by side."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from msgspec.structs import replace

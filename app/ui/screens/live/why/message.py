@@ -1,7 +1,5 @@
 """The dialog that explains one message, or an item of the main view."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import ClassVar
 

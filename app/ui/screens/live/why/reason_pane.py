@@ -1,7 +1,5 @@
 """The points of a reason, with their rules emphasised."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import ClassVar
 

@@ -1,7 +1,5 @@
 """The dialog that explains a violation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import ClassVar
 

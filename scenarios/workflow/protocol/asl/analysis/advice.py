@@ -1,7 +1,5 @@
 """Says where the data that an expression does not find should come from, or why it never exists."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from difflib import get_close_matches
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Evaluates templates, paths, intrinsic functions and Choice Rules on symbols."""
 
-from __future__ import annotations
-
 import operator
 import re
 from collections.abc import Sequence

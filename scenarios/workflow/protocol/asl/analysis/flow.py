@@ -1,7 +1,5 @@
 """Follows the data through all states of a definition."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import Any, NamedTuple
 

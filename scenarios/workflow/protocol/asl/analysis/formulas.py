@@ -1,7 +1,5 @@
 """Conditions on symbols. A test lists the values that are worth trying, so that a solver can make it true or false."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Finds fields that generated data has only because a path asks for them, and that are probably mistakes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from itertools import islice

@@ -1,7 +1,5 @@
 """Evaluates JSONata on symbols. The syntax tree comes from jsonata-python, which loads slowly."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Warns about paths and comparisons that no data can satisfy, and collects the warnings of `invented.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """Operations on symbols that JSONPath and JSONata have in common."""
 
-from __future__ import annotations
-
 import operator
 import re
 from collections.abc import Callable

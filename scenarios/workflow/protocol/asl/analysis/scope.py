@@ -1,7 +1,5 @@
 """The symbols that the fields of one state can read."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Slots: the places in the data that comes from outside the definition, and what the definition needs of each."""
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Symbols: what is known about a value before the execution runs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cached_property
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """The ARN of an execution. A definition does not state whether its workflow is Standard or Express."""
 
-from __future__ import annotations
-
 import json
 import re
 from functools import lru_cache

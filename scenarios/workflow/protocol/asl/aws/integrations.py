@@ -3,8 +3,6 @@
 An optimized integration returns the result of an API action, with the differences that are listed here.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import Any

@@ -8,8 +8,6 @@
 - an index into `shapes`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping, Sequence

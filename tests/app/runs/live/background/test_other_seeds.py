@@ -1,7 +1,5 @@
 """Tests of the runs with other seeds behind a zoomed metric: their seeds, their commands and the run's rank."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.runs.live.background import other_seeds

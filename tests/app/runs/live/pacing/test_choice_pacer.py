@@ -1,7 +1,5 @@
 """A dictated schedule is played one choice at a time."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.runs.live.pacing.choice_pacer import CHOICE_DELAY_S

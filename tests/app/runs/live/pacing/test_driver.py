@@ -1,8 +1,6 @@
 """The driver: how fast virtual time goes, when frames are due, when it stops. Real time is a number here: it passes
 when the driver sleeps, when it works, and when a frame is drawn."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """Autosaved runs, their list in the menu, and their comparison."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

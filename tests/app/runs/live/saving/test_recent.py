@@ -1,7 +1,5 @@
 """Tests of how the menu lists and opens recent runs and recordings."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

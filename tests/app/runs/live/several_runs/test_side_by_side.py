@@ -1,7 +1,5 @@
 """Tests of side-by-side runs, which share their setup, clock, commands and screen."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """An unfinished tutorial resumes at its step, as long as its saved run exists."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

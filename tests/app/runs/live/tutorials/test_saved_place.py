@@ -1,7 +1,5 @@
 """The user's place in a tutorial survives other seeds and other instances, and has one row in Saved runs."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from pathlib import Path

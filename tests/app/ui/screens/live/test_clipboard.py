@@ -1,7 +1,5 @@
 """Copying the selection or marked text, and releasing the mouse to the terminal."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The filter of the Messages pane finds a type of message by its plain words and by its label."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.ui.screens.live.controls.view_filter import filter_view

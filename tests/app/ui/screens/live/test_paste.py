@@ -1,7 +1,5 @@
 """Pasted text never runs without confirmation: one line goes to the prompt, and several open as a script."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The keys of the pending view, and manual mode."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The live screen passes keys and clicks to its controllers, applies the settings, and starts and stops its run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 

@@ -1,7 +1,5 @@
 """The frame of the live screen: four panes, the footer, and active faults in the status line and the panes."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from itertools import cycle, repeat

@@ -1,7 +1,5 @@
 """A tutorial on the screen: its keys, its questions and its highlighted pane."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from typing import Any

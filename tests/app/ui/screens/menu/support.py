@@ -1,7 +1,5 @@
 """Helpers for tests of the menu."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from textual.pilot import Pilot

@@ -1,7 +1,5 @@
 """The course: the order of tutorials, the user's progress, and how the menu continues from there."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

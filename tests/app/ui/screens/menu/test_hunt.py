@@ -1,7 +1,5 @@
 """The fault search screen: starting it from the menu, its progress, and opening a violation."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager

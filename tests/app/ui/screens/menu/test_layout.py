@@ -1,7 +1,5 @@
 """The menu's layout: every scenario is visible at the supported sizes, and the selection always is."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """The menu: its tabs, search, parameter form, previews, keys and mouse."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 import sys

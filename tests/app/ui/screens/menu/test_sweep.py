@@ -1,7 +1,5 @@
 """Tests of the screen that shows a sweep folder."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The task board: exact lines for small boards, and size limits for any board."""
 
-from __future__ import annotations
-
 import math
 import re
 

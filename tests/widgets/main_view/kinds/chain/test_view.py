@@ -1,7 +1,5 @@
 """The block tree: placement, folding and labels."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import Phase, given, settings
 from hypothesis import strategies as st

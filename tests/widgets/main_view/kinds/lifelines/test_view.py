@@ -1,7 +1,5 @@
 """Lifelines: their layout, and their sampling from a run, also after a rewind."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

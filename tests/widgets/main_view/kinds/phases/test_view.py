@@ -1,7 +1,5 @@
 """The grid of replicas by phases: exact lines for small grids, and size limits for any grid."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

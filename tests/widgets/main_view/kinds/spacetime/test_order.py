@@ -1,7 +1,5 @@
 """Each lane of the main view's sequence diagram has its agent's events in the order of the trace."""
 
-from __future__ import annotations
-
 import random
 from itertools import groupby
 from operator import itemgetter

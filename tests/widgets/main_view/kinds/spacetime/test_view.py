@@ -1,7 +1,5 @@
 """The sequence diagram of the main view: lanes, labelled arrows, faults, traces and size limits."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The messages in the ring of a propagation."""
 
-from __future__ import annotations
-
 import pytest
 
 from engine.base.duration import SECOND

@@ -1,7 +1,5 @@
 """Serves the OAuth endpoints under the proxy's address. Of their queries and bodies, only errors are recorded."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode

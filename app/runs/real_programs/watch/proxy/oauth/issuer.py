@@ -1,7 +1,5 @@
 """Presents one authorization server under the proxy's address."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from typing import Any, NamedTuple

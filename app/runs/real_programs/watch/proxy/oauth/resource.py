@@ -1,7 +1,5 @@
 """Presents the upstream as an OAuth protected resource (RFC 9728) at the proxy's address."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Protocol

@@ -1,7 +1,5 @@
 """The origins that the proxy may contact for OAuth: the upstream's, and those that the user names."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Reading a descriptor in the event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The footer of the live screen."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.app.ui.screens.live.support import commands

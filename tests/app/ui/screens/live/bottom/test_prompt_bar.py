@@ -1,7 +1,5 @@
 """A focused text field receives every typed character, however fast the user types."""
 
-from __future__ import annotations
-
 import string
 
 import pytest

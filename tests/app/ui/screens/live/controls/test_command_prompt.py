@@ -1,7 +1,5 @@
 """The command prompt: completion, history, errors and scheduled commands."""
 
-from __future__ import annotations
-
 import pytest
 from textual.widgets import Input, Static
 

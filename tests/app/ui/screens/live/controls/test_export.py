@@ -1,7 +1,5 @@
 """The export dialog, exports in the background, and the removal of unfinished files."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import signal

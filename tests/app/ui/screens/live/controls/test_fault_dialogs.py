@@ -1,7 +1,5 @@
 """The dialogs for partitions, link faults and Byzantine faults, and the forms of a scenario's commands."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The fault keys work with their defaults, and each fault can be undone."""
 
-from __future__ import annotations
-
 import pytest
 from textual.widgets import Checkbox, Input
 

@@ -1,7 +1,5 @@
 """The filter of a pane, and the keys that move between its matches."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

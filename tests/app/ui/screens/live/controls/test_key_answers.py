@@ -1,7 +1,5 @@
 """Keys do what the screen says, or say why they cannot."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.ui.screens.live.why.inspector import InspectScreen

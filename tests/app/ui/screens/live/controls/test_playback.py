@@ -1,7 +1,5 @@
 """Moving through time on the live screen: the time keys, the timeline and branches."""
 
-from __future__ import annotations
-
 import pytest
 from textual.widgets import Input, SelectionList
 

@@ -1,7 +1,5 @@
 """All panes share one selection, and the keys act on it."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.app.ui.screens.live.support import click_network, commands

@@ -1,7 +1,5 @@
 """The keys that pause a run, step through it and change its speed."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.app import (

@@ -1,7 +1,5 @@
 """The key for the suggested faults, its offer, and the sentences about a fault that has no story of its own."""
 
-from __future__ import annotations
-
 import itertools
 import re
 

@@ -1,7 +1,5 @@
 """Filtering the views of the panes."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.ui.screens.live.controls.view_filter import filter_view

@@ -1,7 +1,5 @@
 """While a run plays, titles, legends and columns do not jump to another position and back."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import groupby, pairwise, repeat

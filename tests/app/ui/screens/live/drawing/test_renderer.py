@@ -1,7 +1,5 @@
 """The screen draws any run: few or many agents, a scenario without views, a failed agent and a violation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The keys and clicks that focus a pane, zoom it and change its view."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Layouts of the live screen: switching, resizing and saved sizes."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from itertools import combinations, cycle, product
 from pathlib import Path

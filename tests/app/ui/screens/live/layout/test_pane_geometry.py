@@ -1,7 +1,5 @@
 """The positions of the live screen's panes for each preset and terminal size, and moving their borders."""
 
-from __future__ import annotations
-
 from itertools import combinations
 
 import pytest

@@ -1,7 +1,5 @@
 """The live screen in small and large terminals, and after a resize."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """The comparison of two branches at the same virtual time."""
 
-from __future__ import annotations
-
 import math
 
 import pytest

@@ -1,7 +1,5 @@
 """The keys that ask for a cause or go to a violation: `w`, `W`, `!`, and `enter` in the log."""
 
-from __future__ import annotations
-
 import pytest
 
 from app.ui.screens.live.why.why import WhyScreen

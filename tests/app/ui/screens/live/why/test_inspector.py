@@ -1,7 +1,5 @@
 """The inspector: an agent's state in the protocol's terms, the changes of an event, and comparisons."""
 
-from __future__ import annotations
-
 import re
 from collections import namedtuple
 from collections.abc import Iterator

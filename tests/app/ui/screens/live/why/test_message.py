@@ -1,7 +1,5 @@
 """The dialog that `enter` opens on a message, and labels in the log's filter."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Causal traces: chains of events, their list and diagram, and the keys that open them."""
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 from typing import Any
