@@ -26,6 +26,8 @@ class FrameInputs(Struct, frozen=True, kw_only=True):
     """Whether the run is playing, so that the next frame will show a later time."""
     is_waiting_at_stop: bool = False
     """Whether the playing run stands still for a stop of a story to be read."""
+    offers_normal_case: bool = False
+    """Whether the status line may offer the story "How it works"."""
     verdict: Verdict | None = None
     """The verdict from the control run. Without one, the status line says only what this run shows."""
     guide_stop: StoryHeadline | None = None

@@ -21,16 +21,19 @@ from engine.base.viewdata.status_text import (
     StatusText,
     ViolationHeadline,
 )
-from engine.base.viewdata.story_lines import StoryHeadline
+from engine.base.viewdata.story_lines import NormalCaseHeadline, StoryHeadline
+from engine.declarations.normal_case import TITLE, normal_case_of, wordings_of
 from engine.judge.harms import Measure, ReportedHarm
 from engine.judge.sentences import SEPARATOR, VerdictKind
 from engine.runtime.liveness.stalls import stall_of, stuck_invariant, unmet_invariants
+from engine.runtime.stories.log import ToldStop
 from engine.views.fault_notes import fault_index
 from engine.views.frame_inputs import FrameInputs
 from engine.views.headline import (
     BROKEN,
     COMMANDED,
     DISPLAY_TIME_S,
+    ENDED,
     STALLED,
     causes_among,
     end_reason,
@@ -63,6 +66,8 @@ def compose_status_line(
     """
     stalled_on = next((one.invariant for one in candidates if one.invariant), "")
     is_stop_bold = stop is not None and _is_at_stop(sim, inputs)
+    if not inputs.has_tutorial and (told := _normal_case_stop(sim)):
+        return StatusText(highest_ranking(candidates), told, is_stop_bold=True)
     if stop and (violation := _violation_told(sim, candidates)):
         candidates = [one for one in candidates if one.rank < BROKEN]
         stop, is_stop_bold = replace(stop, answer=violation.answer, index=violation.index), True
@@ -79,7 +84,31 @@ def compose_status_line(
     own = inputs.screen_headline
     if own and not (isinstance(own, DivergenceHeadline) and live.rank >= STALLED):
         live, is_stop_bold = own, False
-    return StatusText(live, stop, is_stop_bold, stalled_on)
+    problem = () if stop or inputs.has_tutorial else _problem(sim)
+    is_offered = problem and inputs.offers_normal_case and not own and live.rank < ENDED
+    return StatusText(live, stop, is_stop_bold, stalled_on, problem, TITLE if is_offered else "")
+
+
+# The normal case
+
+
+def _problem(sim: Simulation) -> tuple[str, ...]:
+    """Return the wordings of the problem that the protocol solves, until the run has had a fault."""
+    log = sim.fault_log
+    normal_case = normal_case_of(sim) if not log.periods and log.normal_case.is_available else None
+    return wordings_of(normal_case.problem, sim) if normal_case else ()
+
+
+def _normal_case_stop(sim: Simulation) -> NormalCaseHeadline | None:
+    """Return the latest stop of "How it works" while that is being told, unless the run has gone wrong."""
+    log = sim.fault_log.normal_case
+    if log.current is None or sim.failures or sim.invariant_checker.broken:
+        return None
+    told = log.stops[-1]
+    stop = told.stop
+    return NormalCaseHeadline(
+        _labelled_texts(told), stop.tone, index=stop.note.index if stop.note else 0, label=told.label
+    )
 
 
 # The latest stop
@@ -97,9 +126,12 @@ def latest_stop(sim: Simulation) -> StoryHeadline | None:
     stop = told.stop
     if log.current is None and (stop.invariant or not sim.fault_log.spans.active()):
         return None
-    texts = tuple([f"{told.label} {text}".lstrip() for text in (stop.text, stop.brief) if text])
     index = stop.note.index if stop.note else 0 if log.has_conclusion else told.event
-    return StoryHeadline(texts, stop.tone, index=index, time=log.time_of(told), label=told.label)
+    return StoryHeadline(_labelled_texts(told), stop.tone, index=index, time=log.time_of(told), label=told.label)
+
+
+def _labelled_texts(told: ToldStop) -> tuple[str, ...]:
+    return tuple([f"{told.label} {text}".lstrip() for text in (told.stop.text, told.stop.brief) if text])
 
 
 def _is_at_stop(sim: Simulation, inputs: FrameInputs) -> bool:

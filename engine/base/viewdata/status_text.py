@@ -56,12 +56,16 @@ class StatusText(NamedTuple):
         stop: The latest stop of a story, if there is one to show.
         is_stop_bold: Whether the stop is bold instead of the live state. A single row has only the bold sentence.
         stalled_on: The pending liveness invariant of a stalled run, for the header.
+        problem: The wordings of the problem that the protocol solves, in a run that has had no fault.
+        offer: The title of the story that the key for the next stop would start; empty if none is offered.
     """
 
     live: Headline
     stop: StoryHeadline | None = None
     is_stop_bold: bool = False
     stalled_on: str = ""
+    problem: tuple[str, ...] = ()
+    offer: str = ""
 
     @property
     def bold(self) -> Headline:

@@ -25,6 +25,7 @@ from engine.runtime.observers.active_faults import (
 from engine.runtime.observers.fault_spans import FaultSpans
 from engine.runtime.observers.work_trail import UNMEASURED, WorkPoint, WorkTrail, point_of
 from engine.runtime.stories.log import StoryLog
+from engine.runtime.stories.normal_case import NormalCaseLog
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
@@ -101,6 +102,7 @@ class FaultPeriodLog:
         """Whether a command did not run because its agent had left. The log cannot tell whether it was a fault."""
         self.trail = WorkTrail()
         self.stories = StoryLog(sim)
+        self.normal_case = NormalCaseLog(sim)
         self._part_of_setup: frozenset[Hashable] = frozenset()
         """The faults from before the open period, such as a traitor that a parameter asks for. They need no repair."""
         self._brief_until = NEVER
@@ -257,7 +259,8 @@ class FaultPeriodLog:
 
     def state(self) -> dict[str, Any]:
         """Return the log for a checkpoint."""
-        own = {name: value for name, value in vars(self).items() if name not in ("_sim", "_has_started_fault")}
+        omitted = "_sim", "_has_started_fault", "normal_case"
+        own = {name: value for name, value in vars(self).items() if name not in omitted}
         return own | {"spans": self.spans.state(), "stories": self.stories.state()}
 
     def load(self, state: dict[str, Any]) -> None:

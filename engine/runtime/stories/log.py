@@ -6,7 +6,7 @@ except that it listens for cues for a while after each change. See `engine/decla
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -259,11 +259,7 @@ class StoryLog:
         for place, kind in awaited:
             self._offer_cues(place, kind, notes)
         for story in (*told, *self._cued.values()):
-            for note in notes:
-                if type(note.data) in story.hears and note.index >= story.start_event:
-                    heard = story.heard.setdefault(type(note.data), [])
-                    if len(heard) < MAX_NOTES:
-                        heard.append(note)
+            give_notes(story, notes)
 
     def _offer_cues(self, place: int, kind: type[Story] | ResponseListener, notes: Sequence[Noted[Any]]) -> None:
         assert self.change is not None
@@ -308,6 +304,15 @@ class StoryLog:
     def load(self, state: dict[str, Any]) -> None:
         """Restore the log from a checkpoint."""
         vars(self).update(state)
+
+
+def give_notes(story: Story, notes: Iterable[Noted[Any]]) -> None:
+    """Give `story` those of the `notes` that it hears."""
+    for note in notes:
+        if type(note.data) in story.hears and note.index >= story.start_event:
+            heard = story.heard.setdefault(type(note.data), [])
+            if len(heard) < MAX_NOTES:
+                heard.append(note)
 
 
 def _has_sentence(change: FaultOrRepair) -> bool:

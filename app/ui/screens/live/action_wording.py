@@ -11,6 +11,7 @@ from app.ui.bindings.actions import UNDO_ID, Action
 from app.ui.bindings.entries import ActionEntry
 from app.ui.guides.repairs import Repair
 from engine.base.viewdata.guide import FaultToTry
+from engine.declarations.normal_case import TITLE
 from engine.runtime.observers.fault_kinds import CLOCK_KINDS, DOWN_KINDS, LINK_COMMANDS, FaultKind
 from engine.simulation import Simulation
 
@@ -68,6 +69,11 @@ STORY_CONTROLS = {
     ),
 }
 """The entries that steer a story."""
+HOW_IT_WORKS = Wording(
+    TITLE,
+    "Follow one piece of work through the protocol, with the reason for each step",
+    "explain normal case healthy introduction intro basics learn teach overview tour does story",
+)
 ENLARGE = Wording("Enlarge the diagram", "Fill the screen with the main view", "picture big bigger larger zoom")
 FOLLOW = Wording(
     "Follow an item",

@@ -7,6 +7,7 @@ from scenarios.pbft.commentary.stories.group import GUARANTEE
 from scenarios.pbft.commentary.stories.lie import Lie
 from scenarios.pbft.commentary.stories.lost_replica import LostBackup, LostPrimary
 from scenarios.pbft.commentary.stories.no_quorum import NoQuorum
+from scenarios.pbft.commentary.stories.normal_case import NORMAL_CASE
 from scenarios.pbft.commentary.stories.repair import CatchUp, Recovery
 from scenarios.pbft.commentary.stories.timeout import SlowCommits, Timeout
 from scenarios.pbft.commentary.why.hooks import REASONS
@@ -29,4 +30,5 @@ STORIES = Stories(
     obstacles=obstacles,
     patterns=PATTERNS,
     reasons=REASONS,
+    normal_case=NORMAL_CASE,
 )

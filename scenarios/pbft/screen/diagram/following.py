@@ -66,5 +66,10 @@ def _batches(sim: PbftRun) -> Iterator[tuple[tuple[str, ...], Batch]]:
 
 
 def followed_request(sim: PbftRun) -> Followed | None:
-    """Return a recent request, or the oldest one that is late."""
-    return followed_item(sim, lambda start: requests_since(sim, start), waiting.late_after(sim.params))
+    """Return a recent request, or the oldest one that is late. Of a selected client, return only its own."""
+    client = sim.fault_log.normal_case.agent
+
+    def open_after(start: int) -> list[Followed]:
+        return [one for one in requests_since(sim, start) if client in (None, one.id.client)]
+
+    return followed_item(sim, open_after, waiting.late_after(sim.params))

@@ -2,6 +2,7 @@
 
 from engine.base.duration import NEVER, format_moment, format_span
 from engine.base.viewdata.main_view.phase_diagram import DiagramLane, DiagramSubject, LogEntry, PhaseDiagram
+from engine.declarations.normal_case import TITLE
 from engine.protocols.replicated import Request
 from engine.runtime.events import NOBODY
 from engine.views.parts.replicated import payee_of
@@ -9,6 +10,7 @@ from engine.views.phases.elements import diagram_lanes
 from engine.views.phases.traffic import Traffic
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
+from scenarios.pbft.commentary.stories.normal_case import OneRequest
 from scenarios.pbft.commentary.stories.repair import CatchUp
 from scenarios.pbft.commentary.stories.subject import Figure, RequestStory
 from scenarios.pbft.protocol import messages as m
@@ -27,6 +29,8 @@ def titled_diagram(sim: PbftRun, versions: Versions, selected: Followed | None) 
     """Return the title of the main view, and the diagram of the `selected` request, the story's, or a recent one."""
     log = sim.fault_log.stories
     story = log.current
+    if not selected and isinstance(told := sim.fault_log.normal_case.current, OneRequest):
+        return TITLE, _request_diagram(sim, versions, told.request and find_request(sim, told.request, told.start))
     if selected or not isinstance(story, RequestStory):
         return "One request", _request_diagram(sim, versions, selected or followed_request(sim))
     figure, view = _figure(sim, story, sim.now - log.stops[-1].time), cluster.current_view(sim)

@@ -76,6 +76,7 @@ class LayoutController:
         """Whether the user has switched the zoomed main view to its other parts."""
         self.tells_stories = False
         """Whether a fault can start a story, for which the status line keeps a second row where there is room."""
+        self._needs_two_status_rows = False
         self.shows_all_parts = False
         """Whether side-by-side main views have room for all their parts."""
         self.main_view_size = (0, 0)
@@ -134,11 +135,18 @@ class LayoutController:
             self._row_needs = RowNeeds(heights, agents, len(self._panes.main_views), is_narrow, name_width)
             self.arrange()
 
+    def fit_status_line(self, *, needs_two_rows: bool) -> None:
+        """Give the status line a second row even in a low terminal, or take that back."""
+        if needs_two_rows != self._needs_two_status_rows:
+            self._needs_two_status_rows = needs_two_rows
+            self.arrange()
+
     def _place_panes(self, size: Size) -> tuple[Size, Size]:
         """Place the panes on a screen of `size`. Return the size of their area, and that of the unzoomed main view."""
         terminal = size_class(*size, small=self._host.has_class("-narrow"))
         is_tall = size.height >= MIN_ROWS_FOR_TALL_STATUS_LINE
         status_rows = 2 if is_tall and self.tells_stories and self._host.tutorial is None else 1
+        status_rows = 2 if self._needs_two_status_rows else status_rows
         self._panes.status_line.styles.height = status_rows
         area = Size(size.width, size.height - FIXED_ROWS - status_rows)
         if not self._saved_key[0] and is_tabbed(self._preset, terminal, area):

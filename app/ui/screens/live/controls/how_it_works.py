@@ -1,0 +1,117 @@
+"""Offers, starts and ends the story "How it works"."""
+
+from collections.abc import Iterator
+
+from app.ui.bindings.entries import ActionEntry
+from app.ui.screens.live.action_wording import HOW_IT_WORKS
+from app.ui.screens.live.controls.selection import SelectionController
+from app.ui.screens.live.controls.suggestion import STORIES, THIS_STORY
+from app.ui.screens.live.host import ScreenHost
+from app.ui.screens.live.layout.layout import LayoutController
+from app.ui.screens.live.shown_run import ShownRun
+from engine.declarations.normal_case import normal_case_of
+
+
+class HowItWorksController:
+    """Connects the run's `NormalCaseLog` to the live screen. A tutorial and a comparison have no such story."""
+
+    def __init__(
+        self, host: ScreenHost, run: ShownRun, layout: LayoutController, selection: SelectionController
+    ) -> None:
+        self._host = host
+        self._run = run
+        self._driver = run.driver
+        self._layout = layout
+        self._selection = selection
+        self._log = run.driver.sim.fault_log.normal_case
+        self._has_been_seen = False
+        self._commands_when_told: int | None = None  # their number at the previous frame, if that had the story
+
+    @property
+    def _is_available(self) -> bool:
+        return self._driver.story_pacer.is_story_shown() and self._log.is_available
+
+    @property
+    def is_offered(self) -> bool:
+        """Whether the status line may offer the story: only in a new run that nothing has disturbed or will disturb."""
+        driver, sim = self._driver, self._driver.sim
+        if self._has_been_seen or driver.has_rewound or self._run.session.replay or driver.runs.refusal:
+            return False
+        return not (sim.fault_log.periods or sim.pending) and self._is_available
+
+    def entries(self) -> Iterator[ActionEntry]:
+        """Yield the entry that starts the story, if it can start here."""
+        if self._is_available:
+            yield HOW_IT_WORKS.entry(THIS_STORY if self._log.current else STORIES, self.start)
+
+    def start(self) -> None:
+        """Begin the story at the present position, and play it."""
+        driver = self._driver
+        if not driver.story_pacer.waits_at(driver.speed):
+            driver.set_speed(type(driver.sim.scenario).default_speed)
+        self._has_been_seen = True
+        self._selection.release_main_view()
+        self._log.begin()
+        driver.paused = False
+        driver.story_pacer.wait_again()
+        self._host.app.clear_notifications()
+        self._host.draw(everything=True)
+
+    def leave(self) -> bool:
+        """End the story, and let the run play. Return False if it is not being told."""
+        if self._log.current is None:
+            return False
+        self._log.end()
+        self._driver.paused = False
+        self._host.draw(everything=True)
+        return True
+
+    def go_to_stop(self, direction: int) -> bool:
+        """Go to the previous (-1) or next (1) stop, or play on after the last. Return False outside the story."""
+        log, driver = self._log, self._driver
+        if log.current is None:
+            return False
+        stops = log.stops
+        if direction < 0:
+            told = next((one for one in reversed(stops) if one.time < driver.sim.now), stops[0])
+            driver.go_to_moment(told.event, told.time)
+        elif stops[-1].is_last:
+            driver.paused = False
+        else:
+            driver.paused = True
+            driver.skip_ahead(lambda _: self._way_to_stop(len(stops) + 1))
+        self._host.draw(everything=True)
+        return True
+
+    def _way_to_stop(self, number: int) -> int:
+        """Return the next time (µs) on the way to the stop `number`, or the present time if the story has ended."""
+        log = self._log
+        if len(log.all_stops) >= number:
+            return log.all_stops[number - 1].time
+        return log.next_time if log.current else self._driver.sim.now
+
+    def follow(self) -> None:
+        """Before a frame, respond to a newly selected agent, and to a command that has ended the story."""
+        log, sim = self._log, self._driver.sim
+        self._follow_selection()
+        is_told = log.current is not None
+        if not is_told and self._commands_when_told is not None and len(sim.commands) > self._commands_when_told:
+            self._resume_after_command()
+        self._commands_when_told = len(sim.commands) if is_told else None
+        self._layout.fit_status_line(needs_two_rows=is_told)
+
+    def _resume_after_command(self) -> None:
+        driver = self._driver
+        if driver.paused and not (driver.is_seeking or driver.history.is_behind or driver.sim.stops.has_stopped):
+            driver.paused = False
+            driver.story_pacer.wait_again()
+
+    def _follow_selection(self) -> None:
+        """Follow the work of the selected agent. The story begins again for it, without a wait at its first stop."""
+        log, sim, selection = self._log, self._driver.sim, self._selection
+        agent, normal_case = selection.marked_agent, normal_case_of(sim) if selection.has_chosen_agent else None
+        is_followed = normal_case and agent is not None and agent in sim.present() and normal_case.follows(sim, agent)
+        log.agent = agent if is_followed else None
+        if is_followed and (story := log.current) and story.agent != agent:
+            log.begin()
+            self._driver.paused = False
