@@ -184,10 +184,12 @@ def _adds_to_stop(sim: Simulation, headline: Headline, *, is_at_stop: bool) -> b
 
 def with_live_verdict(sim: Simulation, candidates: Sequence[Headline], inputs: FrameInputs) -> list[Headline]:
     """Return the `candidates` of `sim` with the judge's verdict, and without those that give way to it."""
-    speed = inputs.speed or type(sim.scenario).default_speed
+    default_speed = type(sim.scenario).default_speed
+    speed = inputs.speed or default_speed
     verdict = verdict_headline(sim, inputs.verdict)
     if verdict and _is_worth_showing(sim, verdict, candidates, speed):
-        others = [one for one in candidates if not _is_read_repair(sim, one, speed)]
+        reading_speed = speed if inputs.is_playing else min(speed, default_speed)  # or a pause would keep the answer
+        others = [one for one in candidates if not _is_read_repair(sim, one, reading_speed)]
         candidates = [_with_explanation(sim, verdict, candidates), *others]
     if sim.invariant_checker.broken and _has_moved_on(sim, candidates, speed):  # the header keeps the violation
         return [one for one in candidates if one.rank < BROKEN]

@@ -90,3 +90,4 @@ def test_a_verdict_soon_replaces_the_answer_to_a_repair(monkeypatch, judge):
     assert isinstance(status(sim, is_playing=True).live, CommandHeadline)
     sim.run(until=3.5)
     assert status(sim, is_playing=True).live == harm
+    assert status(sim, speed=100).live == harm, "the speed of a paused run does not matter"
