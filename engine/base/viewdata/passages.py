@@ -94,6 +94,13 @@ class Lane(Struct, frozen=True):
     held: tuple[Passage, ...] = ()  # those of `ended` that a hold or a freeze still keeps
 
 
+class StopMessages(Struct, frozen=True):
+    """The messages that the stop with this `number` is about: those that were sent during these `events`."""
+
+    number: int
+    events: frozenset[int]
+
+
 class Hindrance(Enum):
     """A kind of reason for which a message is lost, held, late or not sent."""
 

@@ -9,7 +9,7 @@ from engine.base.duration import NEVER, SECOND
 from engine.base.viewdata.scoreboard import LevelChart, ScoreboardView, ScoreRow
 from tests.support.traffic import texts
 from widgets.kit.text import line_cells
-from widgets.metrics.level_chart import column_levels, draw_level_chart, scale_of
+from widgets.metrics.level_chart import MIN_CHART_HEIGHT, column_levels, draw_level_chart, scale_of
 from widgets.metrics.scoreboard import draw_scoreboard
 
 
@@ -101,6 +101,13 @@ def test_every_row_is_drawn_or_counted(chart, width):
         missing = [name for name in names if not any(re.search(name, line) for line in lines)]
         assert draw_scoreboard(view, width, height).hidden == len(missing), height
     assert not missing
+
+
+@pytest.mark.parametrize("height", [18, 28, 36])
+def test_a_zoomed_pane_shows_every_row_before_it_enlarges_the_chart(height):
+    rows = height - 1 - MIN_CHART_HEIGHT
+    view = replace(CROWDED, rows=CROWDED.rows[:1], spare_rows=CROWDED.rows[:1] * (rows - 1), chart=CHART)
+    assert draw_scoreboard(view, 76, height, is_zoomed=True).hidden == 0
 
 
 def test_only_the_values_that_show_harm_have_the_warning_colour():

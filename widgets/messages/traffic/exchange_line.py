@@ -6,14 +6,13 @@ from typing import NamedTuple
 
 from engine.base.viewdata.panes import NetworkView
 from engine.base.viewdata.passages import Passage
-from widgets.kit.text import Line, cells, clean, clip, clip_line, fitting_fields, format_seconds, shorten
+from widgets.kit.text import Line, cells, clean, clip, clip_line, fitting_fields, format_seconds
 from widgets.messages.traffic.lanes import ARROW, label_ink
 from widgets.messages.traffic.latest import ListedExchange
 from widgets.messages.traffic.readings import outcome_ink, outcome_of
 
 _MIN_WORDS_WITH_TIME = 24  # cells beside two names, below which a time crowds a row
 _MAX_NAMES = 4
-_MIN_NAME_WIDTH = 5
 _MIN_WORDS_WIDTH = 9  # of a clipped type, which must still be recognized
 _GAP = 1
 
@@ -46,14 +45,16 @@ def exchange_line(
     lane, last = exchange.lane, exchange.last
     time = time_text(view, last.due) if has_time else ""
     room = width - len(time) - _GAP
-    routes = list(_routes(view, exchange, until, room))
+    routes = list(_routes(view, exchange, until))
     again = " again" * exchange.is_repeated
     item = f" {exchange.item}{again}" if exchange.item else ""
     words, short = clean(lane.words), clean(lane.short_words)
-    forms = [(name, item, route) for route in routes[:-1] for name in (words, short)]
-    forms += [(name, rest, route) for rest in (again, "") for route in routes[:-1] for name in (words, short)]
-    fitting = (form for form in forms if cells(form[0] + form[1]) + _width(form[2]) <= room)
-    name, item, route = next(fitting, (clip(short, max(1, room - _width(routes[-1]))), "", routes[-1]))
+    forms = [(name, rest, route) for rest in (item, again, "") for route in routes[:-1] for name in (words, short)]
+    forms.append((short, "", routes[-1]))
+    fitting = next((form for form in forms if cells(form[0] + form[1]) + _width(form[2]) <= room), None)
+    if fitting is None and has_time:  # whole names matter more
+        return exchange_line(view, exchange, selected, until, width, has_time=False)
+    name, item, route = fitting or (clip(short, max(_MIN_WORDS_WIDTH, room - _width(routes[-1]))), "", routes[-1])
     room -= cells(name + item) + _width(route)
     fields = _fields(exchange, room - _GAP) if exchange.item in item else ""
     padding = " " * max(1, room - cells(fields) + _GAP)
@@ -74,10 +75,10 @@ def time_text(view: NetworkView, time: int) -> str:
     return f"{format_seconds(time, 1 if view.default_speed >= 1 else 2)}s "
 
 
-def _routes(view: NetworkView, exchange: ListedExchange, until: int, room: int) -> Iterator[list[_Piece]]:
+def _routes(view: NetworkView, exchange: ListedExchange, until: int) -> Iterator[list[_Piece]]:
     """Yield the ways to say who sent to whom and what did not arrive, the longest first.
 
-    The last one is for a clipped type. It omits the sender if both names would leave too little for that.
+    The last one omits the sender.
     """
     lane = exchange.lane
     senders = _groups(view, exchange.senders, lane.senders)
@@ -86,13 +87,7 @@ def _routes(view: NetworkView, exchange: ListedExchange, until: int, room: int) 
     for level in range(max(len(senders), len(receivers), len(outcomes))):
         source, target, outcome = [forms[min(level, len(forms) - 1)] for forms in (senders, receivers, outcomes)]
         yield [*source, _Piece(ARROW), *target, *outcome]
-    limit = room - min(_MIN_WORDS_WIDTH, cells(clean(lane.short_words))) - len(ARROW) - _width(outcome)
-    if _width(source) + _width(target) <= limit:
-        yield [*source, _Piece(ARROW), *target, *outcome]
-    else:
-        limit = max(_MIN_NAME_WIDTH, limit + _GAP)
-        target = [piece if piece.agent is None else piece._replace(text=shorten(piece.text, limit)) for piece in target]
-        yield [_Piece(ARROW.lstrip()), *target, *outcome]
+    yield [_Piece(ARROW.lstrip()), *target, *outcome]
 
 
 def _groups(view: NetworkView, agents: frozenset[int], role: str) -> list[list[_Piece]]:

@@ -2,8 +2,11 @@
 
 from collections.abc import Sequence
 
+from msgspec.structs import replace
+
+from engine.base.duration import NEVER
 from engine.base.viewdata.panes import NetworkView
-from engine.base.viewdata.passages import Lane, Passage
+from engine.base.viewdata.passages import Lane, Passage, StopMessages
 from widgets.kit.routing import Point
 from widgets.kit.text import Line, cells, clean, fit, fit_line, line_cells
 from widgets.kit.viewport import CAUSE_INK
@@ -43,11 +46,15 @@ class MessageList:
         """Return the lines for these `rows` of the pane. While the run plays, they change only at a tick."""
         if not rows or (playback.is_playing and (playback.pace(view).is_too_fast or window.is_truncated)):
             return []  # the list would change in every frame
+        stop, is_users_choice = None, playback.lists_selected or stepped_message(view, lanes, playback)
+        if view.stop and not is_users_choice and (named := _lanes_of_stop(view.stop, lanes, view.now, window)):
+            stop, lanes = view.stop.number, named
+            window = window._replace(tick=max([lane.ended[-1].due for lane in lanes]) + 1)
         last_ended = [between(lane.ended, window.tick - window.bar, window.tick)[-1:] for lane in lanes]
-        key = window.tick, [*filter(None, last_ended)], view.faults, view.colours_kinds, selected, playback, rows
+        key = window.tick, [*filter(None, last_ended)], view.faults, view.colours_kinds, selected, playback, rows, stop
         if key != self._cached[0] or not playback.is_playing:
             self._rows = {}
-            self._cached = key, self._draw(view, lanes, window, selected, playback, rows), self._rows
+            self._cached = key, self._draw(view, lanes, window, selected, playback, rows, stop), self._rows
         _, lines, self._rows = self._cached
         return lines
 
@@ -59,8 +66,12 @@ class MessageList:
         selected: int | None,
         playback: Playback,
         rows: range,
+        stop: int | None,
     ) -> list[Line]:
-        """Draw the list. The message of a step is its last row, or is above the title if it is another agent's."""
+        """Draw the list. The message of a step is its last row, or is above the title if it is another agent's.
+
+        `stop` is the number of the stop whose messages the `lanes` have, or None if they have all messages.
+        """
         agent = selected if playback.lists_selected and len(rows) >= _SELECTED_ROWS else None
         step = stepped_message(view, lanes, playback)
         is_foreign = step is not None and agent not in (None, step.last.source, step.last.target)
@@ -84,7 +95,8 @@ class MessageList:
             add(step)
         if has_title and exchanges:
             age = window.tick - exchanges[-1].last.due if exchanges[-1].last.due < old_before else 0
-            lines.append(titled_rule([[(_title(view, agent, age, self._width - len("─ ")), "dim")]], self._width))
+            title = _title(view, agent, age, self._width - len("─ ")) if stop is None else f"messages of stop {stop}"
+            lines.append(titled_rule([[(title, "dim")]], self._width))
         tells_age = has_title or has_times
         for exchange in exchanges:
             if tells_age or exchange.last.due >= old_before:
@@ -99,6 +111,17 @@ class MessageList:
     def message_at(self, y: int) -> Passage | None:
         """Return the last message of the exchange in line `y` of the pane."""
         return self._rows[y].message if y in self._rows else None
+
+
+def _lanes_of_stop(stop: StopMessages, lanes: Sequence[Lane], now: int, window: RateWindow) -> list[Lane]:
+    """Return the `lanes` with only the recent messages of `stop`."""
+    named = []
+    for lane in lanes:
+        recent = between(lane.ended, now - RECENT_BARS * window.bar, NEVER)
+        if ended := tuple([one for one in recent if one.cause in stop.events]):
+            moving = tuple([one for one in lane.moving if one.cause in stop.events])
+            named.append(replace(lane, ended=ended, moving=moving))
+    return named
 
 
 def stepped_message(view: NetworkView, lanes: Sequence[Lane], playback: Playback) -> ListedExchange | None:
