@@ -49,6 +49,7 @@ class ActionEntry(NamedTuple):
     full_names: tuple[str, ...] = ()  # its parameter and its choice; a search that has one of them asks for the new run
     short_title: str = ""  # also finds it, but after the actions that use the same words
     is_story: bool = False  # if so, it ranks first for a search of several words that all describe it
+    is_candidate: bool = False  # if so, a part of a name in the search fits other entries too, and the user must choose
 
 
 def search(entries: Iterable[ActionEntry], query: str) -> list[ActionEntry]:
@@ -79,9 +80,19 @@ def has_same_words(text: str, query: str) -> bool:
     return _words(text) == _words(query)
 
 
+def is_meaningful(word: str) -> bool:
+    """Return whether `word` could change what the user means, which "the" and "now" cannot."""
+    return word.casefold() not in _FILLERS and word.casefold() not in _HARMLESS
+
+
+def has_whole_word(entry: ActionEntry, word: str) -> bool:
+    """Return whether the title or the keywords of `entry` have `word`, and not only a word that starts with it."""
+    return word.casefold() in _words(f"{entry.title} {entry.keywords}")
+
+
 def unmatched_words(entry: ActionEntry, query: str) -> tuple[str, ...]:
     """Return the words of `query` that `entry` does not match, and that could change what the user means."""
-    words = [word for word in _words(query) if word not in _FILLERS and word not in _HARMLESS]
+    words = filter(is_meaningful, _words(query))
     return tuple([word for word in dict.fromkeys(words) if not word.isdecimal() and not _score(entry, word)])
 
 

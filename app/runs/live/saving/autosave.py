@@ -41,6 +41,8 @@ class Autosave:
         self._has_tried_to_start = False
         self._is_closed = False
         self._tutorial: TutorialProgress | None = None
+        self.is_kept = False
+        """Whether `close` saves the run even if the user has only glanced at it."""
         self.file = ""
         """The run's recording in the autosave folder, or "" if it has none there."""
 
@@ -127,7 +129,7 @@ class Autosave:
         if not recording.file and not self._label and not self.has_progress:
             if session.replay is not None:  # it has its recording already
                 return
-            if driver.clock() - self._opened_at < MIN_WATCH_TIME_S:
+            if driver.clock() - self._opened_at < MIN_WATCH_TIME_S and not self.is_kept:
                 forget_run(session)
                 return
             if self._tutorial is not None:  # a recording would add an equal row for each visit to the first step

@@ -7,15 +7,26 @@ from functools import cached_property, partial
 from app.runs.live.search.query import Query, named_agent
 from app.runs.live.search.query_reader import NUMBER_WORDS, QueryReader
 from app.ui.bindings.actions import BY_ID
-from app.ui.bindings.entries import ActionEntry, has_same_words, has_search_words, search, unmatched_words
+from app.ui.bindings.entries import (
+    ActionEntry,
+    has_same_words,
+    has_search_words,
+    has_whole_word,
+    is_meaningful,
+    search,
+    unmatched_words,
+)
 from app.ui.screens.live.action_list.history_entries import HistoryEntries
 from app.ui.screens.live.action_list.message_entries import MessageEntries
+from app.ui.screens.live.action_list.scenario_entries import ScenarioEntries
+from app.ui.screens.live.action_wording import AGENT_FAULTS
 from engine.base.commands.selection import example_names_hint
 from engine.base.commands.values import quote
 from engine.base.errors import abbreviate
 from engine.declarations.params import NetworkParams
-from scenarios.registry import names
 
+IMPOSSIBLE = "Not possible"
+MAX_CANDIDATES = 20
 _ASSIGNMENT = re.compile(r"\s*(\w+)\s*=")
 _NUMBER = "|".join(["[0-9]+", *[word for word in NUMBER_WORDS if word not in ("both", "half")]])
 _COUNT = re.compile(
@@ -23,13 +34,13 @@ _COUNT = re.compile(
     rf"(?:(?P<name>[a-z]\w*)(?:\s*=\s*|(?:\s+to|:)?\s+)(?P<count>{_NUMBER})"
     rf"|(?P<count_first>{_NUMBER})\s+(?P<name_last>[a-z]\w*))"
 )
+_NAME_PART = re.compile(r"[^\W\d][\w-]*")
 _WHAT_IF = re.compile(r"\s*what(?:\s+happens)?[\s-]*if\b\s*", re.IGNORECASE)
 _PHRASES = {
     r"stop": "pause",  # and not a stop of a story
     r"why( (did|does|is|was) (that|this|it)( happen\w*)?)?": "explain",
     r"what(?: is|'s) an? [\w -]+|what does [\w -]+ mean": "help",
     r"what does (\S+) (?:know|think|have)": r"inspect \1",
-    rf"(?:switch|change) to (?:{'|'.join(names())})": "menu",
 }
 """The searches that stand for whole phrases, whose single words would find another action."""
 
@@ -38,8 +49,8 @@ class ActionSearch:
     """Finds the entries for what the user types.
 
     `entries_for` builds all entries for a search, and `typed` the one that runs the search as a command. `histories`
-    has those of the items, and `messages` those of the message types. `refuse` tells the user why something was not
-    done, and `select` selects an agent.
+    has those of the items, `messages` those of the message types, and `scenarios` those of other scenarios. `refuse`
+    tells the user why something was not done, and `select` selects an agent.
     """
 
     def __init__(
@@ -49,6 +60,7 @@ class ActionSearch:
         typed: Callable[[Query], ActionEntry | None],
         histories: HistoryEntries,
         messages: MessageEntries,
+        scenarios: ScenarioEntries,
         *,
         refuse: Callable[[str], None],
         select: Callable[[int], None],
@@ -58,6 +70,7 @@ class ActionSearch:
         self._typed = typed
         self._histories = histories
         self._messages = messages
+        self._scenarios = scenarios
         self._refuse = refuse
         self._select = select
         self.entries = entries_for(Query())
@@ -82,11 +95,52 @@ class ActionSearch:
         """
         question = _WHAT_IF.match(text)
         if question is None:
-            return self._find(_in_usual_words(text))
+            return self._with_scenarios(self._find_completed(_in_usual_words(text)), text)
         change = text[question.end() :].rstrip("? ")
-        found = self._find(change) if has_search_words(change) else []
+        found = self._find_completed(change) if has_search_words(change) else []
         vary = [entry for entry in self.entries if entry.action == BY_ID["same"]]
         return [*[entry for entry in found if entry.action != BY_ID["same"]], *vary]
+
+    def _with_scenarios(self, found: list[ActionEntry], text: str) -> list[ActionEntry]:
+        """Return `found` after the scenario that `text` names. A part of a name counts if no other entry can use it."""
+        is_answered = _uses_all_words(found) and found[0].action != BY_ID["menu"]
+        named = self._scenarios.find(text) or ([] if is_answered else self._scenarios.complete(text))
+        if not named:
+            return found
+        named = [entry._replace(is_candidate=len(named) > 1) for entry in named]
+        return self._with_title_first([*named, *[entry for entry in found if not entry.ignores]], text)
+
+    def _find_completed(self, text: str) -> list[ActionEntry]:
+        """Return the entries for `text`, in which a word may be the start of a name, as in "crash coord"."""
+        found = self._find(text)
+        for part in _NAME_PART.finditer(text):
+            before, after = text[: part.start()], text[part.end() :]
+            if not is_meaningful(part[0]) or (found and self._has_use_for(found[0], part[0], before)):
+                continue
+            texts = self._reader.completions(before, part[0], after)
+            if texts and _uses_all_words(completed := self._find(texts[0])):
+                if len(texts) == 1:
+                    return completed
+                if completed[0].title != IMPOSSIBLE:
+                    return [self._candidate(one) for one in texts[:MAX_CANDIDATES]]
+        return _without_tutorial_for_fault(found, text)
+
+    def _has_use_for(self, entry: ActionEntry, word: str, before: str) -> bool:
+        """Return whether `entry` takes `word` for something else than a part of a name. A verb may come `before` it."""
+        is_whole_word = has_whole_word(entry, word)
+        if is_whole_word or entry.ignores or has_search_words(before):
+            return is_whole_word
+        names = [name for name in self._reader.sim.names if name.casefold().startswith(word.casefold())]
+        return bool(before) or set(names).isdisjoint(entry.title.split())
+
+    def _candidate(self, text: str) -> ActionEntry:
+        """Return an entry that stands for the search `text`. A search for each candidate would delay the next key."""
+
+        def run() -> object:
+            found = self._find(text)
+            return found[0].run() if _uses_all_words(found) else self._refuse(f"No action matches “{text}”.")
+
+        return ActionEntry(text, "", "", run, is_candidate=True)
 
     def _find(self, text: str) -> list[ActionEntry]:
         """Return the entries for `text`: the command, title or item that it spells, and then the other matches."""
@@ -188,11 +242,25 @@ class ActionSearch:
         return self._impossible(reason)
 
     def _impossible(self, reason: str) -> ActionEntry:
-        return ActionEntry("Not possible", reason, "", partial(self._refuse, f"{reason}."), has_effect=False)
+        return ActionEntry(IMPOSSIBLE, reason, "", partial(self._refuse, f"{reason}."), has_effect=False)
 
     def _select_and_run(self, agent: int, run: Callable[[], object]) -> object:
         self._select(agent)
         return run()
+
+
+def _uses_all_words(found: Sequence[ActionEntry]) -> bool:
+    """Return whether the search has `found` an entry that uses all of its words."""
+    return bool(found) and not found[0].ignores
+
+
+def _without_tutorial_for_fault(found: list[ActionEntry], text: str) -> list[ActionEntry]:
+    """Return `found`, but do not let a tutorial stand in for a fault whose agent does not exist."""
+    verb, _, rest = text.strip().partition(" ")
+    tutorial = found[0].short_title if _uses_all_words(found) else ""
+    if tutorial and rest and verb.casefold() in AGENT_FAULTS and not has_same_words(tutorial, text):
+        return [entry._replace(ignores=(rest,)) for entry in found]
+    return found
 
 
 def _usable(entries: Sequence[ActionEntry], query: Query) -> list[ActionEntry]:

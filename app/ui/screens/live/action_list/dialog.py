@@ -28,6 +28,7 @@ PLACEHOLDER = "Type to search, for example: loss, slower, undo, theme, a paramet
 NOTHING_FOUND = "No action matches."
 UNUSED_WORDS = "Cannot use “{words}” in this search."
 EXAMPLE = "A search that works: {example}"
+CANDIDATES = "Several names start like that. Type more, or press ↓ to choose one:"
 NEAREST = "Nearest actions (press ↓ to choose one):"
 
 
@@ -82,7 +83,7 @@ class ActionListDialog(Dialog):
         Highlight the first entry only if it uses every word, so that enter never runs a guess.
         """
         rows: list[ActionEntry | str] = []
-        unused = ""
+        is_guess = False
         if query.strip():
             found = self.find(query)
             rows += found
@@ -90,6 +91,9 @@ class ActionListDialog(Dialog):
                 rows = [NOTHING_FOUND, self._example()]
             elif unused := " ".join(found[0].ignores):
                 rows = [UNUSED_WORDS.format(words=abbreviate(unused)), self._example(), NEAREST, *found]
+                is_guess = True
+            elif is_guess := found[0].is_candidate:
+                rows = [CANDIDATES, *found]
         else:
             for group, entries in groupby([one for one in self.entries if one.group], key=lambda one: one.group):
                 rows += [group, *entries]
@@ -99,7 +103,7 @@ class ActionListDialog(Dialog):
         self._title_cells = min(MAX_TITLE_CELLS, max([cells(entry.title) for entry in shown], default=0))
         self._marked = None
         self._options.set_options([self._option_for(row) for row in rows])
-        if not unused:
+        if not is_guess:
             self._options.action_first()
         self._options.scroll_home(animate=False)
         self._count_entries_below()

@@ -20,7 +20,8 @@ from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
 from engine.base.errors import SwarmscopeError
 from scenarios.inputs.access import is_visitor
-from scenarios.registry import SCENARIOS, canonical_name, is_file_name
+from scenarios.presets import DEMO, with_preset
+from scenarios.registry import SCENARIOS, canonical_name, find, is_file_name
 
 
 class LifecycleController:
@@ -184,6 +185,19 @@ class LifecycleController:
         self._host.open_dialog(
             ParametersDialog(type(self._run.scenario), session, app_services(self._host.app).play, name, value)
         )
+
+    def open_demo(self, scenario: str) -> None:
+        """Leave this run for the demo of the built-in `scenario`."""
+        if not self.is_simulated:
+            self._host.refuse("Only a simulated run can be saved and left from here.", advice="Press {menu} first.")
+            return
+        notice = f"The run of {self.autosave.title} is in the menu, under Saved runs."
+        self._leave_for(Session(scenario, with_preset(find(scenario), DEMO, {}), notice=notice))
+
+    def _leave_for(self, session: Session) -> None:
+        """Save this run, however short it was, and play `session` in its place."""
+        self.autosave.is_kept = True
+        app_services(self._host.app).play(session)
 
     @property
     def _is_paused_by_user(self) -> bool:

@@ -243,3 +243,42 @@ def test_a_repair_comes_before_its_key_if_that_has_no_effect():
     demo = Screenless("pbft", "r1")
     demo.commands.run("crash r2,r3")
     assert demo.open_list(unavailable={"restart"}).find("restart")[0].title == "Restart 2 agents"
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("scenario", "wish", "effect"),
+    [
+        ("scaling", "crash coord", ("run_action", "screen.crash")),
+        ("scaling", "freeze coord for 5s", (FORM, "freeze", "coordinator", "5s")),
+        ("scaling", "coord", ("run_action", "screen.inspect")),
+        ("scaling", "crash 3 work", (FORM, "crash", "3 of worker", "")),
+        ("pbft", "freeze lead", (RUN, "freeze r0")),
+        ("pow", "slow min 3", (FORM, "slow", "miner-3", "10x", "")),
+        ("pbft", "raft", ("open_demo", "raft")),
+        ("pbft", "Proof of work", ("open_demo", "pow")),
+        ("pbft", "proof", ("open_demo", "pow")),
+        ("pbft", "open gossip", ("open_demo", "gossip")),
+        ("pbft", "switch to the auction demo", ("open_demo", "auction")),
+    ],
+)
+def test_a_part_of_a_name_or_another_scenario_is_found_first(scenario, wish, effect):
+    demo, dialog = demo_list(scenario)
+    first = dialog.find(wish)[0]
+    assert (demo.effect_of(first), first.ignores, first.is_candidate) == (effect, (), False)
+
+
+def test_a_part_of_several_names_lists_each_as_a_candidate():
+    demo, dialog = demo_list("pbft", "r3")
+    found = dialog.find("freeze cli")
+    assert [demo.effect_of(entry) for entry in found] == [(RUN, "freeze c-1"), (RUN, "freeze c-2")]
+    assert all(entry.is_candidate for entry in (*found, dialog.find("open sc")[0]))
+
+
+@pytest.mark.integration
+def test_a_missing_agent_is_replaced_by_neither_a_longer_name_nor_a_tutorial():
+    demo = Screenless("scaling", workers=10, max_workers=12)
+    demo.commands.run("leave w-1")
+    dialog = demo.open_list()
+    assert demo.effect_of(dialog.find("crash w-1")[0])[0] == "refuse"
+    assert dialog.find("crash lead")[0].ignores == ("lead",)

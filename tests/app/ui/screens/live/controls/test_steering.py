@@ -194,4 +194,3 @@ async def test_a_story_comes_first_only_if_all_words_describe_it(name, stories, 
         for wish, verb in stories.items():
             assert any(verb in step.command.split() for step in faults[dialog.find(wish)[0].title].steps())
         assert not [wish for wish in others if dialog.find(wish)[0].title in faults]
-        assert dialog.find("switch to pbft")[0].title == "Menu"
