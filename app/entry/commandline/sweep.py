@@ -20,7 +20,7 @@ from app.entry.commandline.options import (
     normalize_scenario,
     parse_param_options,
     preset_option,
-    resolve_run_options,
+    read_run_options,
     script_option,
 )
 from app.entry.commandline.types import Seed, UserPath, VirtualTime
@@ -50,7 +50,7 @@ TEXT_HEIGHT = 12  # terminal rows reserved for the text around the chart
     multiple=True,
     metavar="NAME=VALUES",
     shell_complete=complete_parameter,
-    help="Values of a parameter: 5..60:12, log 1..1000:4, sample 5..60:12, or .1,.2,.3.",
+    help="Values of a parameter, or of a ${NAME} in the script: 5..60:12, log 1..1000:4, sample 5..60:12, or .1,.2,.3.",
 )
 @preset_option
 @click.option(
@@ -123,17 +123,17 @@ def sweep(
                 f"{scenario} already defines its sweep; omit parameters, seeds, scripts, --until and --out"
             )
         out = scenario
-        spec, commands = None, None
+        spec, written = None, None
     else:
         typed = settings
         scenario, settings = expand_definition(scenario, typed)
         overrides = parse_param_options(typed, find(scenario), warn=False)
         named = tuple(parse_param_options(settings, find(scenario), warn=False))
-        values, commands = resolve_run_options(find(scenario), settings, script, experiment, preset)
+        values, written = read_run_options(find(scenario), settings, script, experiment, preset)
         spec = SweepSpec(
             scenario,
             until=None if until is None else seconds(until),
-            script="\n".join(map(str, commands or ())),
+            script="" if written is None else written.stored_text(find(scenario), values),
             seeds=seeds or DEFAULT_SEEDS,
             seed=seed or 0,
             latin=latin,
@@ -145,7 +145,7 @@ def sweep(
         check_parquet()
         if out is None:
             raise click.UsageError("--parquet needs a folder for the file; name one with --out")
-    planned = None if spec is None else Sweep(spec, commands=commands or ())
+    planned = None if spec is None else Sweep(spec, script=written)
     with ExitStack() as cleanup:
         path = Path(out if out is not None else cleanup.enter_context(temporary_folder()))
         folder = SweepFolder(path)

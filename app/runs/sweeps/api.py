@@ -25,8 +25,8 @@ from engine.declarations.params import check_count, parameter_text
 from engine.declarations.scenario import Scenario
 from engine.views.data_frame import data_frame
 from scenarios.inputs.text import user_path
-from scenarios.launch import read_script
 from scenarios.registry import SCENARIOS, canonical_name
+from scenarios.scripts import Script
 from widgets.sweep.chart import draw
 
 DEFAULT_SEEDS = 10  # of swarmscope.sweep
@@ -114,8 +114,8 @@ def sweep(
         scenario_class = scenario if isinstance(scenario, type) else None
         name = scenario_class.name if scenario_class is not None else canonical_name(str(scenario))
         values = {name: _as_storable(value) for name, value in params.items()}
-        planned = Sweep(SweepSpec(name, "", until, script, seeds, seed, latin, values), scenario_class)
-        read_script(script, planned.scenario_class, typed=True)
+        spec = SweepSpec(name, "", until, script, seeds, seed, latin, values)
+        planned = Sweep(spec, scenario_class, Script(script, typed=True))
     with ExitStack() as cleanup:
         path = user_path(out if out is not None else cleanup.enter_context(temporary_folder()))
         with ProgressLine() as progress:

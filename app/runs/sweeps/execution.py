@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING
@@ -14,14 +14,14 @@ from app.base.system.worker_pool import WorkerPool
 from app.runs.recordings.source import hash_source
 from app.runs.sweeps.cluster import DaskPool
 from app.runs.sweeps.trial import JobRunner, Row
-from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.plural import plural
+from engine.declarations.params import split_variables
 from engine.tools.sweep.limits import check_size
 from engine.tools.sweep.plan import Job, Point, make_plan
 from engine.tools.sweep.ranges import Value
 from scenarios.common.side_by_side import require_one_side
-from scenarios.launch import read_script
 from scenarios.registry import SOURCE, find, load_file
+from scenarios.scripts import Script
 
 if TYPE_CHECKING:
     from app.runs.sweeps.spec import SweepSpec
@@ -37,30 +37,37 @@ FinishedSeeds = dict[tuple[Value, ...], set[int]]
 class Sweep:
     """A sweep with its scenario loaded and its runs planned. Raises ScenarioError, ParameterError or CommandError.
 
-    Pass `scenario_class` for a scenario that cannot be found by its name. `commands` are those of `spec.script`, if
-    they were read from a file whose name and lines errors should give.
+    Pass `scenario_class` for a scenario that cannot be found by its name. `script` is `spec.script` as the user
+    wrote it, so that errors give its file and lines.
     """
 
     def __init__(
-        self, spec: SweepSpec, scenario_class: type[Scenario] | None = None, commands: Sequence[ScheduledCommand] = ()
+        self, spec: SweepSpec, scenario_class: type[Scenario] | None = None, script: Script | None = None
     ) -> None:
         self.scenario_class = find(spec.scenario) if scenario_class is None else scenario_class
         require_one_side(self.scenario_class, "sweep")
-        read_script(spec.script, self.scenario_class)
+        self.script = script or Script(spec.script)
+        _, self._variables = split_variables(self.scenario_class.Params, spec.params)
+        self.script.check_names(self.scenario_class, self._variables)
         safety = tuple(invariant.name for invariant in self.scenario_class.invariants if invariant.kind == "safety")
         source_hash = "" if scenario_class else hash_source(self.scenario_class)  # a class from a notebook has no file
         self.spec = replace(spec, source=source_hash, safety=safety)
-        check_size(self.scenario_class.Params, spec.params, spec.seeds, spec.latin, self.scenario_class.name)
-        self.plan = make_plan(
-            self.scenario_class.Params, spec.params, spec.seeds, spec.seed, spec.latin, self.scenario_class.name
-        )
+        check_size(self.scenario_class.Params, spec.params, spec.seeds, spec.latin)
+        self.plan = make_plan(self.scenario_class.Params, spec.params, spec.seeds, spec.seed, spec.latin)
+        for variables in self.variable_values():
+            self.script.read(self.scenario_class, variables)  # refuses an invalid value before the first run
         module = sys.modules[self.scenario_class.__module__]
         source = getattr(module, SOURCE, None)
         scenario: str | type[Scenario] = spec.scenario if scenario_class is None else scenario_class
         if scenario_class is not None and source is not None and _is_scenario_of_file(scenario_class, module, source):
             scenario = str(module.__file__)  # other processes cannot import the module of a scenario file
-        locations = tuple([timed.location for timed in commands])
-        self.trial = JobRunner(scenario, source, spec.script, spec.until, locations, spec.has_old_values)
+        self.trial = JobRunner(scenario, source, self.script, spec.until, spec.has_old_values)
+
+    def variable_values(self) -> list[Point]:
+        """Return each combination of values that the script's variables take. Without variables, it is one."""
+        points = self.plan.each_point() if self._variables else [{}]
+        distinct = dict.fromkeys(tuple([(name, point[name]) for name in self._variables]) for point in points)
+        return list(map(dict, distinct))
 
     def find_finished_runs(self, rows: Iterable[Row]) -> FinishedSeeds:
         """Return which of the planned runs are among `rows`."""

@@ -22,13 +22,15 @@ from app.runs.sweeps.folder import RowWriter, SweepFolder
 from app.runs.sweeps.results import SweepResults, UntrustedScenarioError, plan_stored_sweep
 from app.runs.sweeps.spec import SPEC_FILE, SweepSpec, newer_release_message, read_spec
 from app.runs.sweeps.trial import Row, format_params
-from engine.base.errors import CommandError, ScenarioError, SwarmscopeError
+from engine.base.errors import CommandError, ParameterError, ScenarioError, SwarmscopeError
 from engine.base.plural import plural
+from engine.declarations.params import has_parameter, split_variables
 from engine.tools.sweep.plan import Job, Point
+from engine.tools.sweep.ranges import Axis
 from scenarios.inputs.parameters import input_files, setup_warnings
-from scenarios.launch import read_script
 from scenarios.old_values import with_old_values
 from scenarios.registry import is_file_name
+from scenarios.scripts import Script
 from scenarios.user_imports import importable_modules
 
 SAMPLE_SIZE = 4  # stored rows that are run again
@@ -278,9 +280,10 @@ def _has_same_runs(first: SweepSpec, second: SweepSpec) -> bool:
 
 def _has_same_script(sweep: Sweep, script: str) -> bool:
     """Compare commands, not text, which depends on the release and on whether the script came from Python."""
+    kind = sweep.scenario_class
     try:
-        return read_script(script, sweep.scenario_class) == read_script(sweep.spec.script, sweep.scenario_class)
-    except CommandError:
+        return all(Script(script).read(kind, one) == sweep.script.read(kind, one) for one in sweep.variable_values())
+    except CommandError, ParameterError:
         return False
 
 
@@ -333,7 +336,7 @@ def _choose_rows_to_repeat(sweep: Sweep, stored: SweepSpec, folder: SweepFolder)
 
 def _non_numeric_points(sweep: Sweep) -> Iterator[Point]:
     """Yield one point for each combination of the parameters that are not numbers. Only those can select files."""
-    axes = sweep.plan.axes
+    axes = _parameter_axes(sweep)
     choices = [axis.values if isinstance(axis.values[0], (str, bool)) else axis.values[:1] for axis in axes]
     for values in product(*choices):
         yield dict(zip([axis.name for axis in axes], values, strict=True))
@@ -343,10 +346,16 @@ def _input_warnings(sweep: Sweep) -> tuple[str, ...]:
     """Return the warnings about parameters and input files, for the first and last values of numeric parameters."""
     points = list(islice(_non_numeric_points(sweep), WARNING_POINTS))
     last_numbers = {
-        axis.name: axis.values[-1] for axis in sweep.plan.axes if not isinstance(axis.values[0], (str, bool))
+        axis.name: axis.values[-1] for axis in _parameter_axes(sweep) if not isinstance(axis.values[0], (str, bool))
     }
     points += [point | last_numbers for point in points]
-    return tuple(setup_warnings(sweep.scenario_class, points, read_script(sweep.spec.script, sweep.scenario_class)))
+    commands = sweep.script.read(sweep.scenario_class, sweep.variable_values()[-1])
+    return tuple(setup_warnings(sweep.scenario_class, points, commands))
+
+
+def _parameter_axes(sweep: Sweep) -> list[Axis]:
+    """Return the axes without the variables of the script."""
+    return [axis for axis in sweep.plan.axes if has_parameter(sweep.scenario_class.Params, axis.name)]
 
 
 def _all_input_paths(sweep: Sweep) -> list[str]:
@@ -354,7 +363,8 @@ def _all_input_paths(sweep: Sweep) -> list[str]:
 
 
 def _input_paths(sweep: Sweep, point: Point) -> set[str]:
+    params, _ = split_variables(sweep.scenario_class.Params, point)
     try:
-        return {str(path) for path in input_files(sweep.scenario_class, point).values()}
+        return {str(path) for path in input_files(sweep.scenario_class, params).values()}
     except ScenarioError:  # the run reports invalid parameters
         return set()

@@ -238,7 +238,7 @@ class _Parser(MessageParser):
         count, role = 1, ""
         token = self.peek("ROLE")
         if token.kind == "word" and DIGITS.fullmatch(token.text):
-            count = self.parse_integer(self.take_word("a count"), "a count of 1 or more agents", 1)
+            count = self.parse_integer(self.take_word("a count"), "a count of agents", 0)
         if not self.is_at_end("ROLE"):
             role = self.take_word("a role").text
         return c.Join(count, role)

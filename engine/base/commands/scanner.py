@@ -53,6 +53,13 @@ def _json_children(value: list[Any] | dict[str, Any]) -> Iterable[Any]:
     return value.values() if isinstance(value, dict) else value
 
 
+def without_comment(line: str) -> str:
+    """Return `line` up to its comment."""
+    match = _TEXT.match(f" {line}")  # A comment starts after a space.
+    assert match is not None  # the pattern matches even nothing
+    return match.group()[1:]
+
+
 class Token(NamedTuple):
     kind: str  # word, quoted, mark, end
     text: str

@@ -205,7 +205,7 @@ class ValueParser(Scanner):
             self.pos = self.peek().end
             token = Token("word", f"{token.text}%", token.start, self.pos)
         if DIGITS.fullmatch(token.text):
-            count = self.parse_integer(token, "a count of 1 or more agents", 1)
+            count = self.parse_integer(token, "a count of agents", 0)
         elif token.text.endswith("%"):
             share = self.parse_percentage(token)
         else:

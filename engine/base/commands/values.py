@@ -14,6 +14,7 @@ PERCENT = MILLION // 100
 
 Micros = Annotated[int, Meta(ge=0)]
 Ppm = Annotated[int, Meta(ge=0, le=MILLION)]
+Count = Annotated[int, Meta(ge=0)]
 Positive = Annotated[int, Meta(ge=1)]
 
 BARE_WORD = re.compile(r"(?!-$|[0-9]+(?:_[0-9]+)*$)[\w.*?!\[\]/:@+-]+")
@@ -48,11 +49,11 @@ def format_rate(rate: int) -> str:
 class SelectorTerm(Struct, frozen=True):
     """A term of a selector: all agents that match `name`, or a random subset of them.
 
-    `name` is an agent, a role or a glob. Either `count` (from 1) or `share` (ppm) limits it.
+    `name` is an agent, a role or a glob. Either `count` or `share` (ppm) limits it.
     """
 
     name: str = "*"
-    count: Positive | None = None
+    count: Count | None = None
     share: Ppm | None = None
 
     def __str__(self) -> str:

@@ -15,6 +15,7 @@ from msgspec import Meta, Struct
 
 from engine.base.commands.values import (
     MILLION,
+    Count,
     Latency,
     LinkSelector,
     MessagePattern,
@@ -28,6 +29,7 @@ from engine.base.commands.values import (
     format_rate,
     quote,
 )
+from engine.base.commands.variables import VARIABLE, explain_missing_value
 from engine.base.duration import format_duration
 from engine.base.errors import CommandError
 
@@ -90,7 +92,7 @@ class Leave(_OnAgents, frozen=True):
 class Join(Struct, frozen=True, tag=True):
     """Add `count` new agents with `role`. An empty role is the scenario's default."""
 
-    count: Positive = 1
+    count: Count = 1
     role: str = ""
 
     def __str__(self) -> str:
@@ -581,6 +583,8 @@ class ScheduledCommand(Struct, frozen=True):
         except CommandError as error:
             if self.location is not None:
                 error.source, error.line = self.location
+                if variable := VARIABLE.search(error.message):
+                    explain_missing_value(error, variable[1])
             raise
 
     @property

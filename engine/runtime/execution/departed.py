@@ -1,4 +1,7 @@
-"""Takes the agents that have left out of a command, because a script cannot know which ones a protocol will remove."""
+"""Takes the agents that have left out of a command, because a script cannot know which ones a protocol will remove.
+
+It also takes out the counts of 0, so that `crash 0` is no fault and `partition 0 | *` is no error.
+"""
 
 from __future__ import annotations
 
@@ -31,6 +34,8 @@ class Remainder(NamedTuple):
     @property
     def reason(self) -> str:
         """The clause that names the `skipped` agents, as in `w-1 has left the run`."""
+        if not self.skipped:
+            return "A count of 0 selects no agent"
         return f"{abbreviate_list(self.skipped)} {'has' if len(self.skipped) == 1 else 'have'} left the run"
 
 
@@ -40,8 +45,6 @@ def without_departed(sim: Simulation, command: c.Command) -> Remainder:
     Commands that can still concern such an agent stay whole: the heal of its partition, `unhold`, steps, and the
     crashes that wait for a crash point.
     """
-    if not sim.lifecycle.left:
-        return Remainder(command)
     reducer = _Reducer(sim)
     remaining = reducer.reduce(command)
     return Remainder(remaining, tuple([sim.names[agent] for agent in sorted(reducer.skipped)]))
@@ -100,12 +103,17 @@ class _Reducer:
             case c.Hold(TimerPattern() as pattern):
                 timers = self._with_present_agents(pattern)
                 return None if timers is None else c.Hold(timers)
+            case c.Join(count=0):
+                return None
             case c.ScenarioCommand():
                 return self._reduce_arguments(command)
         return command
 
     def _present(self, selector: Selector) -> Selector | None:
-        present, departed = split_departed(self._sim, selector)
+        terms = tuple([term for term in selector.items if term.count != 0])
+        if not terms:
+            return None
+        present, departed = split_departed(self._sim, Selector(terms))
         self.skipped.update(departed)
         return present
 

@@ -47,7 +47,7 @@ def translate[T](command: T, names: Mapping[str, tuple[str, ...]]) -> T:
 def _translate_term(term: SelectorTerm, names: Mapping[str, tuple[str, ...]]) -> list[SelectorTerm]:
     """Return the run's own terms for `term`. A count or share of several names takes the first ones."""
     own = names.get(term.name, (term.name,))
-    if len(own) == 1:
+    if len(own) == 1 or term.count == 0:
         return [replace(term, name=own[0])]
     count = term.count if term.share is None else max(1, round(len(own) * term.share / MILLION))
     return [SelectorTerm(name) for name in own[:count]]

@@ -10,8 +10,7 @@ from msgspec import Struct
 
 from engine.base.errors import ParameterError
 from engine.base.streams import Stream
-from engine.declarations.params import find_spec
-from engine.tools.sweep.ranges import MAX_VALUES, Axis, Value, missing_count_error, read_axis
+from engine.tools.sweep.ranges import MAX_VALUES, Axis, Value, axis_spec, missing_count_error, read_axis
 
 Point = dict[str, Value]
 """A value for each parameter of the sweep."""
@@ -92,13 +91,12 @@ def make_plan(
     seeds: int,
     first_seed: int = 0,
     latin: int | None = None,
-    scenario: str = "the scenario",
 ) -> Plan:
     """Plan a sweep over `values`, which are written as in `ranges.py`, with `seeds` seeds starting at `first_seed`.
 
     `latin` is the number of points to sample from all ranges with a Latin hypercube. Raises ParameterError.
     """
-    axes = [read_axis(find_spec(params, name, scenario), value) for name, value in values.items()]
+    axes = [read_axis(axis_spec(params, name, value), value) for name, value in values.items()]
     seed_range = range(first_seed, first_seed + seeds)
     if latin is None:
         if empty := next((axis.name for axis in axes if not axis.values), ""):

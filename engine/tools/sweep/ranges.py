@@ -13,10 +13,11 @@ from typing import Any, Literal
 
 from msgspec import Struct
 
+from engine.base.duration import is_duration
 from engine.base.errors import ParameterError
 from engine.base.portable_math import power
 from engine.base.streams import Stream
-from engine.declarations.params import ParamSpec, read_value
+from engine.declarations.params import ParamSpec, find_spec, has_parameter, read_value
 
 Value = int | float | str | bool
 
@@ -27,6 +28,8 @@ _RANGE = re.compile(
     r"(?:(log|sample)\s+)?(\S+?(?: [a-zµ%]+)?)\s*\.\.\s*([^\s:]+(?: [a-zµ%]+)?)\s*(?::\s*([0-9]{1,18}))?"
 )
 _RANGE_OF_FRACTIONS = re.compile(r"(?<!\S)\.\d+\.\.\.\d")  # in .1...3, both bounds omit their zero
+_PLAIN_INTEGER = re.compile(r"0|-?[1-9][0-9]{0,14}")
+_PLAIN_NUMBER = re.compile(r"-?(?:0|[1-9][0-9]{0,14})(?:\.[0-9]+)?|\.[0-9]+")
 _SPLIT_NUMBER = re.compile(r"(?<![\d.])\d+,0\d+")  # no list has a value with a leading zero
 
 
@@ -57,6 +60,37 @@ class Axis(Struct, frozen=True):
     name: str
     values: tuple[Value, ...]
     range: Range | None = None
+
+
+def axis_spec(params: type[Struct], name: str, raw: Any) -> ParamSpec:
+    """Describe the parameter `name`. Any other name is a variable of the script, whose values `raw` give its type.
+
+    Listed values such as `500ms` or `01` stay text, so that the script gets them as written. Raises ParameterError.
+    """
+    if has_parameter(params, name):
+        return find_spec(params, name)
+    as_text = ParamSpec(name, "text", "", "")
+    types = {_variable_type(name, str(part).strip()) for part in _parse_parts(as_text, raw)}
+    widest = next(one for one in ("duration", "text", "number", "integer") if one in types)
+    return ParamSpec(name, widest, "", "")
+
+
+def _variable_type(name: str, part: str) -> str:
+    """Return the type of one value or range of a variable. A range of times gives seconds."""
+    match = _RANGE.fullmatch(part)
+    if match is None:
+        return "integer" if _PLAIN_INTEGER.fullmatch(part) else "number" if _PLAIN_NUMBER.fullmatch(part) else "text"
+    scale, low, high, count = match.groups()
+    if not scale and count and _PLAIN_INTEGER.fullmatch(low) and _PLAIN_INTEGER.fullmatch(high):
+        return "number" if (int(high) - int(low)) % max(1, int(count) - 1) else "integer"
+    if _PLAIN_NUMBER.fullmatch(low) and _PLAIN_NUMBER.fullmatch(high):
+        return "number"
+    if is_duration(low) and is_duration(high):
+        return "duration"
+    raise ParameterError(
+        f"{name}={part} is invalid: the range of a variable needs plain numbers or times; list the values, or write "
+        f"the unit in the script, as in ${{{name}}}%"
+    )
 
 
 def read_axis(spec: ParamSpec, raw: Any) -> Axis:

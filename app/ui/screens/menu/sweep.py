@@ -17,11 +17,11 @@ from engine.base.errors import SwarmscopeError
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.sweep import ChartPoint, PointRow, SweepChart, SweepPlot
+from engine.declarations.params import split_variables
 from engine.tools.sweep.charts import chart_point
 from engine.tools.sweep.plan import Job
 from engine.tools.sweep.ranges import format_value
 from engine.tools.sweep.samples import PointSummary, Samples
-from scenarios.launch import read_script
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane
 from widgets.sweep.points import ChartDrawing, PointList
@@ -78,8 +78,9 @@ class SweepScreen(SizedScreen):
         except SwarmscopeError as error:
             self.notify(str(error), title="Cannot open this run", severity="error", timeout=15)
             return
-        script = tuple(read_script(spec.script, sweep.scenario_class))
-        app_services(self.app).play(Session(spec.scenario, job.params, job.seed, script))
+        params, variables = split_variables(sweep.scenario_class.Params, job.params)
+        script = tuple(sweep.script.read(sweep.scenario_class, variables))
+        app_services(self.app).play(Session(spec.scenario, params, job.seed, script))
 
     def action_close(self) -> None:
         self.dismiss()

@@ -232,7 +232,7 @@ def test_a_handler_gets_durations_as_microseconds() -> None:
             "expected agents (a name, a glob, a role, a count or a percentage), found the end of the line",
         ),
         ("crash a b", 9, "expected a comma or the end of the command, found 'b'"),
-        ("crash 0", 7, "expected a count of 1 or more agents, found '0'"),
+        ("crash 1000000000000000", 7, "expected a count of agents, found '1000000000000000'"),
         ("crash 3 of", 11, "expected a name, a glob or a role after 'of', found the end of the line"),
         (
             "crash 120%",
@@ -246,7 +246,6 @@ def test_a_handler_gets_durations_as_microseconds() -> None:
             "expected ' | ' or ' > ' and the other side ('heal' alone removes every partition), "
             "found the end of the line",
         ),
-        ("join 0", 6, "expected a count of 1 or more agents, found '0'"),
         (
             "partition a",
             12,

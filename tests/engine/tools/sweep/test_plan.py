@@ -56,6 +56,24 @@ def test_a_sample_is_within_its_range_and_always_the_same() -> None:
 
 
 @pytest.mark.parametrize(
+    ("raw", "expected"),
+    [
+        ("0..4:3", [0, 2, 4]),
+        ("1..2:3", [1.0, 1.5, 2.0]),
+        ("500ms..1.5s:3", [0.5, 1.0, 1.5]),
+        ([1, 2], [1, 2]),
+        ("0.5,2", [0.5, 2.0]),
+        ("500ms,1s", ["500ms", "1s"]),
+        ("01,02", ["01", "02"]),
+        ('leader,"r1,r2",2', ["leader", "r1,r2", "2"]),
+    ],
+)
+def test_the_values_of_a_variable_give_its_type(raw: Any, expected: list[Any]) -> None:
+    [axis] = make_plan(Params, {"variable": raw}, 1).axes
+    assert [(type(value), value) for value in axis.values] == [(type(value), value) for value in expected]
+
+
+@pytest.mark.parametrize(
     ("raw", "message"),
     [
         ({"share": "0..1"}, "share=0..1 is invalid: add the number of values, as in 0..1:10"),
@@ -65,13 +83,14 @@ def test_a_sample_is_within_its_range_and_always_the_same() -> None:
         ({"share": "0..1:0"}, "share cannot take 0 values"),
         ({"mode": "push,shove"}, "mode=shove is invalid: mode must be push or pull"),
         ({"tasks": '"a'}, "a quote is not closed"),
-        ({"shares": "1"}, "it has no parameter 'shares'; did you mean share?"),
+        ({"lost": "0%..5%:2"}, "write the unit in the script, as in ${lost}%"),
+        ({"crashes": "0..5"}, "add the number of values"),
         ({"agents": []}, "agents has no values"),
     ],
 )
 def test_invalid_values_give_a_clear_error(raw: dict[str, Any], message: str) -> None:
     with pytest.raises(ParameterError) as raised:
-        make_plan(Params, raw, 1, scenario="it")
+        make_plan(Params, raw, 1)
     assert message in str(raised.value)
 
 

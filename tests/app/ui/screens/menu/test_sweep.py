@@ -35,6 +35,17 @@ async def test_a_point_opens_its_median_run(tmp_path: Path) -> None:
         assert menu.app.screen is menu
 
 
+async def test_a_point_opens_with_the_values_of_its_variables(tmp_path: Path) -> None:
+    swarmscope.sweep("gossip", {"down": [0, 3]}, seeds=1, until=1.0, script="crash ${down}", jobs=1, out=tmp_path)
+    async with open_menu() as (menu, pilot):
+        await menu.app.push_screen(SweepScreen(str(tmp_path)))
+        await settle(pilot)
+        await press(pilot, "down", "enter")
+        sim = live(menu.app).sim
+        sim.finish(1.0)
+        assert sum(map(sim.lifecycle.is_down, sim.present())) == 3
+
+
 async def test_a_folder_shows_its_rows_but_does_not_run_the_file_that_it_names(tmp_path: Path, relay: str) -> None:
     swarmscope.sweep(relay, {"agents": [3, 4]}, seeds=1, until=0.5, jobs=1, out=tmp_path)
     async with open_menu() as (menu, pilot):
