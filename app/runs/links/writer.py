@@ -5,7 +5,6 @@ from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 from urllib.parse import quote
 
-from app.base.config.settings_file import settings_file
 from app.base.storage.link_address import MAX_LINK_CHARACTERS, SHARE_THE_RECORDING, VERSION, LinkError, pack
 from app.runs.live.launch import combine_runs
 from app.runs.live.pacing.runs import Runs
@@ -33,7 +32,8 @@ class _Stop(NamedTuple):
 def write_link(site: str, scenario_name: str, params: Mapping[str, Any], runs: Runs) -> str:
     """Return a link on `site` to the position of `runs`, with all commands of their current branch.
 
-    `scenario_name` and `params` are those that the runs were started with. Raises LinkError.
+    `scenario_name` and `params` are those that the runs were started with. Without a `site`, the link is only its
+    fragment, which `swarmscope replay` opens. Raises LinkError.
     """
     sims = [history.sim for history in runs.histories]
     stops = [_Stop(len(sim.commands), DigestMark(sim.events, sim.now, sim.digest)) for sim in sims]
@@ -54,8 +54,6 @@ def _write_link(site: str, scenario_name: str, params: Mapping[str, Any], runs: 
     name = _name_in_links(scenario_name, runs.scenario)
     if files := all_file_parameters(runs.scenario.params):
         raise LinkError(f"the run needs an input file for {files[0]}, which a link cannot hold; {SHARE_THE_RECORDING}")
-    if not site:
-        raise LinkError(f'the site is not set; add site = "https://…" under [links] in {settings_file()}')
     header = RecordingHeader(name, runs.scenario, params, runs.history.sim.seed)
     writer = LineWriter()
     for line in header.lines(None):

@@ -1,5 +1,6 @@
 """Copying the selection or a link, and pasting commands."""
 
+from app.program import PROGRAM
 from app.runs.live.session import play_command_for
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.live.controls.commands import CommandController
@@ -10,6 +11,8 @@ from app.ui.screens.live.why.why import narrate_event
 from engine.base.errors import SwarmscopeError
 from engine.base.lines import split_lines
 from engine.base.plural import plural
+from engine.base.quoting import join_words
+from scenarios.registry import is_file_name
 from widgets.call.copying import copied_text
 from widgets.kit.text import format_count, format_seconds
 
@@ -35,17 +38,25 @@ class ClipboardController:
             self._host.app.copy_to_clipboard(marked_text or f"{self._describe_selection()}\n{self._describe_run()}")
 
     def copy_link(self) -> None:
-        """Copy a link to the current moment, with the commands of the current branch."""
+        """Copy a link to the current moment, with the commands of the current branch.
+
+        Without a site, copy the shell command that opens the link.
+        """
         from app.runs.links.writer import write_link
 
-        session, runs = self._run.session, self._run.driver.runs
+        session, runs, site = self._run.session, self._run.driver.runs, app_services(self._host.app).site
         try:
-            link = write_link(app_services(self._host.app).site, session.scenario, session.run_params, runs)
+            link = write_link(site, session.scenario, session.run_params, runs)
         except SwarmscopeError as error:
             advice = "To save a recording that you can share, press {save}."
             self._host.refuse(f"Cannot copy a link: {error}.", advice=advice, timeout=10)
-        else:
+            return
+        if site:
             self._host.app.copy_to_clipboard(link)
+            return
+        own_file = ["--scenario", session.scenario] if is_file_name(session.scenario) else []
+        self._host.app.copy_to_clipboard(join_words([PROGRAM, "replay", link, *own_file]))
+        self._host.inform("Run the copied command in a terminal to open the run at this moment.", timeout=8)
 
     def _describe_selection(self) -> str:
         run, item = self._run, self._selection.item

@@ -2,6 +2,7 @@
 
 import builtins
 import re
+import shlex
 import socket
 import zlib
 from base64 import urlsafe_b64encode
@@ -31,6 +32,7 @@ from scenarios.registry import find, names
 from tests.support.app import live, open_application, press, screen_text, settle, toasts, until
 from tests.support.cli import command_error, command_output
 from tests.support.paths import ROOT
+from tests.support.stories import open_demo
 
 SITE = "https://example.org/ds/"
 
@@ -350,8 +352,6 @@ def test_the_site_comes_from_the_settings():
 async def test_key_link_copies_a_link_that_opens_paused():
     app = SwarmscopeApp(Session("raft", {}, 7, paused=True), settings=Settings())
     async with open_application(app) as pilot:
-        await press(pilot, "Y")
-        assert "under [links]" in toasts(app)[0] and not app.clipboard
         app.site = SITE
         run_for(live(app).driver, 200)
         await press(pilot, "c", "Y")
@@ -398,3 +398,21 @@ def test_a_recording_gives_the_link_of_its_end_without_a_replay(name):
     opened_session, opened = open_link(link)
     assert opened_session.differences is None
     assert (positions(opened), opened.future_commands()) == (positions(driver), driver.future_commands())
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("keys", ["N", "NNN", "NNNN["])
+async def test_without_a_site_the_key_copies_a_command_that_opens_the_same_stop(keys, monkeypatch):
+    opened = []
+    monkeypatch.setattr("app.entry.commandline.recordings._show", lambda _, session, __: opened.append(session) or 0)
+    async with open_demo("pbft", 7) as (screen, pilot):
+        await press(pilot, *keys, "Y")
+        command, shared = shlex.split(screen.app.clipboard), screen.driver
+        stop = screen.sim.fault_log.stories.stops[-1]
+    assert command[:2] == ["swarmscope", "replay"] and main(command[1:]) == 0
+    app = SwarmscopeApp(opened[0], settings=Settings())
+    async with open_application(app) as pilot:
+        await until(pilot, lambda: not live(app).driver.is_seeking)
+        driver = live(app).driver
+        assert driver.paused and positions(driver) == positions(shared)
+        assert driver.sim.fault_log.stories.stops[-1] == stop
