@@ -50,12 +50,16 @@ def _arrival(sim, offer):
 def press_through(driver, title=None, start_s=10):
     """Press `N` from `start_s` seconds on the screen on, and yield each stop while the run stands there.
 
-    With a `title`, start that suggested fault, and end before the next one.
+    With a `title`, start that suggested fault when the moment suits it, and end before the next one.
     """
     sim, log, walkthrough = driver.sim, driver.sim.fault_log.stories, Walkthrough(driver)
     driver.go_to_time(max(sim.now, screen_time(sim, start_s)))
     chosen = title and next(fault for fault in walkthrough.faults if fault.title == title)
+    while chosen and walkthrough.look_ahead() and not walkthrough.suits(chosen):
+        driver.go_to_time(sim.now + screen_time(sim, 1))
     for presses in range(MAX_PRESSES):
+        if not title and not log.next_stage:
+            walkthrough.look_ahead()
         count, offer = log.count, walkthrough.offer
         if title and not presses:
             offer = title

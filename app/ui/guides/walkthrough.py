@@ -17,6 +17,7 @@ from app.ui.guides.effects import (
     virtual_duration,
 )
 from app.ui.guides.ending import Ending
+from app.ui.guides.forecast import MAX_SKIP_S, Forecast
 from app.ui.guides.repairs import Repair, repair_since
 from app.ui.guides.reports import report_faults
 from app.ui.guides.stops import BranchStops, StopMoment
@@ -90,6 +91,7 @@ class Walkthrough:
         self.poll_interval = virtual_duration(self._kind, 1 / POLLS_PER_S)
         """The virtual time (µs) by which a stop may follow what it shows."""
         self.stops = BranchStops(driver.history)
+        self._forecast = Forecast(driver.runs)
         self._turns: list[StoryTurn] = []
         self._remarks: list[str] = []
         self._remark_position = 0, 0
@@ -176,6 +178,10 @@ class Walkthrough:
         action = self._next_action()
         return action.title if action else ""
 
+    def suits(self, fault: FaultToTry) -> bool:
+        """Return False if `look_ahead` has found that the moment for `fault` is further away than `N` may skip."""
+        return not self._forecast.rules_out(fault.title)
+
     def start_of(self, fault: FaultToTry) -> StopMoment | None:
         """Return the moment at which this branch last started `fault` or its story, if it has."""
         if isinstance(fault, StoryStep) and type(self._stories.latest) is fault.story:
@@ -244,7 +250,12 @@ class Walkthrough:
         return _Skip(skip.title, find_moment, lambda: stories.count != count or skip.has_arrived())
 
     def _next_fault(self) -> FaultToTry | None:
-        """Return the first fault that has been neither started nor skipped, and whose story the run has not had.
+        """Return the first of the remaining faults that suits the moment, or else the first."""
+        remaining = list(self._remaining_faults())
+        return next(filter(self.suits, remaining), remaining[0] if remaining else None)
+
+    def _remaining_faults(self) -> Iterator[FaultToTry]:
+        """Yield the faults that have been neither started nor skipped, and whose story the run has not had.
 
         Several may have the same title.
         """
@@ -253,8 +264,7 @@ class Walkthrough:
             if fault.title in started:
                 started.remove(fault.title)
             elif not (isinstance(fault, StoryStep) and fault.story in self._stories.begun):
-                return fault
-        return None
+                yield fault
 
     def _next_step_of_fault(self) -> FaultToTry | None:
         turn = self.turn
@@ -278,6 +288,16 @@ class Walkthrough:
         if ending := self.ending:
             ending.check()
         return True
+
+    def look_ahead(self, has_time: Callable[[], bool] = lambda: True) -> bool:
+        """Find out which faults suit the moment. Return False if `has_time` ended that early.
+
+        A lead-in that gives up within the longest skip needs no forecast. A run that is slow to copy gets none.
+        """
+        longest_s = virtual_duration(self._kind, MAX_SKIP_S) / SECOND
+        faults = self.faults if self._driver.prefetcher.is_checkpoint_cheap else ()
+        lead_ins = {one.title: lead_in for one in faults if (lead_in := _lead_in(one)) and lead_in.timeout > longest_s}
+        return self._forecast.follow(lead_ins, has_time)
 
     def advance(self, selected: str = "", resume: Resume = lambda commands: commands()) -> None:
         """Do what `offer` says. `selected` is the name of the selected agent.
@@ -365,16 +385,16 @@ class Walkthrough:
         ending = self.ending
         return ending is None or ending.is_reached
 
-    def _skip_past_comparison(self) -> Generator[FindMoment, None, bool]:
+    def _skip_past_comparison(self, deadline: int) -> Generator[FindMoment, None, bool]:
         """Yield the skip after which a new fault gets a comparison of its own, if a repaired run needs one.
 
         A story can end before that. A run without an endless load does not wait, because it might finish meanwhile.
-        Return whether the comparison ended during the skip.
+        Return whether the comparison ended during the skip, which ends at `deadline` (µs) at the latest.
         """
         sim, controls, start = self._driver.sim, self._controls, self._driver.sim.now
         repaired = sim.fault_log.periods[-1].repaired if sim.fault_log.periods else NEVER
         if controls is not None and repaired < NEVER and sim.scenario.is_endless:
-            limit = repaired + virtual_duration(self._kind, RECOVERY_TIMEOUT_S)
+            limit = min(deadline, repaired + virtual_duration(self._kind, RECOVERY_TIMEOUT_S))
             yield self._run_until(lambda: not controls.would_join_new_fault, limit, needs_control=True)
             return sim.now > start and not controls.would_join_new_fault
         return False
@@ -382,21 +402,26 @@ class Walkthrough:
     def _run_step(
         self, step: FaultToTry, selected: str, started: str, *, awaits_comparison: bool = False
     ) -> Iterator[FindMoment]:
-        """Give the commands of `step`, and yield each skip that must come first. A replayed command ends it."""
-        sim, lead_in = self._driver.sim, step.lead_in if isinstance(step, StoryStep) else None
+        """Give the commands of `step`, and yield each skip that must come first. A replayed command ends it.
+
+        The skips end at one deadline. A lead-in that cannot be ready by then is not waited for.
+        """
+        sim, deadline = self._driver.sim, self._forecast.deadline
+        lead_in = _lead_in(step) if self.suits(step) else None
         lines, target, trial = step.command.splitlines() or [""], "", None
         inputs, asked_at, stops, has_added_work = self._inputs(), sim.now, self._stories.count, False
         goal = ""
-        if awaits_comparison and (yield from self._skip_past_comparison()):
+        if awaits_comparison and (yield from self._skip_past_comparison(deadline)):
             goal = COMPARISON_GOAL
         if lead_in and not self._is_ready(lead_in):
-            yield self._run_until(partial(self._is_ready, lead_in), sim.now + round(lead_in.timeout * SECOND))
+            limit = min(deadline, sim.now + round(lead_in.timeout * SECOND))
+            yield self._run_until(partial(self._is_ready, lead_in), limit)
             goal = lead_in.goal if self._is_ready(lead_in) else ""
         before = self._events()
         try:
             for number, line in enumerate(lines, 1):
                 if lacks_target(self._kind, self._sims, line):
-                    limit = sim.now + SELECTOR_POLLS * self.poll_interval
+                    limit = min(deadline, sim.now + SELECTOR_POLLS * self.poll_interval)
                     yield self._run_until(partial(self._has_target, line), limit)
                 if self._inputs() != inputs:
                     return
@@ -466,3 +491,7 @@ class Walkthrough:
         self._turns.append(
             StoryTurn(self._inputs(), self._events(), now, started, step, trial, is_repair, target, report)
         )
+
+
+def _lead_in(step: FaultToTry) -> LeadIn | None:
+    return step.lead_in if isinstance(step, StoryStep) else None

@@ -7,6 +7,7 @@ from engine.base.duration import SECOND
 from engine.base.viewdata.chart_guides import LINE_CHART
 from engine.base.viewdata.guide import FaultToTry, Guide
 from engine.declarations.stories import LeadIn, StoryStep
+from engine.runtime.execution.conditions import agents_selected_by
 from scenarios.common.agent_names import names_of
 from scenarios.scaling.commentary.stories.load import Burst, Overload
 from scenarios.scaling.commentary.stories.workers import LateWorker, SilentWorker
@@ -17,20 +18,18 @@ from scenarios.scaling.queries.run import ScalingRun
 
 MAX_LEASES = 10  # that the detection of a crash may take
 MAX_SPIKE_FACTOR = 1000
-CALM_LEASES = 2  # without a spike, in which a crash is detected and its tasks are retried
+MIN_CALM_LEASES = 4  # between two spikes; with fewer, no moment is calm
 SPARE_WORKERS = 2  # that the pool may have left over from a spike
-MAX_AWAITED_SPIKES = 12
 MAX_SKIPPED_SHARE = 0.08  # of a finite run, for each fault, so that tasks still arrive at the last one
 STEADY_US = SECOND  # from a change of the pool to a fault, so that the fault does not look like its cause
 BURST_FACTOR = 9
 BURST_S = 4  # so that the autoscaler acts during the burst, and its new workers come too late
-BURST_STORY_S = 17  # in which a pool with spare workers works off the burst
 
 
 def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
     """Yield the faults to try in this run."""
     params = sim.current_params
-    timeout, calm = MAX_LEASES * _lease_s(params), _lead_in(params, _is_calm)
+    timeout, calm = MAX_LEASES * _lease_s(params), _lead_in(params, _is_calm, "a steady pool")
     has_rate = params.loop == "open" and params.arrival_rate  # in a closed loop, the users wait instead of adding load
     if has_rate and params.policy != "fixed":
         extra_tasks = (BURST_FACTOR - 1) * params.arrival_rate * BURST_S
@@ -40,7 +39,7 @@ def faults_to_try(sim: ScalingRun) -> Iterator[FaultToTry]:
             effect="The pool grows. Tasks wait in the queue, because new workers need time to start.",
             causes=f"queue > {{start.queue + {int(extra_tasks / 3)}}} and workers > {{start.workers}}",
             story=Burst,
-            lead_in=_lead_in(params, _suits_burst),
+            lead_in=_lead_in(params, _suits_burst, "a steady load"),
         )
     yield StoryStep(
         title="Crash a worker",
@@ -71,29 +70,28 @@ def _lease_s(params: ScalingParams) -> float:
     return SilenceRule(params).lease / SECOND
 
 
-def _lead_in(params: ScalingParams, is_ready: Callable[[ScalingRun], bool]) -> LeadIn | None:
+def _lead_in(params: ScalingParams, is_ready: Callable[[ScalingRun], bool], goal: str) -> LeadIn | None:
     """Return the wait for a calm period, so that the effect of a fault is not that of a spike."""
     has_spikes = params.arrivals == "spike" and params.loop == "open" and params.spike_factor > 1
-    if not has_spikes or params.spike_every - params.spike_length < 2 * CALM_LEASES * _lease_s(params):
+    if not has_spikes or params.spike_every - params.spike_length < MIN_CALM_LEASES * _lease_s(params):
         return None
-    timeout = MAX_AWAITED_SPIKES * params.spike_every
+    timeout = params.spike_every
     if not params.continuous:
         timeout = min(timeout, MAX_SKIPPED_SHARE * params.horizon)
-    return LeadIn(is_ready, timeout, "a steady load")
+    return LeadIn(is_ready, timeout, goal)
 
 
 def _is_calm(sim: ScalingRun) -> bool:
-    """Return whether the pool is settled, and will not shrink before a lease expires."""
-    lease = _lease_s(sim.current_params)
-    return _keeps_size(sim, lease) and _is_settled(sim, SPARE_WORKERS, CALM_LEASES * lease)
+    """Return whether a worker is busy, and the pool will not shrink before a lease expires."""
+    return _keeps_size(sim, _lease_s(sim.current_params)) and bool(agents_selected_by(sim, "state:busy"))
 
 
 def _suits_burst(sim: ScalingRun) -> bool:
-    """Return whether spare workers absorb the usual load, and a burst would be over before the next periodic spike."""
+    """Return whether spare workers absorb the usual load, and new ones would start before a periodic spike."""
     if not _keeps_size(sim, sim.params.interval + sim.params.heartbeat):  # until the autoscaler sees the burst
         return False
-    is_late = sim.now > 2 * sim.params.spike_every * SECOND  # a larger pool is then better than a longer skip
-    return _is_settled(sim, SPARE_WORKERS + is_late, BURST_STORY_S) and not _is_settled(sim, 0, 0)
+    response_s = BURST_S + sim.params.interval + sim.params.startup
+    return _is_settled(sim, SPARE_WORKERS, response_s) and not _is_settled(sim, 0, 0)
 
 
 def _keeps_size(sim: ScalingRun, seconds: float) -> bool:
@@ -133,7 +131,6 @@ def _overload(params: ScalingParams, workers: int) -> FaultToTry:
         causes=causes,
         timeout=duration,
         story=Overload,
-        lead_in=_lead_in(params, _is_calm),
     )
 
 
