@@ -28,6 +28,7 @@ BUILDERS = {
     "Point of a sweep": "app.runs.sweeps.report:_point_data",
     "Comparison in a sweep": "app.runs.sweeps.report:_comparison_data",
     "analyze": "app.entry.commandline.analyze:_result_data",
+    "Cost of a run": "app.runs.control_run.cost:_total",
     "Cost of a fault": "app.runs.control_run.report:_period_data",
     "Recovery from a fault": "app.runs.control_run.report:_recovery_data",
     "bench": "app.entry.commandline.bench:measure",

@@ -20,15 +20,21 @@ def findings_of(sim: Simulation) -> list[Finding]:
     twins = () if sim.twins is None else sim.twins.scenarios
     replay = type(sim)(type(sim.scenario)(sim.params), sim.seed, digest=bool(sim.digest), twins=twins)
     replay.trace_reader = analyzer = Analyzer(replay)
+    try:
+        return analyzer.findings(repeat(sim, replay))
+    except StateError as error:
+        raise StateError(f"{error}; pass findings=True to simulate") from None
+
+
+def repeat(sim: Simulation, replay: Simulation) -> Simulation:
+    """Run the new simulation `replay` to where `sim` stands, and return it. Raise StateError if their events differ."""
     for command in sim.commands:
         _run_through(replay, command)
     replay.run_to(NEVER, sim.events - replay.events)
     if replay.digest != sim.digest:
-        raise StateError(
-            "cannot analyze this run, because repeating it gives other events; pass findings=True to simulate"
-        )
+        raise StateError("cannot analyze this run, because repeating it gives other events")
     replay.run_to(sim.now, 1 if replay.now < sim.now else 0)
-    return analyzer.findings(replay)
+    return replay
 
 
 def _run_through(replay: Simulation, command: str) -> None:

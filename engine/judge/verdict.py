@@ -5,6 +5,7 @@ from typing import NamedTuple
 
 from engine.declarations.work import ChainFork, Harm, Work
 from engine.judge.faults import FORKING_KINDS, ComparedFaults
+from engine.judge.figures import CatchUp
 from engine.judge.judgement import Judgement, RunCondition
 from engine.judge.readings import NOTICEABLE
 from engine.runtime.observers.fault_kinds import FaultKind
@@ -110,6 +111,25 @@ class Verdict(NamedTuple):
         """The µs from the first fault until the run had made up for its latest harm; None if that is not known."""
         state = next((one for one in reversed(self.states) if one.harms), self.latest)
         return state.caught_up_at - self.faults.first.start.time if state.caught_up_at <= state.reading.time else None
+
+    @property
+    def catch_up(self) -> CatchUp:
+        """Whether `caught_up_after` is known, and why not."""
+        if self.luck:
+            return CatchUp.LUCK
+        if self.caught_up_after is not None:
+            return CatchUp.CAUGHT_UP
+        if not any(state.harms for state in self.states):
+            return CatchUp.NEVER_BEHIND
+        is_timing = self.work.is_broadcast and self.active and not self.is_harmed  # each update opens a gap
+        return CatchUp.LUCK if is_timing else CatchUp.STILL_BEHIND
+
+    @property
+    def behind_for(self) -> int | None:
+        """`caught_up_after`, or 0 for a run that was never behind, or the µs so far for one that still is."""
+        so_far = self.latest.reading.time - self.faults.first.start.time
+        times = {CatchUp.CAUGHT_UP: self.caught_up_after, CatchUp.NEVER_BEHIND: 0, CatchUp.STILL_BEHIND: so_far}
+        return times.get(self.catch_up)
 
     @property
     def behind(self) -> int | None:

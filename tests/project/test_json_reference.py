@@ -48,6 +48,7 @@ def test_the_keys_of_a_run_and_its_analysis(output_of):
     assert set(run) == documented("run") - OPTIONAL_KEYS_OF_RUN
     assert set(run["evidence"]) == documented("Evidence")
     assert set(run["findings"][0]) == documented("Finding")
+    assert set(run["fault_cost"]) == documented("Cost of a run")
     analysis = output_of("analyze", "run.swarm")
     assert set(analysis) == documented("analyze") - documented("watch")
     assert set(analysis["fault_costs"][0]) == documented("Cost of a fault")
@@ -79,7 +80,7 @@ def test_the_keys_of_a_sweep(output_of):
 
 def test_the_keys_of_a_node_test(output_of):
     test = output_of("node", "--virtual-time", *UNIQUE_IDS)
-    assert set(test) == documented("run", "node") - OPTIONAL_KEYS_OF_RUN - {"findings"}
+    assert set(test) == documented("run", "node") - OPTIONAL_KEYS_OF_RUN - {"findings", "fault_cost"}
 
 
 def test_the_keys_of_a_benchmark(output_of, monkeypatch):

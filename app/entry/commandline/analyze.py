@@ -128,10 +128,9 @@ def _format_result(recording: Recording, label: str, sim: Simulation, findings: 
 def _verdict_rows(period: dict[str, Any]) -> list[tuple[str, str]]:
     """Return a row for the recovery from the faults of `period`, or else for its last verdict, if there is one."""
     from app.runs.control_run.fault_list import list_faults
-    from app.runs.control_run.report import NO_WORK
+    from app.runs.control_run.report import last_verdict
 
-    known = [one for one in period["verdicts"] if one["unknown"] != NO_WORK]
-    last = period["recovery"] or next(reversed(known), None)
+    last = last_verdict(period)
     return [(f"{last['time']:.3f}s", f"{list_faults(period['faults'])}: {last['text']}")] if last else []
 
 

@@ -1,4 +1,4 @@
-"""The verdicts on all faults of a finished run, for `swarmscope analyze`."""
+"""The verdicts on all faults of a finished run, as JSON data."""
 
 from collections.abc import Callable
 from typing import Any
@@ -7,6 +7,7 @@ from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.effects import Setback, effects_of
 from app.runs.rewinding.history import History
 from engine.base.duration import seconds
+from engine.base.muted_output import muted_output
 from engine.judge.faults import ComparedFaults
 from engine.judge.sentences import SEPARATOR, describe_cause, summarize
 from engine.judge.verdict import Verdict
@@ -26,10 +27,23 @@ def fault_costs(history: History, on_progress: Callable[[int], None] = lambda no
     if not has_control_runs(history.sim):
         return []
     controls = ControlRuns(history, ends_here=True)
+    controls.joins_periods = False
+    return period_costs(controls, on_progress)
+
+
+def period_costs(controls: ControlRuns, on_progress: Callable[[int], None]) -> list[dict[str, Any]]:
+    """Complete the `controls`, and return a JSON object for the faults that each leaves out."""
     while controls.has_work:
-        controls.work(PROGRESS_INTERVAL_S)
+        with muted_output():  # what the scenario prints there has not happened in the run
+            controls.work(PROGRESS_INTERVAL_S)
         on_progress(controls.latest_time)
     return [_period_data(controls, faults) for faults in controls.compared]
+
+
+def last_verdict(period: dict[str, Any]) -> dict[str, Any]:
+    """Return the recovery from the faults of `period`, or else its last verdict; empty if it has neither."""
+    known = [one for one in period["verdicts"] if one["unknown"] != NO_WORK]
+    return period["recovery"] or next(reversed(known), {})
 
 
 def _period_data(controls: ControlRuns, faults: ComparedFaults) -> dict[str, Any]:
@@ -92,15 +106,24 @@ def _recovery_data(verdict: Verdict, told: Verdict) -> dict[str, Any]:
         time: The end of the comparison: that of the recovery, the next fault or the end of the run.
         text: The [verdict](control-run.md#the-verdict), as Events has it, and at most one cause.
         outage: The longest time for which no work was completed because of the faults; 0 if there was none.
+        outage_lasts: Whether no work was being completed at `time`, so that `outage` is a lower bound.
+        catch_up: `caught up`, `still behind`, `never behind`, or `luck` where luck exceeds the effect, as in mining.
         caught_up_after: The time from the first fault until the run had caught up or its backlog was gone. It is null
-            if that has not happened, if the run was never behind, and where luck exceeds the effect, as in mining.
+            unless `catch_up` is `caught up`.
+        behind_for: The same, but 0 if the run was never behind, and the time so far if it is still behind.
         behind: The units of work that the run lacked at `time`; null where luck exceeds the effect.
     """
-    caught_up_after = verdict.caught_up_after
     return {
         "time": round(seconds(verdict.latest.reading.time), DIGITS),
         "text": SEPARATOR.join(filter(None, (summarize(told), describe_cause(told)))),
-        "outage": round(seconds(verdict.outage), DIGITS),
-        "caught_up_after": None if caught_up_after is None else round(seconds(caught_up_after), DIGITS),
+        "outage": _rounded(verdict.outage),
+        "outage_lasts": verdict.latest.present_outage > 0,
+        "catch_up": str(verdict.catch_up),
+        "caught_up_after": _rounded(verdict.caught_up_after),
+        "behind_for": _rounded(verdict.behind_for),
         "behind": verdict.behind,
     }
+
+
+def _rounded(duration: int | None) -> float | None:
+    return None if duration is None else round(seconds(duration), DIGITS)

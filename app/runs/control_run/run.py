@@ -8,9 +8,10 @@ so that the same run always shows the same values.
 """
 
 import math
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from typing import Protocol
 
-from app.runs.rewinding.branches import UNKNOWN, Input
+from app.runs.rewinding.branches import UNKNOWN, Branch, Input
 from app.runs.rewinding.history import History
 from engine.base.commands.vocabulary import Restart, ScheduledCommand, Thaw
 from engine.base.duration import NEVER
@@ -18,6 +19,7 @@ from engine.base.errors import StateError
 from engine.base.garbage_collection import gc_paused
 from engine.declarations.exceptions import SCENARIO_ERRORS, format_error
 from engine.runtime.observers.fault_log import FaultPeriod, SharedCommand, SharedMoment, rank_at
+from engine.simulation import Simulation
 
 CHUNK = 32  # events between two clock checks
 BUDGET_SHARE = 0.2  # of the memory that the checkpoints of a run may use
@@ -29,10 +31,24 @@ PENDING_CHECK_INTERVAL = 8 * CHUNK  # events
 TOO_LARGE = "the run without the fault is too large to compare"
 
 
+class ControlledRun(Protocol):
+    """The run with the faults, such as a `History`."""
+
+    branch: Branch
+    clock: Callable[[], float]
+
+    @property
+    def sim(self) -> Simulation:
+        """The run at its present."""
+
+    def clone(self) -> History:
+        """Return a history that can replay `branch`."""
+
+
 class ControlRun:
     """The control of `period` on the current branch of `run`. It never moves `run`, and does no work until `seek`."""
 
-    def __init__(self, run: History, period: FaultPeriod) -> None:
+    def __init__(self, run: ControlledRun, period: FaultPeriod) -> None:
         self.period = period
         self._run = run
         self._branch = run.branch
@@ -71,6 +87,15 @@ class ControlRun:
         if error:
             return f"the run without the fault failed: {error}"
         return TOO_LARGE if self._is_too_large else self._refusal()
+
+    def is_valid_for(self, events: int) -> bool:
+        """Return whether it has no problem, and is within the limit for another run, which has had `events` events."""
+        if self._history is None or self.problem:
+            return False
+        return self._history.sim.calendar.number <= self._limit(events)
+
+    def _limit(self, events: int) -> int:
+        return self._scheduled_at_start + EVENT_ALLOWANCE + LIMIT_FACTOR * (events - self.period.events)
 
     def _refusal(self) -> str:
         """Return a clause about the first shared command that the control has refused; empty if there is none."""
@@ -133,7 +158,7 @@ class ControlRun:
         left, self.position = self.position, None
         if left is not None and left.commands < moment.commands and commands[left.commands].moment.time == left.time:
             history.seek_start(now=left.time - 1)  # the next command may precede events that the control has run
-        self._max_scheduled = self._scheduled_at_start + EVENT_ALLOWANCE + LIMIT_FACTOR * (events - self.period.events)
+        self._max_scheduled = self._limit(events)
         history.seek_start(now=moment.time - 1)
         given = max(0, moment.commands - first)
         has_arrived = self._advance(moment.time - 1, NEVER, NEVER, deadline)
@@ -152,13 +177,15 @@ class ControlRun:
         """
         history, sim = self.history, self.history.sim
         is_before_moment = given == NEVER
+        is_shown = not sim.sampler.reads_only_work  # or else no key waits for it, and it needs no checkpoints
+        chunk = CHUNK if is_shown else PENDING_CHECK_INTERVAL
         while not self._exceeds_limits(time):
             began = history.clock()
-            wanted = min(CHUNK - sim.events % CHUNK, last - sim.events)
+            wanted = min(chunk - sim.events % chunk, last - sim.events)
             done = history.advance(time, wanted, given=given)
             if sim.events % PENDING_CHECK_INTERVAL == 0 and len(sim.calendar) > self._max_pending:
                 self._overflow_time = min(self._overflow_time, sim.now)
-            if is_before_moment:  # a later command could be missing from a checkpoint at the moment itself
+            if is_shown and is_before_moment:  # a later command could be missing from a checkpoint at the moment
                 history.add_running_time(history.clock() - began, is_user_waiting=True)
             if done < wanted or sim.events >= last:
                 break

@@ -98,6 +98,8 @@ class FaultPeriodLog:
         self.spans = FaultSpans(sim)
         self.periods: list[FaultPeriod] = []
         self.commands: list[SharedCommand] = []
+        self.has_fault = False
+        """Whether a command was a fault. A run without `record` knows this too."""
         self.has_skipped_command = False
         """Whether a command did not run because its agent had left. The log cannot tell whether it was a fault."""
         self.trail = WorkTrail()
@@ -159,6 +161,7 @@ class FaultPeriodLog:
         if self._ends_hold_by_number(command):
             return
         if self._is_fault(command, has_added_fault=not after <= before):
+            self.has_fault = True
             if work is None:
                 return
             if period is None or period.repair is not None or before <= self._part_of_setup:

@@ -3,9 +3,9 @@
 from functools import cached_property
 from pathlib import PurePath
 
-from app.runs.control_run.comparison import ControlFramer
 from app.runs.live.pacing.driver import Driver
 from app.runs.live.session import Session
+from app.runs.live.several_runs.run_and_control import ControlFramer
 from app.runs.rewinding.history import History
 from app.ui.screens.fields import format_value
 from engine.base.errors import SwarmscopeError

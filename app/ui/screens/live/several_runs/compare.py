@@ -5,11 +5,11 @@ from collections.abc import Sequence
 from msgspec.structs import replace
 from textual.actions import SkipAction
 
-from app.runs.control_run.comparison import ControlFramer, RunAndControl, create_control_driver
 from app.runs.live.pacing.driver import Driver
 from app.runs.live.session import Session
 from app.runs.live.several_runs.comparison import TwoBranches, create_comparison_driver
 from app.runs.live.several_runs.comparison_frames import DIFFERS, BranchesFramer
+from app.runs.live.several_runs.run_and_control import ControlFramer, RunAndControl, create_control_driver
 from app.ui.bindings.actions import COMPARE, COMPARE_ONLY, bindings
 from app.ui.screens.help.scenario_sections import Topic
 from app.ui.screens.help.screen import HelpScreen

@@ -1,0 +1,34 @@
+"""The section of `run` that says what the faults have cost."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from app.base.reports.formatting import format_table
+from app.runs.control_run.fault_list import list_faults
+from engine.base.viewdata.formatting import NO_VALUE, format_metric
+from engine.judge.figures import FIGURES, CatchUp, read_figure
+from engine.simulation import Simulation
+
+_INSTEAD_OF_HELP = {
+    CatchUp.LUCK: "luck decides which run is ahead",
+    CatchUp.STILL_BEHIND: "still behind the run without the fault",
+    CatchUp.NEVER_BEHIND: "never clearly behind the run without the fault",
+}
+
+
+def format_cost(cost: Mapping[str, Any], sim: Simulation) -> str:
+    """Format the verdicts and the figures of `cost`. A figure gives way to a metric of `sim` with the same name."""
+    verdicts = [(f"{list_faults(one['faults'])} at {one['start']:g} s: {one['text']}",) for one in cost["verdicts"]]
+    taken = {spec.name for spec in sim.scenario.metrics}
+    figures = [_figure_row(cost, name) for name in FIGURES if name not in taken and cost["catch_up"]]
+    return "\n".join(filter(None, (format_table(verdicts), format_table(figures, right=(1,)))))
+
+
+def _figure_row(cost: Mapping[str, Any], name: str) -> tuple[str, ...]:
+    unit, text = FIGURES[name]
+    value, is_lower_bound = read_figure(cost, name)
+    if value is None:
+        return name, NO_VALUE, "", _INSTEAD_OF_HELP[CatchUp.LUCK]
+    if name == "caught_up_after":
+        text = _INSTEAD_OF_HELP.get(cost["catch_up"], text)
+    return name, ">" * is_lower_bound + format_metric(value), unit, text

@@ -1,0 +1,29 @@
+"""The figures of a fault's cost that `run` prints, and that a sweep treats like metrics."""
+
+from collections.abc import Mapping
+from enum import StrEnum
+from typing import Any
+
+FIGURES = {
+    "outage": ("s", "longest time without completed work"),
+    "caught_up_after": ("s", "time to catch up with the run without the fault"),
+    "behind": ("", "units of work less than without the fault"),
+}
+"""The unit and the help of each figure, by its name."""
+
+
+class CatchUp(StrEnum):
+    """Whether a run has made up for its faults. The result that says the least about the time comes first."""
+
+    LUCK = "luck"
+    """Chance decides whether the run is level with its control, as in mining."""
+    STILL_BEHIND = "still behind"
+    CAUGHT_UP = "caught up"
+    NEVER_BEHIND = "never behind"
+
+
+def read_figure(cost: Mapping[str, Any], name: str) -> tuple[float | None, bool]:
+    """Return the figure `name` of a run's `fault_cost`, and whether it is only a lower bound."""
+    if name == "caught_up_after":
+        return cost["behind_for"], cost["catch_up"] == CatchUp.STILL_BEHIND
+    return cost[name], name == "outage" and bool(cost["outage_lasts"])
