@@ -57,6 +57,16 @@ class Distribution:
         bucket = _bucket_of(value)
         self.buckets[bucket] = self.buckets.get(bucket, 0) + 1
 
+    def remove(self, value: float) -> None:
+        """Take back a `value` that was added. `lowest` and `highest` remain bounds of the other values."""
+        bucket = _bucket_of(value)
+        self.count -= 1
+        self.total -= value
+        self.buckets[bucket] -= 1
+        if not self.buckets[bucket]:
+            del self.buckets[bucket]
+        self._ranks = _NO_RANKS
+
     def merge(self, other: Distribution) -> None:
         """Count the values of `other`, which is not empty."""
         if not self.count:

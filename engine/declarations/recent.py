@@ -40,8 +40,8 @@ class Percentile:
     def _finished(self, sim: Simulation) -> Distribution:
         """Return the values in the window. The percentiles of one distribution share the result until it changes."""
         meters = sim.meters
-        counts = [meters.distributions[name].count for name in self.names if name in meters.distributions]
-        key = sim.restores, meters.window_start(sim.now), counts
+        totals = [(one.count, one.total) for name in self.names if (one := meters.distributions.get(name))]
+        key = sim.restores, meters.window_start(sim.now), totals
         cached = sim.view_cache.get(self.names)
         if cached is None or cached[0] != key:
             cached = sim.view_cache[self.names] = key, meters.recent_distribution(self.names, sim.now)

@@ -1,5 +1,6 @@
 """Facts about a whole run: conflicting checkpoints, slashable validators, and the time to finality."""
 
+from collections.abc import Iterable
 from itertools import combinations
 from typing import Any, cast
 
@@ -56,10 +57,14 @@ def slashable_share(sim: Simulation) -> float:
     return sum(weights.get(offender, 0) for offender in proven_offences(sim)) / max(1, sum(weights.values()))
 
 
+def unfinalized_blocks(sim: Simulation, node: Miner, last: BlockRecord) -> Iterable[BlockRecord]:
+    """Return the blocks up to `last` that are above the highest checkpoint that any node has finalized."""
+    return node.tree.ancestors(last, max(0, last.height - HIGHEST_FINALIZED.value(sim)))
+
+
 def mining_times(sim: Simulation, node: Miner, last: BlockRecord) -> list[int]:
-    """Return when each block up to `last` was mined (µs), above the highest checkpoint that any node has finalized."""
-    count = max(0, last.height - HIGHEST_FINALIZED.value(sim))
-    return [found_at(sim, record) for record in node.tree.ancestors(last, count)]
+    """Return when each of the `unfinalized_blocks` was mined (µs)."""
+    return [found_at(sim, record) for record in unfinalized_blocks(sim, node, last)]
 
 
 def open_arrivals(sim: Simulation) -> list[int]:

@@ -1,31 +1,43 @@
 """The metrics of finality, and the observers that measure its delay."""
 
 from engine.base.duration import seconds
-from engine.declarations.decorators import Row, hears, live_metric, metric
+from engine.declarations.decorators import Row, hears, live_metric, metric, one_of, percentile
 from engine.declarations.recent import Ratio
 from engine.runtime.trace.trace import Noted
 from engine.simulation import Simulation
 from scenarios.hybrid import queries
 from scenarios.hybrid.protocol.committee import CommitteeNode
-from scenarios.hybrid.protocol.notes import Finalised
+from scenarios.hybrid.protocol.notes import Finalised, Logged
 from scenarios.hybrid.protocol.params import HybridParams
 from scenarios.hybrid.queries import canonical_node, nodes
+from scenarios.pow.checks import payment_times
 from scenarios.pow.checks.metrics import PowMetrics
 from scenarios.pow.protocol.notes import Found
+from scenarios.pow.queries import counters
 
 
 class HybridMetrics(PowMetrics):
     """The metrics and observers of `Hybrid`."""
 
     params: HybridParams
+    confirms_by_depth = False
 
     @hears(Finalised)
     def time_finalized_blocks(self, sim: Simulation, noted: Noted[Finalised]) -> None:
-        """Record the time from the mining of each block until the first node finalizes it."""
+        """Record the time from the mining of each block until the first node finalizes it, and that of its payments."""
         node = nodes(sim)[noted.agent]
+        blocks = queries.unfinalized_blocks(sim, node, node.final)
+        final = {(transfer.sender, transfer.nonce) for record in blocks for transfer in record.body.transfers}
+        payment_times.record_confirmed(sim, lambda address, nonce: (address, nonce) in final)
         for mined in queries.mining_times(sim, node, node.final):
             queries.TIME_TO_FINALITY.add(sim, seconds(noted.time - mined))
         queries.HIGHEST_FINALIZED.add(sim, max(0, node.final.height - queries.HIGHEST_FINALIZED.value(sim)))
+
+    @hears(Logged)
+    def time_logged_payments(self, sim: Simulation, noted: Noted[Logged]) -> None:
+        """Record the time from each payment until the first node applies it from a committee's log."""
+        ledger = one_of(CommitteeNode, sim, noted.agent).ledger
+        payment_times.record_confirmed(sim, lambda address, nonce: nonce < ledger.nonce(address))
 
     @hears(Found)
     def record_finality_time(self, sim: Simulation, noted: Noted[Found]) -> None:
@@ -71,6 +83,21 @@ class HybridMetrics(PowMetrics):
     def chain_height(self, sim: Simulation) -> int:
         """height of the canonical chain"""
         return self.height(sim)
+
+    payment_latency_p50 = percentile(
+        counters.PAYMENT_LATENCY.name,
+        0.5,
+        "median time from a payment until it is final: in a finalized block, or in a committee's log",
+        open_arrivals=payment_times.open_payments,
+        row=Row("payment p50", place=9),
+    )
+    payment_latency_p95 = percentile(
+        counters.PAYMENT_LATENCY.name,
+        0.95,
+        "95th percentile of the time from a payment until it is final",
+        open_arrivals=payment_times.open_payments,
+        row=Row("payment p95", place=13),
+    )
 
     @metric(unit="tx")
     def tx_confirmed(self, sim: Simulation) -> int:

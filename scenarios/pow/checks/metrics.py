@@ -3,6 +3,7 @@
 import math
 from collections.abc import Mapping
 from itertools import takewhile
+from typing import ClassVar
 
 from msgspec.structs import replace
 
@@ -17,6 +18,7 @@ from engine.declarations.work import AgentMargin
 from engine.protocols.mempool import NO_ROOM, NONCE_USED
 from engine.runtime.trace.trace import Noted
 from engine.views.main_metrics import with_secondary
+from scenarios.pow.checks import payment_times
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import expected_hashes, short_id
 from scenarios.pow.protocol.confirmations import blocks_to_confirm
@@ -36,6 +38,7 @@ class PowMetrics(Scenario):
     """The metrics and observers of `ProofOfWork`."""
 
     params: PowParams
+    confirms_by_depth: ClassVar[bool] = True  # whether `confirmations` blocks end the time of a payment
 
     def __init__(self, params: PowParams | None = None) -> None:
         super().__init__(params)
@@ -93,6 +96,17 @@ class PowMetrics(Scenario):
                 node = miner(sim, noted.agent)
                 _count_reverted_blocks(sim, node, data.depth)
                 sim.note(noted.agent, _describe_reorg(node, data, times))
+
+    @hears(notes.Signed, notes.Pays)
+    def start_payment_time(self, sim: PowRun, noted: Noted[notes.Signed | notes.Pays]) -> None:
+        """Start the time until a new payment is confirmed."""
+        payment_times.record_sent(sim, miner(sim, noted.agent))
+
+    @hears(notes.Adopted)
+    def time_confirmed_payments(self, sim: PowRun, noted: Noted[notes.Adopted]) -> None:
+        """Record the time of the payments that a new tip confirms."""
+        if self.confirms_by_depth:
+            payment_times.follow_canonical_chain(sim, miner(sim, noted.agent))
 
     @hears(notes.RefusedBlock)
     def report_rejected_block(self, sim: PowRun, noted: Noted[notes.RefusedBlock]) -> None:
@@ -156,7 +170,7 @@ class PowMetrics(Scenario):
         row=Row("miner reorgs", place=8),
     )
 
-    @metric(unit="blocks", cumulative=True, row=Row("deepest reorg", place=12, summary_place=1))
+    @metric(unit="blocks", cumulative=True, row=Row("deepest reorg", place=12, summary_place=2))
     def max_reorg_depth(self, sim: PowRun) -> int:
         """most blocks that an honest node reverted in one reorg"""
         return round(counters.MAX_REORG_DEPTH.value(sim, 0))
@@ -193,20 +207,35 @@ class PowMetrics(Scenario):
         row=Row("delay p90", place=13),
     )
 
-    @metric(unit="tx", cumulative=True, row=Row("confirmed", place=2, summary_place=3))
+    @metric(unit="tx", cumulative=True, row=Row("confirmed", place=2, summary_place=4))
     def tx_confirmed(self, sim: PowRun) -> int:
         """transactions on the canonical chain with the required confirmations"""
         chain = cluster.canonical_chain(sim)
         height = chain.tip.height - blocks_to_confirm(self.params.confirmations)
         return chain.miner.tree.block_at(height).transfers if height > 0 else 0
 
-    @metric(unit="tx", row=Row("unconfirmed", place=9, summary_place=2))
+    @metric(unit="tx", row=Row("unconfirmed", place=9, summary_place=3))
     def tx_pending(self, sim: PowRun) -> int:
         """transactions sent but not yet confirmed, including those in the blocks of other branches"""
         chain = cluster.canonical_chain(sim)
         included = chain.miner.tree.ledger.nonce
         waiting = sum([max(0, node.wallet.signed_count - included(node.address)) for node in miners(sim)])
         return waiting + chain.tip.transfers - self.tx_confirmed(sim)
+
+    payment_latency_p50 = percentile(
+        counters.PAYMENT_LATENCY.name,
+        0.5,
+        "median time from a payment to its confirmation on the canonical chain; a reverted payment waits again",
+        open_arrivals=payment_times.open_payments,
+        row=Row("payment p50", place=9, summary_place=1),
+    )
+    payment_latency_p95 = percentile(
+        counters.PAYMENT_LATENCY.name,
+        0.95,
+        "95th percentile of the time from a payment to its confirmation",
+        open_arrivals=payment_times.open_payments,
+        row=Row("payment p95", place=13),
+    )
 
     @live_metric(in_table=False)
     def current_miners(self, sim: PowRun) -> AgentMargin:

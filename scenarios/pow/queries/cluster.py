@@ -106,7 +106,12 @@ def running_miners(sim: PowRun) -> list[Miner]:
 
 @memoize()
 def canonical_chain(sim: PowRun) -> CanonicalChain:
-    """Return the canonical chain. Ties go to the tip that most nodes follow.
+    """Return the result of `find_canonical_chain`, which is computed once for each event."""
+    return find_canonical_chain(sim)
+
+
+def find_canonical_chain(sim: PowRun) -> CanonicalChain:
+    """Return the canonical chain, even in the middle of an event. Ties go to the tip that most nodes follow.
 
     Private miners, eclipsed nodes and stopped nodes count only if there are no others.
     """

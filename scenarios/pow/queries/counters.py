@@ -8,6 +8,7 @@ DOUBLE_SPENDS_TRIED = Count.of(notes.DoubleSpend)
 FRAUDS = Count.of(notes.Defrauded)
 REFUSED_TRANSFERS = Count.of(notes.RefusedTransfer)
 
+PAYMENTS = Count("payments")
 FORKS = Count("forks")
 REORGS = Count("reorgs")
 REPORTED_REORGS = Count("reorgs of")  # per depth
@@ -17,6 +18,7 @@ MISSED_IN_ECLIPSE = Count("missed in eclipse")  # the blocks that nodes lacked w
 
 BLOCK_INTERVAL = SampleSet("block interval")  # has a value for each block that extends the highest public chain
 PROPAGATION = SampleSet("propagation")
+PAYMENT_LATENCY = SampleSet("payment latency")
 
 PRUNED_MINED = Count("pruned by")  # per miner
 PRUNED_CANONICAL = Count("pruned canonical by")  # per miner
