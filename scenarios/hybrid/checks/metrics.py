@@ -84,6 +84,18 @@ class HybridMetrics(PowMetrics):
         """height of the canonical chain"""
         return self.height(sim)
 
+    @metric(unit="tx")
+    def tx_confirmed(self, sim: Simulation) -> int:
+        """transactions with the required confirmations, or in a committee's log"""
+        node = canonical_node(sim)
+        return sum(node.ledger.nonces.values()) if isinstance(node, CommitteeNode) else super().tx_confirmed(sim)
+
+    @metric(unit="tx")
+    def tx_pending(self, sim: Simulation) -> int:
+        """transactions sent but not yet confirmed, including those in the blocks of other branches"""
+        unpaid = sum(len(node.unpaid) for node in sim.alive(CommitteeNode))
+        return super().tx_pending(sim) if self.params.mode == "gadget" else unpaid
+
     payment_latency_p50 = percentile(
         counters.PAYMENT_LATENCY.name,
         0.5,
@@ -98,18 +110,6 @@ class HybridMetrics(PowMetrics):
         open_arrivals=payment_times.open_payments,
         row=Row("payment p95", place=13),
     )
-
-    @metric(unit="tx")
-    def tx_confirmed(self, sim: Simulation) -> int:
-        """transactions with the required confirmations, or in a committee's log"""
-        node = canonical_node(sim)
-        return sum(node.ledger.nonces.values()) if isinstance(node, CommitteeNode) else super().tx_confirmed(sim)
-
-    @metric(unit="tx")
-    def tx_pending(self, sim: Simulation) -> int:
-        """transactions sent but not yet confirmed, including those in the blocks of other branches"""
-        unpaid = sum(len(node.unpaid) for node in sim.alive(CommitteeNode))
-        return super().tx_pending(sim) if self.params.mode == "gadget" else unpaid
 
 
 FIRST_ROWS = ("finalised_height", "justified_height", "finality_delay", "height", "conflicting", "slashable", "reorgs")

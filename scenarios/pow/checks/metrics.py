@@ -222,21 +222,6 @@ class PowMetrics(Scenario):
         waiting = sum([max(0, node.wallet.signed_count - included(node.address)) for node in miners(sim)])
         return waiting + chain.tip.transfers - self.tx_confirmed(sim)
 
-    payment_latency_p50 = percentile(
-        counters.PAYMENT_LATENCY.name,
-        0.5,
-        "median time from a payment to its confirmation on the canonical chain; a reverted payment waits again",
-        open_arrivals=payment_times.open_payments,
-        row=Row("payment p50", place=9, summary_place=1),
-    )
-    payment_latency_p95 = percentile(
-        counters.PAYMENT_LATENCY.name,
-        0.95,
-        "95th percentile of the time from a payment to its confirmation",
-        open_arrivals=payment_times.open_payments,
-        row=Row("payment p95", place=13),
-    )
-
     @live_metric(in_table=False)
     def current_miners(self, sim: PowRun) -> AgentMargin:
         """running miners that follow the canonical chain"""
@@ -303,6 +288,21 @@ class PowMetrics(Scenario):
         "rejections of transactions, summed over nodes",
         unit="times",
         row=Row(Unsampled("bad tx")),
+    )
+
+    payment_latency_p50 = percentile(
+        counters.PAYMENT_LATENCY.name,
+        0.5,
+        "median time from a payment to its confirmation on the canonical chain; a reverted payment waits again",
+        open_arrivals=payment_times.open_payments,
+        row=Row("payment p50", place=9, summary_place=1),
+    )
+    payment_latency_p95 = percentile(
+        counters.PAYMENT_LATENCY.name,
+        0.95,
+        "95th percentile of the time from a payment to its confirmation",
+        open_arrivals=payment_times.open_payments,
+        row=Row("payment p95", place=13),
     )
 
     def sample(self, sim: PowRun) -> Mapping[str, float]:

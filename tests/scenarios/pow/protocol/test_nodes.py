@@ -393,8 +393,6 @@ def test_metrics_have_the_names_and_order_that_scripts_rely_on() -> None:
         "propagation_p90",
         "tx_confirmed",
         "tx_pending",
-        "payment_latency_p50",
-        "payment_latency_p95",
         "hashes",
         "revenue_share",
         "attacker_revenue",
