@@ -102,16 +102,20 @@ def test_a_manager_waits_for_the_task_of_a_crashed_contractor():
 
 
 @pytest.mark.integration
-def test_a_worker_has_no_past_utilization():
-    rows = words_at("scaling", 8342, 44, "at 34s crash 1 of state:busy")
-    assert rows["w-2"][0] == rows["w-8"][0] == "takes tasks"
+def test_a_worker_is_busy_exactly_while_it_runs_a_task():
+    sim, seen = demo("scaling", 7), set()
+    for _ in range(40):
+        watch(sim, STEP_S)
+        activities = activities_of(sim)
+        seen |= {(activities[one].texts[-1], sim.agents[one].task is not None) for one in (1, 2, 3)}
+    assert seen == {("busy", True), ("idle", False)}
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("name", "seed", "seconds", "script", "agent", "words"),
     [
-        ("scaling", 18116, 11.36, "at 5.78s freeze clients\nat 10.43s loss 50%", "w-1", "has no task"),
+        ("scaling", 18116, 11.36, "at 5.78s freeze clients\nat 10.43s loss 50%", "w-1", "idle"),
         ("scaling", 18116, 11.36, "at 5.78s freeze clients", "coordinator", "has no task"),
         ("auction", 18160, 12, "at 5s crash contractor", "m-1", "leads, but no contractor is running"),
         ("pbft", 1, 5, "at 3s crash client", "r0", "primary of view 0"),
@@ -192,7 +196,9 @@ def test_words_stay_still_without_a_fault(name, seed):
     for _ in range(seconds * samples_per_s):
         watch(sim, 1 / samples_per_s)
         for agent, activity in activities_of(sim).items():
-            history.setdefault(agent, []).append(activity.texts[-1])
+            category = activity.texts[-1]
+            follows_timeline = name == "scaling" and category in ("busy", "idle")  # which changes with each task
+            history.setdefault(agent, []).append("ready" if follows_timeline else category)
     lengths = [[len(list(run)) for _, run in groupby(categories)] for categories in history.values()]
     too_short = [length for of_row in lengths for length in of_row[1:-1] if length < samples_per_s / 2]
     assert len(too_short) <= len(history)  # once in 30 s for each row

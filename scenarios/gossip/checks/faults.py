@@ -67,6 +67,11 @@ def is_false(update: Heard) -> bool:
     return LIE_SEPARATOR in update.text or update.key.startswith(INVENTED_KEY)
 
 
+def has_liar(sim: GossipRun) -> bool:
+    """Return whether a live agent is a `Falsifier`."""
+    return any(agent.mode == Falsifier().name for agent in cluster.live_agents(sim))
+
+
 def holders_of_false_text(sim: GossipRun, key: str) -> set[int]:
     """Return the live agents that hold a text for `key` that a `Falsifier` has altered."""
     live = [agent.id for agent in cluster.live_agents(sim)] if sim.lifecycle.misbehaved else []

@@ -6,15 +6,17 @@ from functools import partial
 
 from engine.base.plural import abbreviate_list, plural
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.status_text import RoutineHeadline
 from engine.runtime.behaviours import active_attackers
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline
 from engine.views.headline import ATTACK, NEWS, QUIET
 from engine.views.stopped import running
-from scenarios.gossip.commentary.why.status import explain_avoidance, explain_silence, explain_spread
+from scenarios.gossip.commentary.why import exchanges
+from scenarios.gossip.commentary.why.status import explain_avoidance, explain_routine, explain_silence, explain_spread
 from scenarios.gossip.protocol.gossiper import Gossiper
-from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries import cluster, counters, propagation
 from scenarios.gossip.queries.run import GossipRun
-from scenarios.gossip.queries.tally import NO_SENDER, Tracked
+from scenarios.gossip.queries.tally import NO_SENDER, Tracked, tally_of
 
 WARNINGS_RANK = NEWS + 1
 
@@ -22,10 +24,30 @@ WARNINGS_RANK = NEWS + 1
 def explained_headlines(sim: GossipRun) -> Iterator[ExplainedHeadline]:
     """Yield each headline with its reason."""
     if update := propagation.followed(sim):
-        yield from _progress_headlines(sim, update)
+        if sim.fault_log.spans.active() or counters.DELETIONS.value(sim):
+            yield from _progress_headlines(sim, update)
+        else:
+            headline = RoutineHeadline(_describe_routine(sim, update), "dim", QUIET)
+            yield ExplainedHeadline(headline, partial(explain_routine, update=update))
         yield from _silence_headlines(sim, update)
     if sim.params.share_reputation:
         yield from _warning_headlines(sim)
+
+
+def _describe_routine(sim: GossipRun, update: Tracked) -> tuple[str, ...]:
+    """Say what the agents of a healthy run do with `update`. The main view counts those that have it."""
+    name, is_rumour = update.name, sim.params.protocol == "rumour"
+    missing = cluster.live_count(sim) - propagation.count_informed(sim)
+    if is_rumour and not tally_of(sim).update(update.version.key).spreaders:
+        brief = f"No agent spreads {name} any more"
+        return f"{brief}; it {f'has missed {plural(missing, "agent")}' if missing else 'has reached them all'}", brief
+    if missing:
+        rule = exchanges.exchange_rule(sim).removesuffix(".").lower()
+        return f"Update {name} is spreading: {rule}", f"Update {name} is spreading between random peers"
+    brief = f"All agents have {name}"
+    if is_rumour:
+        return f"{brief}, and each spreads it until it loses interest", brief
+    return f"{brief}, but keep gossiping, because none of them knows that", f"{brief}, and keep gossiping", brief
 
 
 def _warning_headlines(sim: GossipRun) -> Iterator[ExplainedHeadline]:

@@ -7,7 +7,8 @@ from engine.base.plural import plural
 from engine.declarations.obstacles import Obstacle, Reach
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.stopped import STOP_KINDS
-from scenarios.gossip.commentary.why.status import explain_division, explain_freeze, explain_spread
+from scenarios.gossip.checks.faults import has_liar, holders_of_false_text
+from scenarios.gossip.commentary.why.status import explain_division, explain_false_text, explain_freeze, explain_spread
 from scenarios.gossip.queries import counters, propagation
 from scenarios.gossip.queries.reach import awaiting, is_divided, running_ids
 from scenarios.gossip.queries.run import GossipRun
@@ -25,6 +26,15 @@ def obstacles(sim: GossipRun) -> Iterator[Obstacle]:
         yield Obstacle(Reach.SOME, partial(_describe_division, sim), explain_division, answer=answer)
     if frozen := tuple(sim.lifecycle.frozen_queues):
         yield Obstacle(Reach.SOME, partial(_describe_frozen, sim, frozen), explain_freeze, frozen)
+    if sim.lifecycle.misbehaved and not has_liar(sim):  # during the attack, the judge counts the false updates
+        yield from _false_texts(sim)
+
+
+def _false_texts(sim: GossipRun) -> Iterator[Obstacle]:
+    """Yield the updates whose true text some agents cannot get, because they hold a false one of that version."""
+    for key in tally_of(sim).published:
+        if misled := tuple(sorted(holders_of_false_text(sim, key))):
+            yield Obstacle(Reach.SOME, partial(_describe_false_text, sim, key, misled), explain_false_text, misled)
 
 
 def _missing_updates(sim: GossipRun) -> Iterator[Obstacle]:
@@ -78,6 +88,11 @@ def _describe_division(sim: GossipRun) -> tuple[str, ...]:
 
 def _describe_frozen(sim: GossipRun, agents: Collection[int]) -> tuple[str, ...]:
     return (f"{_name(sim, agents)} cannot get new updates",)
+
+
+def _describe_false_text(sim: GossipRun, key: str, agents: Collection[int]) -> tuple[str, ...]:
+    brief = f"{_name(sim, agents)} {'holds' if len(agents) == 1 else 'hold'} a false text of {key}"
+    return f"{brief}, until a new version replaces it", brief
 
 
 def _describe_missed(sim: GossipRun, update: Tracked, agents: Collection[int]) -> tuple[str, ...]:

@@ -1,22 +1,25 @@
-"""The status line of a scaling run: what an attack achieves, and what the autoscaler does about a long queue."""
+"""The status line of a scaling run: what the autoscaler does about the load, and what an attack achieves."""
 
 from collections.abc import Iterator
 from functools import partial
 
+from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.base.viewdata.main_view import Wait
 from engine.base.viewdata.panes import Headline
+from engine.base.viewdata.status_text import RoutineHeadline
 from engine.runtime.behaviours import active_attackers, count_during_attack
 from engine.tools.explanation.reasons.hooks import ExplainedHeadline, Reason
-from engine.views.headline import ATTACK
+from engine.views.headline import ATTACK, QUIET
 from engine.views.parts.countdowns import status_texts, timer_countdown
 from scenarios.scaling.commentary.obstacles import coordinator_obstacle
-from scenarios.scaling.commentary.why import attacks, load, obstacles, status
+from scenarios.scaling.commentary.why import attacks, autoscaler, load, obstacles, status
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
-from scenarios.scaling.queries import cluster, counters, waiting
+from scenarios.scaling.queries import arrivals, cluster, counters, waiting
 from scenarios.scaling.queries.run import ScalingRun
 
+AFTERMATH_US = 20 * SECOND  # after a fault, in which its harm matters more than the routine
 BACKLOG_RANK = 45
 BACKLOG_PER_WORKER = 3  # a longer queue gets the status line
 
@@ -24,8 +27,39 @@ BACKLOG_PER_WORKER = 3  # a longer queue gets the status line
 def explained_headlines(sim: ScalingRun) -> Iterator[ExplainedHeadline]:
     """Yield the status lines with their reasons."""
     yield from _attack_headlines(sim)
-    if has_backlog(sim) and not coordinator_obstacle(sim):
+    is_healthy = not sim.fault_log.spans.between(sim.now - AFTERMATH_US, sim.now)
+    if has_backlog(sim) and not coordinator_obstacle(sim) and not (is_healthy and _follows_periodic_spike(sim)):
         yield _autoscaler_headline(sim)
+    elif is_healthy and not cluster.all_arrived(sim):
+        manager = cluster.busiest_manager(sim)
+        reason = status.full_pool if has_backlog(sim) else partial(autoscaler.pool_size, manager=manager)
+        yield ExplainedHeadline(RoutineHeadline(_with_load(sim, _describe_routine(sim)), "dim", QUIET), reason)
+
+
+def _follows_periodic_spike(sim: ScalingRun) -> bool:
+    """Return whether the autoscaler is responding to a periodic spike, for which a long queue is usual."""
+    since = max(0, sim.now - round(sim.params.spike_length * SECOND))
+    return cluster.managers(sim)[0].sizer.policy != "fixed" and arrivals.has_periodic_spike(sim, since, sim.now)
+
+
+def _describe_routine(sim: ScalingRun) -> tuple[str, ...]:
+    """Say what a healthy pool does. The words follow the autoscaler's decisions, because the queue changes too fast."""
+    params, sizers = sim.params, [manager.sizer for manager in cluster.managers(sim)]
+    workers = plural(cluster.desired_size(sim), "worker")
+    if cluster.coordinator(sim).sizing.degraded:
+        return "The pool is full, so the coordinator sheds (drops) low-priority tasks", "The full pool sheds tasks"
+    if sizers[0].policy == "fixed":
+        return f"The fixed policy keeps {workers}, whatever the load", f"The pool is fixed at {workers}"
+    if all(sizer.is_capped for sizer in sizers):
+        limit = f"the limit is {workers}" if sizers[0].desired == sizers[0].max_size else f"the budget allows {workers}"
+        return f"The autoscaler wants to grow the pool, but {limit}", f"The pool cannot grow: {limit}"
+    joined = max([sim.lifecycle.joined.get(record.id, 0) for _, record in cluster.worker_records(sim)], default=0)
+    if joined and sim.now - joined <= params.startup * SECOND + sizers[0].interval:
+        return f"The pool has grown; a new worker takes {params.startup:g} s to start", "The pool has grown"
+    if all(sizer.held_size >= 0 for sizer in sizers):
+        return "The autoscaler keeps spare workers, in case the load rises", "The pool keeps spare workers"
+    brief = "The autoscaler fits the pool to the load"
+    return f"Workers run the clients' tasks, and {brief.lower()}", brief
 
 
 def has_backlog(sim: ScalingRun) -> bool:

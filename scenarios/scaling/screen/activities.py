@@ -1,6 +1,6 @@
 """Says what each agent of a pool does or waits for, for the Agents pane.
 
-The gaps between tasks are too short to read, so a worker's row says that it has no task only after a long one.
+A worker is busy or idle as in its timeline. The coordinator is idle only after a long gap between tasks.
 """
 
 from engine.base.duration import SECOND
@@ -21,7 +21,7 @@ from scenarios.scaling.queries.run import ScalingRun
 from scenarios.scaling.screen.worker_status import running_status, worker_status
 
 MAX_NAMED = 2  # workers that a manager waits for
-IDLE_AFTER_US = 4 * SECOND  # without a task; after a spike, the surplus workers take turns about this often
+IDLE_AFTER_US = 4 * SECOND  # without a task
 
 
 def activities(sim: ScalingRun) -> dict[int, Activity]:
@@ -97,7 +97,9 @@ def _worker(sim: ScalingRun, worker: Worker) -> Activity:
         return ordinary("draining", status)
     if trouble := _trouble(record, manager.plans[worker.id]):
         return trouble
-    return ordinary("idle", "has no task") if _is_idle(sim, worker) else ordinary("ready", "takes tasks")
+    if worker.task is None:
+        return ordinary("idle")
+    return ordinary("busy", f"busy with task {worker.task.task}", f"busy, task {worker.task.task}")
 
 
 def _is_idle(sim: ScalingRun, worker: Worker) -> bool:

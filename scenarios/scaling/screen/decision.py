@@ -16,6 +16,8 @@ ABBREVIATIONS = (
     (r"(tasks?) in the system ÷", r"open \1 ÷"),
     ("is within the tolerance of", "→ no change, close to"),
     (ROUNDING, "→"),
+    (r" tasks/s × (\S+) each", r"/s × \1"),
+    (r"target (\S+) → \d+ plus (\d+) to clear", r"\1 + backlog → {total}; \2 to clear"),
 )
 
 
@@ -35,13 +37,13 @@ def autoscaler_caption(sim: ScalingRun) -> str:
 def _describe_decision(sizer: PoolSizer) -> str:
     """Return the formula and the size that was chosen, and then the details, which a narrow pane drops."""
     reason, *limits = sizer.calculation
+    _, recommended = sizer.window.recommendations[-1]
     for pattern, abbreviation in ABBREVIATIONS:
-        reason = re.sub(pattern, abbreviation, reason)
+        reason = re.sub(pattern, abbreviation.format(total=recommended), reason)
     formula, *details = reason.split("; ")
     if formula.endswith(" requires no change"):
         cause = details[0] if details else LOST_WORKERS
         formula, details = f"no change, because {cause}", [f"the others were {formula.split()[0]} busy"]
-    _, recommended = sizer.window.recommendations[-1]
     if sizer.desired < recommended:
         formula += f", limited to {sizer.desired:,}"
     elif sizer.desired > recommended:

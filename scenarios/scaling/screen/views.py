@@ -28,6 +28,7 @@ from engine.declarations.sampled_metrics import measure_sampled
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.parts.lifelines import TimelineSamples, lifelines, samples_since, with_faults
 from engine.views.rows import row_of
+from engine.views.stopped import STOP_KINDS
 from scenarios.scaling.commentary.stories.load import SpikeStory, can_shed, shedding_threshold
 from scenarios.scaling.commentary.stories.workers import NO_TASK
 from scenarios.scaling.protocol.manager.adaptive import AdaptiveRouting
@@ -212,7 +213,7 @@ def timelines(sim: ScalingRun, selected_task: int = NO_TASK) -> Lifelines:
         curves=_size_curves(sim, samples),
         unit="tasks",
         step_unit="workers",
-        periods=_spike_periods(sim, samples),
+        periods=(*_spike_periods(sim, samples), *_outage_periods(sim)),
         others=tuple([hidden_states.count(state) for state in range(1, len(STATES) + 1)]),
         notes=tuple([(text, tone) for text, tone in _pool_warnings(sim) if tone != "dim"][:2]),
         waits=waiting.waits(sim),
@@ -341,6 +342,16 @@ def _spike_periods(sim: ScalingRun, samples: TimelineSamples) -> tuple[Period, .
             period = replace(period, words=f"periodic {factor}")
         periods.append(period)
     return tuple(periods)
+
+
+def _outage_periods(sim: ScalingRun) -> list[Period]:
+    """Return the periods in which the coordinator was down or frozen."""
+    periods = []
+    for span in sim.fault_log.spans.between(sim.now - TIMELINE_WINDOW_US, sim.now, *STOP_KINDS):
+        if span.agent == COORDINATOR:
+            state = "frozen" if span.kind is FaultKind.FREEZE else "down"
+            periods.append(Period(span.start.time, min(span.end_time, sim.now), f"coordinator {state}", "bad"))
+    return periods
 
 
 def pool_view(sim: ScalingRun) -> Pool:

@@ -6,7 +6,14 @@ from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
-from scenarios.gossip.checks.faults import INVENTED_KEY, LIE_SEPARATOR, Fabricator, Falsifier, holders_of_false_text
+from scenarios.gossip.checks.faults import (
+    INVENTED_KEY,
+    LIE_SEPARATOR,
+    Fabricator,
+    Falsifier,
+    has_liar,
+    holders_of_false_text,
+)
 from scenarios.gossip.commentary.stories.spreading import Spreading, can_follow, can_spread, find_update
 from scenarios.gossip.commentary.stories.wording import Reason, describe_repair, who
 from scenarios.gossip.protocol import notes, precedence
@@ -108,7 +115,7 @@ class LieEnded(Spreading):
         has_reconnected = any(change.reconnects(one, other) for one in change.agents for other in sim.present())
         if not change.is_repair or not can_follow(sim) or has_reconnected:
             return None
-        if any(agent.mode == Falsifier().name for agent in cluster.live_agents(sim)):
+        if has_liar(sim):
             return None
         if not (misled := holders_of_false_text(sim, PERIODIC_KEY)):
             return cls(sim) if _count_misled_by_invention(sim, change) else None

@@ -15,7 +15,7 @@ from scenarios.gossip.commentary.why import exchanges
 from scenarios.gossip.commentary.why.attacks import explain_attack
 from scenarios.gossip.commentary.why.obstacles import describe_obstacles
 from scenarios.gossip.commentary.why.trust import explain_distrust
-from scenarios.gossip.protocol import notes
+from scenarios.gossip.protocol import notes, precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.queries import cluster, propagation
 from scenarios.gossip.queries.tally import Tracked
@@ -39,6 +39,21 @@ def explain_spread(evidence: GossipEvidence, update: Tracked) -> Points:
             yield by_rule(exchanges.HEAL_RULE, f"The partition ended at {format_moment(healed)}.")
         else:
             yield from exchanges.disturbed_deliveries(evidence, update, missing)
+
+
+def explain_routine(evidence: GossipEvidence, update: Tracked) -> Points:
+    """Yield why some live agents lack `update`, or else why the agents go on gossiping or have stopped."""
+    sim = evidence.sim
+    if exchanges.lacking(sim, update):
+        yield from explain_spread(evidence, update)
+    else:
+        end = exchanges.interest_rule(sim) if sim.params.protocol == "rumour" else exchanges.ANTI_ENTROPY_RULE
+        yield by_rule(f"{exchanges.exchange_rule(sim)} {end}", f"{exchanges.describe_publication(sim, update)}.")
+
+
+def explain_false_text(evidence: GossipEvidence) -> Points:
+    """Yield why a false text outlasts its attack."""
+    yield by_rule(precedence.TEXT_RULE, "So the true text cannot replace the false one, and only a new version can.")
 
 
 def explain_division(evidence: GossipEvidence) -> Points:

@@ -1,11 +1,15 @@
 """The status line of a gossip run with warnings about a peer."""
 
 import re
+from itertools import groupby
 
 import pytest
 
+from engine.base.duration import SECOND
+from engine.base.viewdata.status_text import RoutineHeadline
 from scenarios.gossip.commentary.why.hooks import REASONS
 from swarmscope import simulate
+from tests.support.told_stories import start_demo
 
 
 @pytest.mark.integration
@@ -20,3 +24,13 @@ def test_only_running_agents_whose_distrust_has_not_expired_avoid_a_peer(command
         re.findall(r"a-05 is avoided by (\d+)", " ".join([line.texts[0] for line in REASONS.plain_headlines(sim)]))
         == expected
     )
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("params", "phases"), [({}, 2), ({"mode": "pull"}, 2), ({"protocol": "rumour", "k": 5}, 3)])
+def test_the_line_of_a_healthy_run_changes_only_with_the_phase_of_the_update(params, phases) -> None:
+    driver, lines = start_demo("gossip", 7, update_interval=600.0, **params), []
+    for step in range(1, 60):
+        driver.go_to_time(step * SECOND // 4)
+        lines += REASONS.plain_headlines(driver.sim)
+    assert all(isinstance(line, RoutineHeadline) for line in lines) and len(list(groupby(lines))) == phases

@@ -201,6 +201,17 @@ def test_a_fault_that_updates_can_pass_is_no_obstacle(fault):
     assert obstacle_of(driver.sim) is None
 
 
+@pytest.mark.parametrize("seed", [1, 2])
+def test_false_texts_are_an_obstacle_after_the_attack_until_a_new_version_replaces_them(seed):
+    driver = start_demo("gossip", seed, "at 3s byzantine a-02 liar; at 10s byzantine a-02 honest")
+    sim = driver.sim
+    driver.go_to_time(11 * SECOND)
+    misled = tuple([agent.id for agent in sim.agents if "says a-02" in agent.facts["f1"].text])
+    assert misled and obstacle_of(sim).agents == misled
+    driver.go_to_time(17 * SECOND)
+    assert obstacle_of(sim) is None
+
+
 def test_a_heal_does_not_revive_a_rumour_that_has_died_out():
     script = "at 0.1s partition a-05,a-06 | *; at 20s heal"
     sim, (_, extinction, heal) = stops_of(script, 30, seed=1, protocol="rumour", update_interval=0.0)

@@ -1,11 +1,16 @@
 """The status line of a scaling run."""
 
+from itertools import groupby
+
 import pytest
 
+from engine.base.duration import SECOND
+from engine.base.viewdata.status_text import RoutineHeadline
 from engine.simulation import Simulation
 from scenarios.scaling.commentary.why.hooks import REASONS
 from scenarios.scaling.screen import details, views
 from swarmscope import simulate
+from tests.support.told_stories import start_demo
 
 
 def backlog(until: float = 0.5, script: str = "", **params) -> Simulation:
@@ -133,3 +138,17 @@ def test_a_fixed_pool_that_has_lost_a_worker_counts_down_to_its_replacement() ->
 
 def test_the_limit_of_a_team_is_not_called_the_limit_of_the_pool() -> None:
     assert status(backlog(teams=2, workers=4, max_workers=4)).endswith("the team is at its limit of 2 workers (lead-1)")
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize("policy", ["target-utilisation", "queue-length", "predictive", "budget"])
+def test_the_line_of_a_healthy_pool_is_routine_and_does_not_flicker(policy: str) -> None:
+    driver, texts = start_demo("scaling", 7, policy=policy), []
+    for step in range(1, 120):
+        driver.go_to_time(step * SECOND // 4)
+        [line] = REASONS.plain_headlines(driver.sim)
+        assert isinstance(line, RoutineHeadline)
+        texts.append(line.texts[-1])
+    runs = [(text, len(list(run))) for text, run in groupby(texts)]
+    interruptions = [steps for (a, _), (_, steps), (b, _) in zip(runs, runs[1:], runs[2:], strict=False) if a == b]
+    assert len(runs) > 2 and min(interruptions, default=4) >= 4

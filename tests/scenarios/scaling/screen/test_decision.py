@@ -34,3 +34,12 @@ def test_a_narrow_pane_shows_the_desired_size_or_why_it_stays(seed: int, script:
             assert line.split("; ")[0].endswith(f" {cluster.desired_size(driver.sim)}")
         lines.append(line)
     assert any(expected in line for line in lines)
+
+
+@pytest.mark.parametrize("seed", [1, 7])
+def test_a_narrow_pane_shows_the_whole_forecast_and_its_result(seed: int) -> None:
+    driver = start_demo("scaling", seed, policy="predictive")
+    for seconds in range(3, 60, 2):
+        driver.go_to_time(seconds * SECOND)
+        formula = autoscaler_caption(driver.sim).split("; ")[0]
+        assert len(formula) <= PANE_CELLS and formula.endswith(f" {cluster.desired_size(driver.sim)}")

@@ -20,6 +20,7 @@ from scenarios.scaling.protocol.messages import Submit
 from scenarios.scaling.queries import arrivals, cluster
 from scenarios.scaling.scenario import Scaling
 from scenarios.scaling.screen import views
+from swarmscope import simulate
 from tests.support.demos import recorded_demo
 
 pytestmark = pytest.mark.usefixtures("few_samples")
@@ -642,3 +643,12 @@ def test_a_high_recommendation_with_an_empty_queue_is_not_a_warning() -> None:
     sim = run(25, "at 10s crash w-1", 13600, **Scaling.presets["demo"])
     assert cluster.coordinator(sim).sizer.is_capped and sim.metrics()["queue"] == 0
     assert "warn" not in [tone for _, tone in views._pool_warnings(sim)]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("fault", "repair"), [("crash", "restart"), ("freeze", "thaw")])
+def test_the_chart_marks_the_time_for_which_the_coordinator_was_stopped(fault: str, repair: str) -> None:
+    script = f"at 1s crash w-1\nat 2s {fault} coordinator\nat 4s {repair} coordinator"
+    for until, end in ((3, 3), (6, 4)):
+        periods = views.timelines(simulate("scaling", {}, 1, until, script=script)).periods
+        assert [(one.start, one.end) for one in periods if one.tone == "bad"] == [(2_000_000, end * 1_000_000)]
