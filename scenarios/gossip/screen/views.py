@@ -24,6 +24,7 @@ from engine.base.viewdata.panes import AgentRow, Layout, News
 from engine.base.viewdata.passages import Passage
 from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
+from engine.declarations.normal_case import TITLE
 from engine.runtime.topology.connectivity import reachability
 from engine.views.memoize import memoize
 from engine.views.messages.drops import without_past_drops
@@ -34,6 +35,7 @@ from engine.views.rows import row_of
 from engine.views.stopped import stopped_state
 from scenarios.gossip.checks import predictions
 from scenarios.gossip.checks.faults import holders_of_false_text
+from scenarios.gossip.commentary.stories.normal_case import OneUpdate
 from scenarios.gossip.protocol import notes, precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.messages import Answer, DeathCertificate, Entry, Push
@@ -138,11 +140,21 @@ def main_view(sim: GossipRun, selected: str = "") -> StageView:
     """Return the propagation of the `selected` version, or else of the followed update."""
     named = UPDATE_KEY.fullmatch(selected)
     if named is None:
-        return _followed_view(sim)
+        told = sim.fault_log.normal_case.current
+        return _told_view(sim, told) if isinstance(told, OneUpdate) else _followed_view(sim)
     chosen = propagation.traced_update(sim, named[1], int(named[2]))
     if chosen is None or chosen.version == propagation.followed_update(sim):
         return _followed_view(sim).following(selected, is_missing=chosen is None)
     return StageView("Propagation", (spread_view(sim, chosen),), height=MAIN_VIEW_HEIGHT).following(selected)
+
+
+def _told_view(sim: GossipRun, told: OneUpdate) -> StageView:
+    """Return the update of "How it works", with the exchange that its latest stop names."""
+    is_followed = told.version in (None, propagation.followed_update(sim))
+    spread = spread_view(sim, None if is_followed else told.record(sim))
+    marked = next((one for one in spread.hearings if one.agent == told.marked_receiver), None)
+    spread = replace(spread, marked=marked, marked_meaning=told.marked_meaning)
+    return StageView(TITLE, (spread,), height=MAIN_VIEW_HEIGHT)
 
 
 def _followed_view(sim: GossipRun) -> StageView:

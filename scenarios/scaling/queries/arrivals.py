@@ -5,6 +5,7 @@ from math import fsum
 from typing import cast
 
 from engine.base.duration import SECOND
+from engine.protocols.workload import first_spike_time
 from engine.runtime.observers.fault_kinds import NORMAL_SLOWNESS
 from engine.runtime.observers.meters import TAIL_INTERVAL_US
 from engine.runtime.tampering import misbehaviour_of
@@ -64,6 +65,12 @@ def has_commanded_spike(sim: ScalingRun) -> bool:
     params, clients = sim.params, cluster.clients(sim)
     has_rate = params.loop == "open" and params.arrivals != "trace" and params.arrival_rate and not clients.closed
     return bool(has_rate and clients.load.boost > 1000 and clients.load.boost_until > sim.now)
+
+
+def next_periodic_spike(sim: ScalingRun) -> int:
+    """Return when the next spike of `arrivals=spike` begins (µs), which may be now."""
+    every = round(sim.params.spike_every * SECOND)
+    return sim.now + (first_spike_time(every) - sim.now) % every
 
 
 def has_periodic_spike(sim: ScalingRun, start: int, end: int) -> bool:

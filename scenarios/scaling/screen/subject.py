@@ -8,6 +8,7 @@ from msgspec.structs import replace
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Lifeline, Lifelines, LifeState, StateSpan
 from scenarios.scaling.commentary.stories.network import NetworkStory
+from scenarios.scaling.commentary.stories.normal_case import OneSpike
 from scenarios.scaling.commentary.stories.workers import NO_TASK, Attempt, WorkerStory
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.queries import cluster
@@ -32,6 +33,11 @@ def subject_of(sim: ScalingRun, task: int) -> Subject:
         workers = [story.worker, *[attempt.worker for attempt in story.attempts], story.replacement]
         workers += [story.result.data.worker] if story.result else []
         return Subject(story.task, story.attempts, {one: _role(sim, story, one) for one in workers if one is not None})
+    if not task and isinstance(told := sim.fault_log.normal_case.current, OneSpike):
+        added = [
+            one.id for one in cluster.ready_workers(sim) if sim.lifecycle.joined.get(one.id, 0) > max(0, told.since)
+        ]
+        return Subject(NO_TASK, (), dict.fromkeys(added, "added for the spike"))
     if not task:
         roles = {story.worker: f"waited on task {story.task}"} if isinstance(story, NetworkStory) and story.task else {}
         return Subject(NO_TASK, (), roles)

@@ -24,12 +24,14 @@ from engine.base.viewdata.main_view import (
 )
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
+from engine.declarations.normal_case import TITLE
 from engine.declarations.sampled_metrics import measure_sampled
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.parts.lifelines import TimelineSamples, lifelines, samples_since, with_faults
 from engine.views.rows import row_of
 from engine.views.stopped import STOP_KINDS
 from scenarios.scaling.commentary.stories.load import SpikeStory, can_shed, shedding_threshold
+from scenarios.scaling.commentary.stories.normal_case import OneSpike
 from scenarios.scaling.commentary.stories.workers import NO_TASK
 from scenarios.scaling.protocol.manager.adaptive import AdaptiveRouting
 from scenarios.scaling.protocol.manager.agent import Manager
@@ -195,7 +197,7 @@ def main_view(sim: ScalingRun, selected: str = "") -> StageView:
         parts.append(pool_view(sim) if adaptive is None or sim.params.lead_count else _rule_bars(adaptive))
     if cluster.managers(sim)[0].sizer.forecasts:
         parts.append(forecast_plot(sim))
-    view = StageView("Queue and workers", tuple(parts))
+    view = StageView(TITLE if sim.fault_log.normal_case.current and not task else "Queue and workers", tuple(parts))
     return view.following(selected, is_missing=not task) if number != selected else view
 
 
@@ -316,7 +318,7 @@ def _spike_periods(sim: ScalingRun, samples: TimelineSamples) -> tuple[Period, .
     if not usual:
         return ()
     commanded = sim.fault_log.spans.between(sim.now - TIMELINE_WINDOW_US, sim.now, FaultKind.SCENARIO)
-    story = sim.fault_log.stories.current
+    story, told = sim.fault_log.stories.current, sim.fault_log.normal_case.current
 
     def command_time(point: tuple[int, float]) -> int | None:
         """Return the start of the commanded spike that covers a sample, −1 for any other spike, or None."""
@@ -338,6 +340,8 @@ def _spike_periods(sim: ScalingRun, samples: TimelineSamples) -> tuple[Period, .
             own_factor = round(peak / story.factor, 1)  # of the scenario's load, which the command multiplies
             overlap = f" on top of {own_factor:g}×" if own_factor > 1 else ""
             period = replace(period, words=f"injected {story.factor:g}×{overlap}", tone=subject.SUBJECT_TONE)
+        elif isinstance(told, OneSpike) and told.spike_start <= period.start < told.spike_end:
+            period = replace(period, words=f"spike: {period.words}", tone=subject.SUBJECT_TONE)
         elif commanded and start < 0:
             period = replace(period, words=f"periodic {factor}")
         periods.append(period)

@@ -4,6 +4,7 @@ from engine.declarations.stories import Stories
 from scenarios.scaling.commentary.obstacles import PATTERNS, obstacles
 from scenarios.scaling.commentary.stories.load import Burst, Overload
 from scenarios.scaling.commentary.stories.network import FalseRemoval, LostTasks, NetworkRepair, SlowNetwork
+from scenarios.scaling.commentary.stories.normal_case import NORMAL_CASE
 from scenarios.scaling.commentary.stories.outages import CatchUp, Outage
 from scenarios.scaling.commentary.stories.pool import GUARANTEE
 from scenarios.scaling.commentary.stories.rules import RULES
@@ -40,4 +41,5 @@ STORIES = Stories(
     obstacles=obstacles,
     patterns=PATTERNS,
     reasons=REASONS,
+    normal_case=NORMAL_CASE,
 )
