@@ -61,4 +61,4 @@ def test_the_problem_and_the_status_fit_80_columns(name):
     sim.run_to(screen_time(sim, 10), NEVER)
     normal_case = normal_case_of(sim)
     assert len(wordings_of(normal_case.problem, sim)[-1]) <= MAX_PROBLEM_CELLS
-    assert len(wordings_of(normal_case.status, sim)[-1]) <= 77
+    assert len(Framer(sim).status_text().live.texts[-1]) <= 77

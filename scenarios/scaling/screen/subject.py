@@ -34,9 +34,7 @@ def subject_of(sim: ScalingRun, task: int) -> Subject:
         workers += [story.result.data.worker] if story.result else []
         return Subject(story.task, story.attempts, {one: _role(sim, story, one) for one in workers if one is not None})
     if not task and isinstance(told := sim.fault_log.normal_case.current, OneSpike):
-        added = [
-            one.id for one in cluster.ready_workers(sim) if sim.lifecycle.joined.get(one.id, 0) > max(0, told.since)
-        ]
+        added = [one.id for one in cluster.ready_workers(sim) if sim.lifecycle.joined.get(one.id, 0) > told.spike_start]
         return Subject(NO_TASK, (), dict.fromkeys(added, "added for the spike"))
     if not task:
         roles = {story.worker: f"waited on task {story.task}"} if isinstance(story, NetworkStory) and story.task else {}

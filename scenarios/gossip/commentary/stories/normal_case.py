@@ -83,10 +83,10 @@ class OneUpdate(NormalCaseStory):
         self.marked_receiver, self.marked_meaning = agent, "push" if is_push else "pull"
         if is_push:
             event = f"{sender} sent {name} to {receiver} unasked: a push."
-            rule = "Agents also ask for their peer's news, a pull, so updates travel both ways."
+            rule = "The reply brings back anything newer: a pull. So updates travel both ways."
         else:
-            event = f"{receiver} asked {sender}, and got {name}: a pull."
-            rule = "Agents also send their own news unasked, a push, so updates travel both ways."
+            event = f"{receiver} called {sender}, whose reply brought {name}: a pull."
+            rule = "A caller also sends its own updates: a push. So they travel both ways."
         if mode != "push-pull":
             rule = "The start is slow, because only one agent has the update to give."
         return StoryStop(f"{event} {rule}", event, note)

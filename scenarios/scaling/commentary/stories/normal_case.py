@@ -23,20 +23,17 @@ class OneSpike(NormalCaseStory):
 
     def __init__(self, sim: ScalingRun, agent: int | None) -> None:
         super().__init__(sim, agent)
-        params, sizer = sim.params, cluster.managers(sim)[0].sizer
+        params = sim.params
         self.spike_start = arrivals.next_periodic_spike(sim)
         self.spike_end = self.spike_start + round(params.spike_length * SECOND)
         self.deadline = self.spike_start + round(params.spike_every * SECOND)
-        lead = round(params.startup * SECOND) + 3 * sizer.interval if sizer.policy == "predictive" else 0
-        self.since = self.spike_start - lead  # µs: a scale-up counts from here, because a forecast looks ahead
         self.queued_before = self.longest_queue = self.shed_before = 0
         self.follow(sim)
 
     def follow(self, sim: ScalingRun) -> None:
         self.pace = story_pace(sim, self, self.spike_start, SLOWEST_PACE)
-        if sim.now <= self.since:
-            self.heard.clear()
         if sim.now <= self.spike_start:
+            self.heard.clear()
             self.queued_before, self.shed_before = cluster.count_queued(sim), cluster.coordinator(sim).sizing.shed
         else:
             self.longest_queue = max(self.longest_queue, cluster.count_queued(sim))
@@ -56,24 +53,23 @@ class OneSpike(NormalCaseStory):
         rate, capacity = sim.params.arrival_rate * sim.params.spike_factor, arrivals.capacity(sim)
         has_queued = sim.now > self.spike_start and cluster.count_queued(sim) >= self.queued_before + MIN_BACKLOG
         is_late = sim.now >= (self.spike_end if rate > capacity else self.spike_start + SECOND)
-        if not (has_queued or is_late or self.first(notes.Grows, lambda note: note.time > self.spike_start)):
+        if not (has_queued or is_late or self.first(notes.Grows)):
             return None
-        event = f"A spike raised the load to about {format_rate(rate)} tasks/s"
+        event = f"A spike began, with about {format_rate(rate)} tasks/s for {sim.params.spike_length:g} s"
         pool = f"{plural(len(cluster.ready_workers(sim)), 'worker')} can finish {format_rate(capacity)}/s"
         if rate > capacity:
             return StoryStop(f"{event}, but {pool}. The excess must wait in the queue.", f"{event}.")
-        return StoryStop(f"{event}. {pool}, so only chance bursts must wait in the queue.", f"{event}.")
+        return StoryStop(f"{event}. {pool}, so only chance bursts queue.", f"{event}.")
 
     @stage("Wait for the autoscaler", "The autoscaler did not decide")
     def decision(self, sim: ScalingRun) -> StoryStop | None:
-        grows = self.first(notes.Grows, lambda note: note.time > self.since)
+        grows = self.first(notes.Grows)
         if grows is None:
             return self._refusal(sim)
         sizer = one_of(Manager, sim, grows.agent).sizer
         added, target = f"added {plural(grows.data.wanted - grows.data.before, 'worker')}", sim.params.target
         if sizer.policy == "predictive":
-            result = "Ahead of this spike" if grows.time <= self.spike_start else "For that load and the queue"
-            rule = f"forecasts the load from past arrivals. {result}, it {added}"
+            rule = f"forecasts the load from past arrivals. For that load and the queue, it {added}"
         elif sizer.policy == "queue-length":
             rule = f"counts the queued and running tasks. They exceeded {target:g} per worker, so it {added}"
         elif grows.data.before:
@@ -92,6 +88,8 @@ class OneSpike(NormalCaseStory):
         sizer, workers = sizers[0], plural(cluster.desired_size(sim), "worker")
         if sizer.policy == "fixed":
             cause = "the fixed policy ignores the load"
+        elif sizer.policy == "predictive" and arrivals.capacity(sim) > cluster.clients(sim).load.rate(self.spike_start):
+            cause = "it forecasts the load, and had enough"
         elif all(one.desired >= one.max_size for one in sizers):
             cause = f"the limit is {workers}"
         elif sim.now < min(self.spike_end + sizer.interval, self.deadline):
@@ -101,7 +99,7 @@ class OneSpike(NormalCaseStory):
         elif sizer.interval > self.spike_end - self.spike_start:
             cause = f"it decides only every {format_span(sizer.interval)}"
         else:
-            cause = f"its policy found {workers} enough"
+            cause = "its policy asked for no more"
         return StoryStop(f"The autoscaler added no worker, because {cause}.", f"No scale-up: {cause}.")
 
     @stage("See the queue shrink", "The queue did not shrink")
@@ -116,17 +114,15 @@ class OneSpike(NormalCaseStory):
         if not has_drained and sim.now >= self.deadline:
             event = "The queue outlasted the pause between two spikes"
             return StoryStop(f"{event}: {workers} could not clear it.", f"{event}.", tone="warn", is_ending=True)
-        grows = self.first(notes.Grows, lambda note: note.time > self.since)
-        if grows is None:
+        if not self.first(notes.Grows):
             return StoryStop(
-                f"Up to {queue}. When the spike had ended, {workers} finished tasks faster than they arrived.",
+                f"Up to {queue}. When the spike had ended, the workers finished tasks faster than they arrived.",
                 "The queue shrank, because the spike had ended.",
                 is_ending=cluster.managers(sim)[0].sizer.policy == "fixed",
             )
         start = f"a start takes {sim.params.startup:g} s"
-        lag = "tasks arrive at random" if grows.time <= self.spike_start else "scaling reacts to past load"
         return StoryStop(
-            f"The pool grew to {workers}, but up to {queue}: {lag}, and {start}.",
+            f"The pool grew to {workers}, but up to {queue}: scaling reacts to past load, and {start}.",
             f"The pool grew to {workers}, but {start}.",
         )
 
