@@ -64,7 +64,7 @@ class OneUpdate(NormalCaseStory):
         self.version = Version(note.data.key, note.data.version, note.agent)
         event = f"{sim.names[note.agent]} published update {self.version.name}"
         return StoryStop(
-            f"{event}. {exchange_rule(sim)} Random choices leave no fixed route for a crash to break.",
+            f"{event}. {exchange_rule(sim)} Randomness leaves no fixed route for a crash to break.",
             f"{event}, for random peers to spread.",
             note,
         )
@@ -88,7 +88,7 @@ class OneUpdate(NormalCaseStory):
             event = f"{receiver} called {sender}, whose reply brought {name}: a pull."
             rule = "A caller also sends its own updates: a push. So they travel both ways."
         if mode != "push-pull":
-            rule = "The start is slow, because only one agent has the update to give."
+            rule = "The start is slow, because at first only one agent can give it."
         return StoryStop(f"{event} {rule}", event, note)
 
     @stage("See it multiply", "The update did not spread further")

@@ -89,7 +89,7 @@ class OneSpike(NormalCaseStory):
         if sizer.policy == "fixed":
             cause = "the fixed policy ignores the load"
         elif sizer.policy == "predictive" and arrivals.capacity(sim) > cluster.clients(sim).load.rate(self.spike_start):
-            cause = "it forecasts the load, and had enough"
+            cause = "it forecasts the load, and had enough ready"
         elif all(one.desired >= one.max_size for one in sizers):
             cause = f"the limit is {workers}"
         elif sim.now < min(self.spike_end + sizer.interval, self.deadline):
@@ -114,6 +114,8 @@ class OneSpike(NormalCaseStory):
         if not has_drained and sim.now >= self.deadline:
             event = "The queue outlasted the pause between two spikes"
             return StoryStop(f"{event}: {workers} could not clear it.", f"{event}.", tone="warn", is_ending=True)
+        if not self.longest_queue:
+            return self.pass_on(sim)
         if not self.first(notes.Grows):
             return StoryStop(
                 f"Up to {queue}. When the spike had ended, the workers finished tasks faster than they arrived.",
