@@ -75,7 +75,7 @@ def check_claims(sim, told):
     if found := re.search(r"^(s\d+).* committed entry (\d+)\b", text):
         leader, index = _server(sim, found[1]), int(found[2])
         copies = [one.id for one in cluster.servers(sim) if one.log.last >= index]
-        stated = re.search(r"(\d+) of \d+ servers? stored it", text)
+        stated = re.search(r"(\d+) of \d+ servers? confirmed it", text)
         assert leader.members.is_quorum(copies) and (not stated or int(stated[1]) <= len(copies))
     if found := re.search(r"(s\d+) accepted entry (\d+) .* got only (\d+) of (\d+)", text):
         leader, index = _server(sim, found[1]), int(found[2])

@@ -170,7 +170,7 @@ class Election(RaftStory):
         if commit is None:
             return self._give_up(sim, "No leader had committed", "acks")
         event, acks = describe_commit(sim, commit)
-        text = f"{event}: {acks}. Committing an entry also commits all earlier ones."
+        text = f"{event}: {acks}. That also commits all earlier entries."
         brief = f"{event}, because {acks}."
         if commit.data.term != self.term:
             won = f"{sim.names[commit.agent]} won the later term {commit.data.term:,}"

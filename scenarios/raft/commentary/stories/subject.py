@@ -94,7 +94,7 @@ def describe_commit(sim: RaftRun, commit: Noted[notes.Committed]) -> tuple[str, 
     leader = server_of(sim, commit.agent)
     members = leader.members
     quorum = f"a {QUORUM}" if members.old else f"{members.quorum_size:,} of {plural(len(members.voters), 'server')}"
-    return f"{leader.name} committed entry {commit.data.last:,}", f"{quorum} stored it"
+    return f"{leader.name} committed entry {commit.data.last:,}", f"{quorum} confirmed it"
 
 
 def describe_timeouts(server: Server) -> str:

@@ -3,6 +3,7 @@
 from typing import ClassVar
 
 from engine.base.duration import format_span
+from engine.base.plural import plural
 from engine.declarations.stories import Effect, Story, StoryStop, stage
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import is_silent
@@ -64,8 +65,8 @@ class Outage(Story):
 class CatchUp(PoolStory):
     """After an outage of the coordinator or the clients, the pool gets the tasks that had to wait."""
 
-    hears = (notes.Grows,)
-    usual_plan: ClassVar[tuple[str, ...]] = ("submission", "growth", "outcome")
+    hears = (notes.Grows, notes.Suspected)
+    usual_plan: ClassVar[tuple[str, ...]] = ("suspicion", "submission", "growth", "outcome")
 
     def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
@@ -89,6 +90,19 @@ class CatchUp(PoolStory):
             )
         brief = "The clients and the coordinator regained contact."
         return StoryStop(f"{brief} The clients resend each task until it is accepted.", brief)
+
+    @stage("Follow the coordinator", "The coordinator did not check its workers")
+    def suspicion(self, sim: ScalingRun) -> StoryStop | None:
+        """Tell of the workers that a coordinator suspects only because it was stopped itself."""
+        suspected = self.notes(notes.Suspected)
+        if not (suspected and any(span.agent == COORDINATOR for span in self.change.ended)):
+            return self.pass_on(sim)
+        event = f"The coordinator suspected {plural(len(suspected), 'worker')}"
+        return StoryStop(
+            f"{event}, because it had read no heartbeats while it was stopped.",
+            f"{event}, after its own pause.",
+            suspected[-1],
+        )
 
     @stage("Wait for the clients", "The clients' tasks did not arrive")
     def submission(self, sim: ScalingRun) -> StoryStop | None:

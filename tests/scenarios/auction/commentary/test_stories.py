@@ -201,7 +201,7 @@ def test_a_story_is_the_same_after_rewinds_and_in_a_replay(seed):
         ("at 5s crash w-1", managers.VoterLoss, "it and s-1 are 2 of the 3 voters"),
         ("at 5s crash m-1; at 6s crash w-1", managers.Outage, "No majority"),
         ("at 5s crash m-1; at 5s restart m-1", managers.Failover, "never led at once"),
-        ("at 5s crash 1 of state:working; at 5s restart *", contractors.HolderRestart, "never had two holders"),
+        ("at 5s crash 1 of state:working; at 5s restart *", contractors.HolderRestart, "leases never overlapped"),
         ("at 5s byzantine c-01 defaulter; at 6s byzantine c-01 honest", contractors.ContractorReturn, "full trust"),
         ("at 5s freeze m-1", managers.Failover, "never led at once"),
         ("at 5s loss 100% m-1 - s-1", managers.VoterLoss, "before s-1 had a copy"),

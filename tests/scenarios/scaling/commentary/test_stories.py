@@ -389,3 +389,11 @@ def test_the_picture_ends_the_attempt_of_a_frozen_worker_at_the_freeze():
     *_, last = play_through(driver, 20)
     own = [attempt for attempt in last.story.attempts if attempt.worker == last.story.worker]
     assert [attempt.end for attempt in own] == [14_000_000]
+
+
+@pytest.mark.integration
+@pytest.mark.parametrize(("fault", "repair", "is_told"), [("freeze", "thaw", True), ("crash", "restart", False)])
+def test_the_story_says_why_a_thawed_coordinator_suspects_running_workers(fault, repair, is_told):
+    driver = start_demo("scaling", 31985, f"at 5s {fault} coordinator; at 10s {repair} coordinator")
+    reported = [one.told.stop.note.data for one in play_through(driver, 15) if one.told.stop.note]
+    assert any(isinstance(note, notes.Suspected) for note in reported) == is_told
