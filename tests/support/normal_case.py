@@ -19,7 +19,7 @@ def run_to_next_stop(sim):
 def tell(sim, agent=None):
     """Ask for the story with the agent named `agent` selected, run to its last stop, and return its stops."""
     log = sim.fault_log.normal_case
-    log.agent = agent and sim.ids[agent]
+    log.select(agent and sim.ids[agent])
     log.begin()
     while run_to_next_stop(sim):
         pass

@@ -6,7 +6,7 @@ each checkpoint, so it is the same after a rewind and in a replay. Without `reco
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator
+from collections.abc import Hashable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -24,7 +24,7 @@ from engine.runtime.observers.active_faults import (
 )
 from engine.runtime.observers.fault_spans import FaultSpans
 from engine.runtime.observers.work_trail import UNMEASURED, WorkPoint, WorkTrail, point_of
-from engine.runtime.stories.log import StoryLog
+from engine.runtime.stories.log import StoryLog, ToldStop
 from engine.runtime.stories.normal_case import NormalCaseLog
 
 if TYPE_CHECKING:
@@ -257,6 +257,13 @@ class FaultPeriodLog:
 
     def _change_period(self, **fields: Any) -> None:
         self.periods[-1] = self.periods[-1]._replace(**fields)
+
+    @property
+    def current_stops(self) -> Sequence[ToldStop]:
+        """The stops up to the latest one of the story that is being told, whichever its kind; none between stories."""
+        if self.normal_case.current:
+            return self.normal_case.stops
+        return self.stories.stops if self.stories.current else ()
 
     # Checkpoints
 

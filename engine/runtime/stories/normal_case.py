@@ -8,7 +8,8 @@ from __future__ import annotations
 
 import pickle
 from bisect import bisect_right
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
 from operator import attrgetter, itemgetter
 from typing import TYPE_CHECKING, Any
 
@@ -40,14 +41,24 @@ class NormalCaseLog:
         sim, log = self._sim, self._sim.fault_log
         if not log.stories.has_stories or log.spans.active() or sim.holds.is_active:
             return False
-        return normal_case_of(sim) is not None
+        with self._ending_on_error():
+            return normal_case_of(sim) is not None
+        return False
+
+    def select(self, agent: int | None) -> None:
+        """Make `agent` the one whose work is followed, if the normal case can follow it, and otherwise none."""
+        sim, self.agent = self._sim, None
+        with self._ending_on_error():
+            if agent in sim.present() and (declared := normal_case_of(sim)) and declared.follows(sim, agent):
+                self.agent = agent
 
     def begin(self) -> None:
         """Begin the story here, in place of any earlier one."""
         sim, normal_case = self._sim, normal_case_of(self._sim)
         assert normal_case is not None
         kind = normal_case.story if isinstance(normal_case.story, type) else DeclaredStory
-        self._telling = Telling(sim, kind(sim, self.agent))
+        with self._ending_on_error():
+            self._telling = Telling(sim, kind(sim, self.agent))
 
     def end(self) -> None:
         """Forget the story and its stops."""
@@ -82,10 +93,16 @@ class NormalCaseLog:
         return later[0].time if later else self.next_time
 
     def update(self) -> None:
-        """Test the next stage. Like sampling, a story must not affect the run, so an exception only ends it."""
+        """Test the next stage."""
         assert self._telling is not None
-        try:
+        with self._ending_on_error():
             self._telling.test_stage()
+
+    @contextmanager
+    def _ending_on_error(self) -> Iterator[None]:
+        """End the story if the block raises. Like sampling, a story must not affect the run."""
+        try:
+            yield
         except SCENARIO_ERRORS as error:
             self._sim.sample_error = self._sim.sample_error or error
             self.end()

@@ -13,13 +13,13 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 
-@memoize(lambda sim: (sim.restores, sim.fault_log.stories.count))
+@memoize(lambda sim: (sim.restores, sim.fault_log.current_stops[-1]))
 def messages_of_stop(sim: Simulation) -> StopMessages | None:
     """Return the messages of the latest stop, or None if it reports no note.
 
     They are those that the note's event and its causes have sent since the previous stop, and the answers to these.
     """
-    trace, (*earlier, told) = sim.trace, sim.fault_log.stories.stops
+    trace, (*earlier, told) = sim.trace, sim.fault_log.current_stops
     if told.stop.note is None:
         return None
     last = told.stop.note.index

@@ -11,6 +11,7 @@ from engine.base.viewdata.main_view import MainViewPart, PhaseCell, PhaseGrid, P
 from engine.base.viewdata.main_view.phase_diagram import DiagramSubject, GridWithDiagram, PhaseDiagram
 from engine.declarations.messages import Message
 from engine.declarations.notes import Note
+from engine.runtime.stories.normal_case import DeclaredStory
 from engine.runtime.stories.response_story import ResponseStory, items_of
 from engine.views.messages.traffic import spacetime
 from engine.views.phases.columns import ItemProgress, Mark, phase_columns
@@ -51,6 +52,7 @@ def phase_diagram(
     story, notes = sim.fault_log.stories.current, sim.fault_log.stories.told_notes
     named = [name for note in reversed(notes) for name in items_of(sim, note)]
     told = story.item or next(iter(named), "") if isinstance(story, ResponseStory) else ""
+    told = normal_case.item if isinstance(normal_case := sim.fault_log.normal_case.current, DeclaredStory) else told
     wanted = [next(iter(index.aliases.get(one, ())), one) for one in (selected, told)]
     recent = followed_item(sim, lambda time: [one for one in spans if one[2] > time]) or (WHOLE_RUN,)
     name = next((one for one in wanted if one and one in index.items), recent[0])

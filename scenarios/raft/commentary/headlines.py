@@ -25,7 +25,12 @@ def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
         return
     if can_commit(sim, leader):
         brief = f"{leader.name} leads term {leader.term}"
-        texts = f"{brief} and has committed up to index {leader.commit_index:,}", brief
+        committed = f"has committed up to index {leader.commit_index:,}"
+        texts = (
+            f"{brief}: it copies each request to the followers, and {committed}",
+            f"{brief} and {committed}",
+            brief,
+        )
         progress = partial(replication.commit_wait, leader=leader)
         yield ExplainedHeadline(Headline(texts, "accent", PROGRESS_RANK), progress)
         yield from _waiting_client_headline(sim, leader)

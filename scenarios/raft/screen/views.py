@@ -9,6 +9,7 @@ from engine.base.viewdata.main_view import LogRow, Logs, MessageKind, StageView,
 from engine.base.viewdata.panes import AgentRow, Column
 from engine.base.viewdata.passages import Passage
 from engine.declarations.agent import Agent
+from engine.declarations.normal_case import TITLE
 from engine.protocols.store import Command
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.views.faults import side_labels
@@ -16,6 +17,7 @@ from engine.views.messages.traffic import message_of, spacetime
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.common.fault_bound import bound_warning, byzantine_agents
+from scenarios.raft.commentary.stories.normal_case import OneEntry
 from scenarios.raft.commentary.stories.subject import RaftStory
 from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.membership import Membership
@@ -105,7 +107,7 @@ def main_view(sim: RaftRun, selected: str = "") -> StageView:
     if sim.fault_log.spans.active(FaultKind.LOSS, FaultKind.DUPLICATE):
         diagram = replace(diagram, passages=tuple(_label_repeats(sim, diagram.passages)))
     view = StageView(
-        "Log replication: each entry shows its term",
+        f"{TITLE if sim.fault_log.normal_case.current else 'Log replication'}: each entry shows its term",
         (followed or log_view, replace(diagram, agents=len(lane_notes) + log_view.others)),
         height=_heights(len(log_view.rows)),
         warning=bound_warning(len(byzantine_agents(sim, servers(sim))), "server", 0, "safety"),
@@ -164,6 +166,9 @@ def logs_view(sim: RaftRun) -> Logs:
     others = len(servers(sim)) - len(shown)
     max_timeout = max([server.max_election_timeout for server in shown], default=0)
     logs = Logs("Logs", rows, leaders, _membership_change(sim, leader), others, max_timeout)
+    if isinstance(told := sim.fault_log.normal_case.current, OneEntry):
+        label = told.entry_label(sim) if told.entry else ""
+        return replace(logs, entry=told.entry, label=label, keeps_entry=bool(told.entry))
     story = sim.fault_log.stories.current
     if isinstance(story, RaftStory):
         return replace(logs, server=story.server, entry=story.entry, label=story.entry_label)
@@ -171,6 +176,17 @@ def logs_view(sim: RaftRun) -> Logs:
         faulty = [agent for agent in story.change.agents if isinstance(sim.agents[agent], Server)]
         if len(faulty) == 1 or (leader and story.is_over):
             return replace(logs, server=leader.id if leader and len(faulty) != 1 else faulty[0])
+    return _with_selected_client(sim, logs)
+
+
+def _with_selected_client(sim: RaftRun, logs: Logs) -> Logs:
+    """Return `logs` with brackets at the selected client's latest request that has an entry."""
+    agent = sim.fault_log.normal_case.agent
+    if agent is None or not isinstance(client := sim.agents[agent], Client):
+        return logs
+    for request in [f"request {serial} of {client.name}" for serial in (client.serial, client.serial - 1)]:
+        if followed := _with_selection(sim, logs, request):
+            return replace(followed, label=f"{request}, {followed.label}", keeps_entry=False)
     return logs
 
 

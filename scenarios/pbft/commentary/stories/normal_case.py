@@ -46,6 +46,7 @@ class OneRequest(NormalCaseStory):
             f"Client {client} sent a payment request to {primary}, the primary: the one replica that proposes the "
             "order, so that proposals do not compete.",
             f"{client} sent a request to {primary}, which proposes the order.",
+            asked,
         )
 
     def _replica_with(self, sim: PbftRun, test: Callable[[Slot], object]) -> str:
@@ -118,8 +119,7 @@ def _problem(sim: PbftRun) -> tuple[str, ...]:
     lie = f"even if {f} {'lies' if f == 1 else 'lie'}"
     return (
         f"The problem: {count} servers must agree on the order of their clients' payments, {lie}.",
-        f"{count} servers must agree on an order of payments, {lie}.",
-        f"{count} servers must agree, {lie}.",
+        f"{count} servers must agree on each payment, {lie}.",
     )
 
 

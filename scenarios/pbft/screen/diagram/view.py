@@ -1,5 +1,7 @@
 """Chooses the figure that the diagram shows, and gives it a heading, lanes and the committed chain."""
 
+from msgspec.structs import replace
+
 from engine.base.duration import NEVER, format_moment, format_span
 from engine.base.viewdata.main_view.phase_diagram import DiagramLane, DiagramSubject, LogEntry, PhaseDiagram
 from engine.declarations.normal_case import TITLE
@@ -30,7 +32,7 @@ def titled_diagram(sim: PbftRun, versions: Versions, selected: Followed | None) 
     log = sim.fault_log.stories
     story = log.current
     if not selected and isinstance(told := sim.fault_log.normal_case.current, OneRequest):
-        return TITLE, _request_diagram(sim, versions, told.request and find_request(sim, told.request, told.start))
+        return TITLE, _diagram_of_normal_case(sim, versions, told)
     if selected or not isinstance(story, RequestStory):
         return "One request", _request_diagram(sim, versions, selected or followed_request(sim))
     figure, view = _figure(sim, story, sim.now - log.stops[-1].time), cluster.current_view(sim)
@@ -48,6 +50,15 @@ def titled_diagram(sim: PbftRun, versions: Versions, selected: Followed | None) 
         started = story.new_view.data.view if story.new_view and not story.follows_views() else view
         return title, _view_change(sim, traffic, request, started if started > story.view else None)
     return title, _normal_case(sim, traffic, request, NormalCase(sim, traffic, request, versions))
+
+
+def _diagram_of_normal_case(sim: PbftRun, versions: Versions, story: OneRequest) -> PhaseDiagram:
+    """Return the diagram of the request that `story` follows. It is empty until a client has sent that."""
+    if story.request:
+        return _request_diagram(sim, versions, find_request(sim, story.request, story.start))
+    sender = "a client" if story.agent is None else sim.names[story.agent]
+    subject = DiagramSubject((f"Waiting for {sender} to send a new request",))
+    return replace(_request_diagram(sim, versions, None), subjects=(subject,))
 
 
 def _figure(sim: PbftRun, story: RequestStory, elapsed: int) -> Figure:

@@ -4,6 +4,7 @@ from engine.declarations.stories import Stories
 from scenarios.raft.commentary.obstacles import PATTERNS, obstacles
 from scenarios.raft.commentary.stories.elections import Disruption, Election, LeaderCutOff, LeaderStops
 from scenarios.raft.commentary.stories.followers import FollowerLoss, Rejoin
+from scenarios.raft.commentary.stories.normal_case import NORMAL_CASE
 from scenarios.raft.commentary.stories.outages import NoMajority, SlowNetwork
 from scenarios.raft.commentary.stories.rules import RULES
 from scenarios.raft.commentary.stories.subject import GUARANTEE
@@ -21,4 +22,5 @@ STORIES = Stories(
     obstacles=obstacles,
     patterns=PATTERNS,
     reasons=REASONS,
+    normal_case=NORMAL_CASE,
 )

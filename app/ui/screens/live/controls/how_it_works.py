@@ -1,15 +1,17 @@
 """Offers, starts and ends the story "How it works"."""
 
 from collections.abc import Iterator
+from functools import partial
 
+from app.ui.bindings.actions import BY_ID
 from app.ui.bindings.entries import ActionEntry
-from app.ui.screens.live.action_wording import HOW_IT_WORKS
+from app.ui.screens.live.action_wording import HOW_IT_WORKS, STORY_CONTROLS, keyed_entry
 from app.ui.screens.live.controls.selection import SelectionController
-from app.ui.screens.live.controls.suggestion import STORIES, THIS_STORY
+from app.ui.screens.live.controls.suggestion import THIS_STORY
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.layout.layout import LayoutController
 from app.ui.screens.live.shown_run import ShownRun
-from engine.declarations.normal_case import normal_case_of
+from engine.declarations.responses import MAX_STOPS
 
 
 class HowItWorksController:
@@ -40,9 +42,16 @@ class HowItWorksController:
         return not (sim.fault_log.periods or sim.pending) and self._is_available
 
     def entries(self) -> Iterator[ActionEntry]:
-        """Yield the entry that starts the story, if it can start here."""
+        """Yield the entry that starts the story, if it can start here, and those that steer it while it is told."""
         if self._is_available:
-            yield HOW_IT_WORKS.entry(THIS_STORY if self._log.current else STORIES, self.start)
+            yield HOW_IT_WORKS.entry(type(self._run.scenario).title, self.start)
+        if self._log.current:
+            yield STORY_CONTROLS["again"].entry(THIS_STORY, self._watch_again)
+            yield STORY_CONTROLS["end"].entry(THIS_STORY, partial(self._skip_to, MAX_STOPS))
+            for action in BY_ID["landmark-before"], BY_ID["landmark-next"]:
+                yield keyed_entry(self._host.app, action, THIS_STORY, STORY_CONTROLS[action.id])
+            leave = STORY_CONTROLS["peel"]._replace(help="End it, and let the run play")
+            yield leave.entry(THIS_STORY, self.leave, BY_ID["peel"])
 
     def start(self) -> None:
         """Begin the story at the present position, and play it."""
@@ -78,17 +87,27 @@ class HowItWorksController:
         elif stops[-1].is_last:
             driver.paused = False
         else:
-            driver.paused = True
-            driver.skip_ahead(lambda _: self._way_to_stop(len(stops) + 1))
+            self._skip_to(len(stops) + 1)
         self._host.draw(everything=True)
         return True
+
+    def _watch_again(self) -> None:
+        driver, first = self._driver, self._log.all_stops[0]
+        driver.paused = False
+        driver.return_to(first.event, first.time)
+        driver.story_pacer.wait_again()
+
+    def _skip_to(self, number: int) -> None:
+        """Pause at the stop `number`, or at the last one if the story has fewer."""
+        self._driver.paused = True
+        self._driver.skip_ahead(lambda _: self._way_to_stop(number))
 
     def _way_to_stop(self, number: int) -> int:
         """Return the next time (µs) on the way to the stop `number`, or the present time if the story has ended."""
         log = self._log
-        if len(log.all_stops) >= number:
-            return log.all_stops[number - 1].time
-        return log.next_time if log.current else self._driver.sim.now
+        stops = log.stops
+        is_ahead = log.current and len(stops) < number and not stops[-1].is_last
+        return log.next_chance if is_ahead else self._driver.sim.now
 
     def follow(self) -> None:
         """Before a frame, respond to a newly selected agent, and to a command that has ended the story."""
@@ -108,10 +127,8 @@ class HowItWorksController:
 
     def _follow_selection(self) -> None:
         """Follow the work of the selected agent. The story begins again for it, without a wait at its first stop."""
-        log, sim, selection = self._log, self._driver.sim, self._selection
-        agent, normal_case = selection.marked_agent, normal_case_of(sim) if selection.has_chosen_agent else None
-        is_followed = normal_case and agent is not None and agent in sim.present() and normal_case.follows(sim, agent)
-        log.agent = agent if is_followed else None
-        if is_followed and (story := log.current) and story.agent != agent:
+        log, selection, before = self._log, self._selection, self._log.agent
+        log.select(selection.marked_agent if selection.has_chosen_agent else None)
+        if log.current and log.agent not in (None, before):
             log.begin()
             self._driver.paused = False
