@@ -29,7 +29,7 @@ class NormalCaseStory(Story):
     """Follows one subject, such as a request, that begins after the user has asked. It has no `change`.
 
     `open` gives the first stop at once, and each `@stage` gives one more. The run calls `follow` and the next stage
-    twenty times a second on the screen, at the story's `pace`. A stop's text is at most `MAX_STOP_CELLS` wide.
+    at least twenty times a second on the screen. A stop's text is at most `MAX_STOP_CELLS` wide.
     """
 
     pace: float = SLOW_PACE

@@ -165,7 +165,8 @@ class Telling:
         state = pickle.dumps(story)
         if not self._states or state != self._states[-1][1]:
             self._states.append(((sim.now, sim.events), state))
-        self.next_time = NEVER if story.is_over else sim.now + screen_time(sim, CHECK_INTERVAL_S * story.pace)
+        interval = screen_time(sim, CHECK_INTERVAL_S * min(1.0, story.pace))  # a hurrying story must not stop late
+        self.next_time = NEVER if story.is_over else sim.now + interval
 
 
 class DeclaredStory(NormalCaseStory):

@@ -7,13 +7,14 @@ from engine.declarations.normal_case import NormalCase, NormalCaseStory
 from engine.declarations.stories import StoryStop, stage
 from scenarios.pbft.commentary.stories import group
 from scenarios.pbft.commentary.stories.group import RequestId
-from scenarios.pbft.protocol import notes
+from scenarios.pbft.protocol import notes, rules
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.log import Slot
 from scenarios.pbft.queries import cluster
 from scenarios.pbft.queries.run import PbftRun
 
 WAITING_PACE = 2.0  # until a client sends a request
+MESSAGE_PACE = 0.12
 
 
 class OneRequest(NormalCaseStory):
@@ -40,7 +41,7 @@ class OneRequest(NormalCaseStory):
         asked = next((one for one in self.take(notes.Asked) if self.agent in (None, one.agent)), None)
         if asked is None:
             return None
-        self.request, self.pace = RequestId(asked.agent, asked.data.timestamp), NormalCaseStory.pace
+        self.request, self.pace = RequestId(asked.agent, asked.data.timestamp), MESSAGE_PACE
         client, primary = sim.names[asked.agent], _primary_name(sim)
         return StoryStop(
             f"Client {client} sent a payment request to {primary}, the primary: the one replica that proposes the "
@@ -75,7 +76,7 @@ class OneRequest(NormalCaseStory):
             return None
         votes = sim.params.quorums.prepare
         return StoryStop(
-            f"Round 1, prepare: {name} got {_quorum(sim, votes)} matching votes. Two such groups always share an "
+            f"Round 1, prepare: {name} got {rules.PREPARE}={votes} matching votes. Two such groups always share an "
             f"honest replica, so no other request can get seq {self.seq}.",
             f"{name} got {votes} prepare votes, so no rival can win seq {self.seq}.",
         )
@@ -98,8 +99,8 @@ class OneRequest(NormalCaseStory):
             return None
         client, replies = sim.names[self.request.client], sim.params.quorums.reply
         return StoryStop(
-            f"Replicas executed the request and replied. {client} waited for f+1={replies} matching replies: at most "
-            f"{sim.params.f} can lie, so one is honest.",
+            f"Replicas executed the request and replied. {client} waited for {rules.REPLY}={replies} matching "
+            f"replies: at most {sim.params.f} can lie, so one is honest.",
             f"{client} got {replies} matching replies, so one of them is honest.",
             tone="good",
         )
@@ -107,11 +108,6 @@ class OneRequest(NormalCaseStory):
 
 def _primary_name(sim: PbftRun) -> str:
     return sim.names[cluster.primary_of(sim, cluster.current_view(sim))]
-
-
-def _quorum(sim: PbftRun, votes: int) -> str:
-    """Return `votes` with the paper's formula, which only a group of 3f+1 replicas uses."""
-    return f"2f+1={votes}" if votes == 2 * sim.params.f + 1 else str(votes)
 
 
 def _problem(sim: PbftRun) -> tuple[str, ...]:
@@ -137,5 +133,5 @@ NORMAL_CASE = NormalCase(
     OneRequest,
     status=_status,
     follows=lambda sim, agent: isinstance(sim.agents[agent], Client),
-    applies_to=lambda sim: sim.params.f > 0 and sim.params.quorums.overlap > sim.params.f,
+    applies_to=lambda sim: sim.params.f > 0 and not sim.params.is_silent,
 )

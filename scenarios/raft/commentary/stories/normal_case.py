@@ -128,9 +128,15 @@ def _problem(sim: RaftRun) -> tuple[str, ...]:
     )
 
 
+def _has_replicated_requests(sim: RaftRun) -> bool:
+    params = sim.params
+    has_entries = params.rate and (params.write_share or params.reads == "log")
+    return bool(has_entries) and spare_servers(len(servers(sim))) > 0
+
+
 NORMAL_CASE = NormalCase(
     _problem,
     OneEntry,
     follows=lambda sim, agent: isinstance(sim.agents[agent], Client),
-    applies_to=lambda sim: spare_servers(len(servers(sim))) > 0,
+    applies_to=_has_replicated_requests,
 )
