@@ -1,6 +1,6 @@
 """Offers, starts and ends the story "How it works"."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import partial
 
 from app.ui.bindings.actions import BY_ID
@@ -27,6 +27,7 @@ class HowItWorksController:
         self._selection = selection
         self._log = run.driver.sim.fault_log.normal_case
         self._has_been_seen = False
+        self._restore_speed: Callable[[], None] | None = None  # if the user's was too fast for the story
         self._commands_when_told: int | None = None  # their number at the previous frame, if that had the story
 
     @property
@@ -57,6 +58,7 @@ class HowItWorksController:
         """Begin the story at the present position, and play it."""
         driver = self._driver
         if not driver.story_pacer.waits_at(driver.speed):
+            self._restore_speed = partial(driver.set_speed, driver.speed)
             driver.set_speed(type(driver.sim.scenario).default_speed)
         self._has_been_seen = True
         self._selection.release_main_view()
@@ -110,12 +112,15 @@ class HowItWorksController:
         return log.next_chance if is_ahead else self._driver.sim.now
 
     def follow(self) -> None:
-        """Before a frame, respond to a newly selected agent, and to a command that has ended the story."""
+        """Before a frame, respond to a newly selected agent, and to the end of the story."""
         log, sim = self._log, self._driver.sim
         self._follow_selection()
         is_told = log.current is not None
         if not is_told and self._commands_when_told is not None and len(sim.commands) > self._commands_when_told:
             self._resume_after_command()
+        if not is_told and self._restore_speed:
+            self._restore_speed()
+            self._restore_speed = None
         self._commands_when_told = len(sim.commands) if is_told else None
         self._layout.fit_status_line(needs_two_rows=is_told)
 

@@ -78,6 +78,14 @@ async def test_a_fault_ends_it_at_the_first_press_and_the_run_plays(key):
         assert screen.driver.playing_speed == screen.driver.speed
 
 
+async def test_a_fast_run_slows_down_only_for_the_story():
+    async with open_demo("pbft", 7, speed=8.0) as (screen, pilot):
+        await pilot.press("]")
+        assert screen.driver.speed == screen.sim.scenario.default_speed
+        await pilot.press("escape")
+        assert screen.driver.speed == 8
+
+
 @pytest.mark.parametrize("name", ["pbft", "raft"])
 async def test_a_playing_run_waits_at_each_stop_and_then_has_its_speed_again(name):
     clock = Clock()
