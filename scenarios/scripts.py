@@ -13,7 +13,7 @@ from engine.base.commands.selection import suggest
 from engine.base.commands.variables import VARIABLE, explain_missing_value
 from engine.base.errors import CommandError, ParameterError, abbreviate
 from engine.base.lines import split_lines
-from engine.declarations.params import find_spec, has_parameter
+from engine.declarations.params import find_spec, has_parameter, similar_parameter
 from engine.tools.sweep.ranges import format_value
 
 if TYPE_CHECKING:
@@ -36,9 +36,11 @@ class Script(Struct, frozen=True):
         for name in names:
             if name in used:
                 continue
-            if hint := suggest(str(name).lower(), [one for one in used if one not in names]):
-                raise ParameterError(f"{kind.name} has no parameter {name!r}, and the script has no ${{{name}}}{hint}")
-            find_spec(kind.Params, name, kind.name)  # raises the error for a mistyped parameter
+            hint = suggest(str(name).lower(), [one for one in used if one not in names])
+            if not hint and (not self.text or similar_parameter(kind.Params, name)):
+                find_spec(kind.Params, name, kind.name)  # raises the error for a mistyped parameter
+            hint = hint or "; use it in a command, or remove it"
+            raise ParameterError(f"{kind.name} has no parameter {name!r}, and the script has no ${{{name}}}{hint}")
 
     def read(self, kind: type[Scenario], variables: Mapping[str, Any]) -> list[ScheduledCommand]:
         """Return the commands for `kind`, with each of the `variables` replaced by its value. Other text is unchanged.

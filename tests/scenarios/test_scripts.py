@@ -44,7 +44,7 @@ def test_only_the_variables_with_a_value_are_replaced(text: str, variables: dict
     [
         (CRASHES, {"crashes": 1, "contracters": 3}, "no parameter 'contracters'; did you mean contractors?"),
         (CRASHES, {"crashs": 1}, "did you mean 'crashes'?"),
-        ("heal # ${crashes}", {"crashes": 1}, "no parameter 'crashes'"),
+        ("heal # ${crashes}", {"crashes": 1}, "the script has no ${crashes}"),
         (CRASHES, {"crashes": "1\nheal"}, "one line"),
         (CRASHES, {"crashes": ""}, "one line"),
         (CRASHES, {"crashes": "few"}, "line 2: with crashes=few"),
