@@ -11,6 +11,7 @@ from engine.base.duration import SECOND
 from engine.base.viewdata.panes import Headline
 from engine.base.viewdata.status_text import (
     CommandHeadline,
+    CostHeadline,
     DivergenceHeadline,
     FailureHeadline,
     FirstActionHeadline,
@@ -34,6 +35,7 @@ from engine.views.headline import (
     COMMANDED,
     DISPLAY_TIME_S,
     ENDED,
+    FAILED,
     STALLED,
     causes_among,
     end_reason,
@@ -82,7 +84,9 @@ def compose_status_line(
         stop, is_stop_bold = inputs.guide_stop, True
         live = highest_ranking([one for one in candidates if not isinstance(one, CommandHeadline)])
     own = inputs.screen_headline
-    if own and not (isinstance(own, DivergenceHeadline) and live.rank >= STALLED):
+    if isinstance(own, CostHeadline):
+        live = live if live.rank >= FAILED else own
+    elif own and not (isinstance(own, DivergenceHeadline) and live.rank >= STALLED):
         live, is_stop_bold = own, False
     problem = () if stop or inputs.has_tutorial else _problem(sim)
     is_offered = problem and inputs.offers_normal_case and not own and live.rank < ENDED

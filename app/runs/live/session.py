@@ -101,6 +101,13 @@ class LiveProgram(Struct, frozen=True):
     """Called with the simulation on the screen, and again after each reset."""
 
 
+class EarlierRun(Struct, frozen=True):
+    """The run whose faults a what-if run repeats, and the `setting` in which it differs, such as `timeout=1s`."""
+
+    session: Session
+    setting: str
+
+
 class Session(Struct, frozen=True):
     """Everything needed to start or restart a run on the screen."""
 
@@ -133,6 +140,10 @@ class Session(Struct, frozen=True):
     """The program that the user has named, if the agents are real programs in virtual time."""
     opens_at: RunMoment | None = None
     """Where the run opens, paused, if the user returns to it in a browser."""
+    plays_from: int = 0
+    """The virtual time (µs) to which the run skips when it opens."""
+    earlier_run: EarlierRun | None = None
+    """The run with whose cost this one compares its own, if the user has asked "what if"."""
     notice: str = ""
     """A notification to show when the run opens."""
 

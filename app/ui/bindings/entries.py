@@ -45,6 +45,7 @@ class ActionEntry(NamedTuple):
     why_ignored: str = ""  # why it does not use them, if its title does not show that
     command: str = ""  # the command that it runs at once, if any
     parameter: str = ""  # the parameter that it sets to the value of the search, if any
+    setting: tuple[str, str] | None = None  # the parameter and the value with which it starts a new run, if any
     starts_new_run: bool = False  # if so, a search ranks it below an action on this run
     full_names: tuple[str, ...] = ()  # its parameter and its choice; a search that has one of them asks for the new run
     short_title: str = ""  # also finds it, but after the actions that use the same words

@@ -48,6 +48,10 @@ class DivergenceHeadline(Headline, frozen=True):
     """Says where two compared runs begin to differ."""
 
 
+class CostHeadline(Headline, frozen=True):
+    """Compares what the faults cost in two runs."""
+
+
 class StatusText(NamedTuple):
     """The sentences of the status line.
 

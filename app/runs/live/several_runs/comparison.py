@@ -9,6 +9,7 @@ from typing import NamedTuple, Self
 
 from app.runs.live.pacing.driver import Driver
 from app.runs.live.pacing.runs import Runs
+from app.runs.live.several_runs.compared_costs import ComparedCosts
 from app.runs.recordings.divergence import describe_agreement, find_divergence
 from app.runs.rewinding.branches import Branch, BranchTree, Position
 from app.runs.rewinding.history import History
@@ -143,6 +144,8 @@ class TwoBranches(Runs):
     refusal = REFUSED
     warnings: tuple[str, ...] = ()
     """The warnings about the parameter in which the sides differ, for example that it has no effect."""
+    costs: ComparedCosts | None = None
+    """The cost of the faults on each side, if the sides are a run and its variation."""
 
     def __init__(self, left: History, right: History, clock: Callable[[], float]) -> None:
         self.sides = left, right

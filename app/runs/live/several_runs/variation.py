@@ -5,8 +5,10 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from app.runs.control_run.controls import has_control_runs
 from app.runs.live.pacing.driver import Driver
 from app.runs.live.session import Session
+from app.runs.live.several_runs.compared_costs import ComparedCosts
 from app.runs.live.several_runs.comparison import TwoBranches
 from app.runs.rewinding.executed import cancel_positions, without_commands
 from app.runs.rewinding.history import History
@@ -19,6 +21,7 @@ from scenarios.presets import with_changes
 
 ORIGINAL, VARIATION = "original", "variation"
 MAX_LABEL_LENGTH = 24  # characters of the label that names the change
+MAX_CHECKED_EVENTS = 5_000
 ONE_SEED_CAVEATS = ("this is one seed, and others may give another result", "one seed; others may differ", "one seed")
 
 
@@ -100,9 +103,25 @@ def vary_command(
 
 def _standalone_session(session: Session, script: Sequence[ScheduledCommand]) -> Session:
     """Return `session` as a standalone run, with all its commands as a `script`."""
-    return replace(
-        session, script=tuple(script), experiment="", tutorial="", bookmark=None, replay=None, file="", opens_at=None
+    return Session(
+        session.scenario,
+        session.params,
+        session.seed,
+        tuple(script),
+        session.speed,
+        session.paused,
+        program=session.program,
     )
+
+
+def check_commands(kind: type[Scenario], session: Session, until: int) -> None:
+    """Raise SwarmscopeError if `session` is invalid, or refuses a command by the time `until` (µs).
+
+    Only the start of a long run is checked, so that the user does not wait.
+    """
+    sim = launch(kind, session.params, session.seed or 0, session.script)
+    last = max([timed.at or 0 for timed in session.script], default=0)
+    sim.run_to(min(until, last), MAX_CHECKED_EVENTS)
 
 
 class TwoVariations(TwoBranches):
@@ -162,6 +181,8 @@ def start_variation(driver: Driver, varied: Variation) -> tuple[Driver, TwoVaria
         for one in (varied.before, varied.after)
     ]
     both = TwoVariations(left, right, clock, varied.label, driver.history.branch.events)
+    if has_control_runs(left.sim) and (varied.before.script or varied.after.script):
+        both.costs = ComparedCosts(kind, varied.before, varied.after, clock)
     beside = Driver(both, speed=driver.speed, paused=True, clock=clock)
     beside.go_to_time(driver.sim.now)
     return beside, both

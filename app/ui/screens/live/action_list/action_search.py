@@ -50,7 +50,8 @@ class ActionSearch:
 
     `entries_for` builds all entries for a search, and `typed` the one that runs the search as a command. `histories`
     has those of the items, `messages` those of the message types, and `scenarios` those of other scenarios. `refuse`
-    tells the user why something was not done, and `select` selects an agent.
+    tells the user why something was not done, and `select` selects an agent. After a fault, `repeat_faults` starts a
+    run with the same faults, given a parameter and its value.
     """
 
     def __init__(
@@ -62,6 +63,7 @@ class ActionSearch:
         messages: MessageEntries,
         scenarios: ScenarioEntries,
         *,
+        repeat_faults: Callable[[str, str], None] | None,
         refuse: Callable[[str], None],
         select: Callable[[int], None],
     ) -> None:
@@ -71,6 +73,7 @@ class ActionSearch:
         self._histories = histories
         self._messages = messages
         self._scenarios = scenarios
+        self._repeat_faults = repeat_faults
         self._refuse = refuse
         self._select = select
         self.entries = entries_for(Query())
@@ -95,11 +98,19 @@ class ActionSearch:
         """
         question = _WHAT_IF.match(text)
         if question is None:
-            return self._with_scenarios(self._find_completed(_in_usual_words(text)), text)
+            return self._with_same_faults(self._with_scenarios(self._find_completed(_in_usual_words(text)), text))
         change = text[question.end() :].rstrip("? ")
-        found = self._find_completed(change) if has_search_words(change) else []
+        found = self._with_same_faults(self._find_completed(change)) if has_search_words(change) else []
         vary = [entry for entry in self.entries if entry.action == BY_ID["same"]]
         return [*[entry for entry in found if entry.action != BY_ID["same"]], *vary]
+
+    def _with_same_faults(self, found: list[ActionEntry]) -> list[ActionEntry]:
+        """Return `found`. If its best entry sets a parameter, first offer the faults of this run with that value."""
+        if self._repeat_faults is None or not _uses_all_words(found) or found[0].setting is None:
+            return found
+        name, value = found[0].setting
+        run = partial(self._repeat_faults, name, value)
+        return [ActionEntry(f"Same faults with {name}={value}", "New run that compares the costs", "", run), *found]
 
     def _with_scenarios(self, found: list[ActionEntry], text: str) -> list[ActionEntry]:
         """Return `found` after the scenario that `text` names. A part of a name counts if no other entry can use it."""

@@ -68,6 +68,7 @@ def parameter_entries(
             has_effect=has_effect,
             ignores=query.unused(amounts=[value]),
             parameter=spec.name if value else "",
+            setting=(spec.name, value) if value else None,
             starts_new_run=True,
             full_names=(spec.name,),
         )
@@ -84,6 +85,7 @@ def parameter_entries(
                     keywords="switch",
                     has_effect=has_effect,
                     ignores=query.unused(),
+                    setting=(spec.name, choice),
                     starts_new_run=True,
                     full_names=(spec.name, choice),
                 )
@@ -110,6 +112,7 @@ def _with_derived_size(
                 title=f"Set {spec.name}: {value}",
                 help=f"New run with {count} {label}",
                 run=partial(open_dialog, spec.name, str(value)),
+                setting=(spec.name, str(value)),
                 ignores=query.unused(amounts=[query.how_many]),
             )
     closest = [f"{spec.name}={value} gives {size} {label}" for value, size in sizes.items()]

@@ -121,7 +121,7 @@ class LifecycleController:
             self._restart_run(None)
 
     def _restart_run(self, seed: int | None) -> None:
-        session = replace(self._session_at_speed(), seed=seed, paused=self._is_paused_by_user)
+        session = replace(self.session_at_speed(), seed=seed, paused=self._is_paused_by_user)
         # The replay only led to the step at which the tutorial resumed, or to the moment of a reload.
         if session.bookmark or (session.replay is not None and session.replay.is_of_new_run):
             session = replace(session, bookmark=None, replay=None)
@@ -131,7 +131,7 @@ class LifecycleController:
             )
             session = replace(session, replay=replay)
         if seed is None:
-            session = replace(session, replay=None, file="")
+            session = replace(session, replay=None, file="", earlier_run=None)
         tutorial = self._host.tutorial
         if seed is None and tutorial is not None and tutorial.runner.bookmark() is not None:
             notice = f"The tutorial starts again with a new seed. Your place with seed {self._run.sim.seed} is kept."
@@ -179,7 +179,7 @@ class LifecycleController:
         if not self.can_change_parameters:
             self._host.refuse(self._run.driver.runs.refusal or "Only a simulated run can start with other parameters.")
             return
-        current = self._session_at_speed()
+        current = self.session_at_speed()
         seed = self._run.sim.seed
         session = Session(current.scenario, current.params, seed, speed=current.speed, paused=self._is_paused_by_user)
         self._host.open_dialog(
@@ -192,9 +192,9 @@ class LifecycleController:
             self._host.refuse("Only a simulated run can be saved and left from here.", advice="Press {menu} first.")
             return
         notice = f"The run of {self.autosave.title} is in the menu, under Saved runs."
-        self._leave_for(Session(scenario, with_preset(find(scenario), DEMO, {}), notice=notice))
+        self.leave_for(Session(scenario, with_preset(find(scenario), DEMO, {}), notice=notice))
 
-    def _leave_for(self, session: Session) -> None:
+    def leave_for(self, session: Session) -> None:
         """Save this run, however short it was, and play `session` in its place."""
         self.autosave.is_kept = True
         app_services(self._host.app).play(session)
@@ -204,13 +204,15 @@ class LifecycleController:
         """Whether a run that replaces this one starts paused."""
         return self._run.driver.paused and not self._run.driver.ended
 
-    def _session_at_speed(self) -> Session:
+    def session_at_speed(self) -> Session:
+        """Return the session that starts this run again, at its present speed."""
         speed = self._run.driver.speed
         return replace(
             self._run.session,
             speed=math.inf if speed is None else speed,
             ignores_bookmark=True,
             opens_at=None,
+            plays_from=0,
             notice="",
         )
 
@@ -232,7 +234,7 @@ class LifecycleController:
         if edited is None:
             host.inform(f"{Path(run.session.scenario).name} has not changed since it was loaded.")
             return
-        session = replace(self._session_at_speed(), seed=run.sim.seed)
+        session = replace(self.session_at_speed(), seed=run.sim.seed)
         host.open_dialog(ReloadDialog(run.driver, session, edited, self._switch_to))
 
     def _reason_not_to_reload(self) -> str:

@@ -21,7 +21,7 @@ from app.ui.screens.live.several_runs.compare_controllers import (
 )
 from app.ui.screens.live.several_runs.multi_run import MultiRunScreen
 from engine.base.errors import CommandError
-from engine.base.viewdata.status_text import DivergenceHeadline
+from engine.base.viewdata.status_text import CostHeadline, DivergenceHeadline
 from widgets.kit.text import first_fitting
 from widgets.main_view.pane import MainViewBody
 from widgets.metrics.sparkline import RIVAL, SERIES
@@ -41,7 +41,7 @@ class CompareScreen(MultiRunScreen):
         session = replace(session, tutorial="")  # it stays with its own run
         framer = ControlFramer(branches) if isinstance(branches, RunAndControl) else BranchesFramer(branches, selected)
         super().__init__(driver, session, framer)
-        driver.idle_tasks.insert(0, self.playback.search_for_divergence)
+        driver.idle_tasks[:0] = self.playback.search_for_divergence, self.playback.measure_costs
 
     def _create_layout(self) -> CompareLayoutController:
         return CompareLayoutController(self, self.panes, self.run.scenario.name, self.update_titles)
@@ -66,8 +66,8 @@ class CompareScreen(MultiRunScreen):
             pane.heading = first_fitting(headings, pane.heading_width, pane.PANE_TITLE)
 
     def explain_status_line(self) -> None:
-        """Explain a stall or an error. Otherwise the status line has the divergence, so give that in full."""
-        if not isinstance(self.renderer.headline, DivergenceHeadline):
+        """Explain a stall or an error. Otherwise the status line compares the sides, so say how they diverge."""
+        if not isinstance(self.renderer.headline, CostHeadline | DivergenceHeadline):
             super().explain_status_line()
         else:
             self.inform("\n".join(self.branches.shared_prefix.describe(self.branches.labels)))

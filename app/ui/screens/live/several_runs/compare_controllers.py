@@ -18,7 +18,8 @@ from app.ui.screens.live.why.causes import CauseController
 from app.ui.screens.live.why.why import WhyScreen
 from engine.base.duration import brief_duration, format_duration
 from engine.base.viewdata.panes import Headline
-from engine.base.viewdata.status_text import DivergenceHeadline
+from engine.base.viewdata.status_text import CostHeadline, DivergenceHeadline
+from engine.judge.sentences import SEPARATOR
 from engine.runtime.trace.trace import TraceEvent
 from engine.views.causal_chains import causal_chain
 from widgets.kit.text import format_count
@@ -64,7 +65,7 @@ class ComparePlaybackController(PlaybackController):
         return self._run.history
 
     def headline(self) -> Headline:
-        """Return the divergence point, at several lengths.
+        """Return the cost of the faults on both sides, or else the divergence point, at several lengths.
 
         While the runs are equal, return the warning about the change, if there is one.
         """
@@ -75,16 +76,39 @@ class ComparePlaybackController(PlaybackController):
             return DivergenceHeadline(
                 (f"No divergence up to {brief_duration(shared.compared)} · {warnings[0]}", warnings[0]), "warn", rank=0
             )
+        if costs := self._describe_costs():
+            return CostHeadline(costs, "accent", rank=0)
         widths = range(self._host.app.size.width - 3, MIN_DIVERGENCE_CELLS, -4)
         texts = [self._branches.describe_divergence(width) for width in widths]
         return DivergenceHeadline(tuple(dict.fromkeys(texts)) or ("",), "accent", rank=0)
+
+    def _describe_costs(self) -> tuple[str, ...]:
+        """Return the costs, followed by the divergence where that fits. Return nothing if none are known."""
+        costs, (left, right) = self._branches.costs, self._branches.names
+        if costs is None or not costs.are_worth_comparing:
+            return ()
+        texts = *costs.describe(f"in the {right}", f"in the {left}"), *costs.describe("", f"in the {left}")
+        texts = tuple(sorted(set(texts), key=len, reverse=True))
+        room = self._host.app.size.width - 3 - len(texts[0] + SEPARATOR)
+        if room < MIN_DIVERGENCE_CELLS:
+            return texts
+        return texts[0] + SEPARATOR + self._branches.describe_divergence(room), *texts
+
+    def measure_costs(self, seconds: float) -> bool:
+        """Measure the costs for about `seconds`. Return True if work remains."""
+        costs = self._branches.costs
+        return costs is not None and costs.work(seconds, self._draw_if_paused)
+
+    def _draw_if_paused(self) -> None:
+        if self._driver.paused:  # no frames are drawn then
+            self._host.draw(everything=True)
 
     def search_for_divergence(self, seconds: float) -> bool:
         """Search for about `seconds` up to the position of the runs. Return True if work remains."""
         before = self._branches.shared_prefix
         has_work = self._branches.search_to_position(seconds)
-        if not has_work and self._driver.paused and self._branches.shared_prefix != before:  # no frames are drawn then
-            self._host.draw(everything=True)
+        if not has_work and self._branches.shared_prefix != before:
+            self._draw_if_paused()
         return has_work
 
     def step(self) -> None:

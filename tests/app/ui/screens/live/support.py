@@ -69,8 +69,8 @@ class Screenless:
             agent=self.sim.ids[self.selected], agent_name=self.selected, select_agent=lambda agent: None
         )
         commands = Recorder(self.calls, specs=self.commands.specs)
-        others = Recorder(self.calls, can_change_parameters=True, is_simulated=True)
-        controller = ActionListController(self.host, self.run, selection, commands, *[others] * 6)
+        others = Recorder(self.calls, can_change_parameters=True, is_simulated=True, is_offered=False)
+        controller = ActionListController(self.host, self.run, selection, commands, *[others] * 7)
         controller.open(LIVE, unavailable, [])
         return self.calls.pop()[1]
 
