@@ -30,6 +30,8 @@ class Verdict(NamedTuple):
     """Whether an invariant was violated after the control had ended, so that the cause is unknown."""
     is_late: bool = False
     """Whether the run has continued since, and its control has yet to catch up."""
+    has_halted: bool = False
+    """Whether no event is left although work remains, so that the run ends before its outage can be measured."""
 
     @property
     def latest(self) -> Judgement:
@@ -107,22 +109,30 @@ class Verdict(NamedTuple):
         return max([state.longest_outage for state in self.states])
 
     @property
+    def outage_lasts(self) -> bool:
+        """Whether work has stopped at the `latest` state, so that `outage` is a lower bound."""
+        return self.latest.present_outage > 0 or self.has_halted
+
+    @property
     def caught_up_after(self) -> int | None:
         """The µs from the first fault until the run had made up for its latest harm; None if that is not known."""
         state = next((one for one in reversed(self.states) if one.harms), self.latest)
-        return state.caught_up_at - self.faults.first.start.time if state.caught_up_at <= state.reading.time else None
+        is_known = state.caught_up_at <= state.reading.time and not self.has_halted
+        return state.caught_up_at - self.faults.first.start.time if is_known else None
 
     @property
     def catch_up(self) -> CatchUp:
         """Whether `caught_up_after` is known, and why not."""
         if self.luck:
             return CatchUp.LUCK
+        if self.has_halted:
+            return CatchUp.STILL_BEHIND
         if self.caught_up_after is not None:
             return CatchUp.CAUGHT_UP
         if not any(state.harms for state in self.states):
             return CatchUp.NEVER_BEHIND
-        is_timing = self.work.is_broadcast and self.active and not self.is_harmed  # each update opens a gap
-        return CatchUp.LUCK if is_timing else CatchUp.STILL_BEHIND
+        is_timing = self.work.is_broadcast and self.active  # each update opens a gap, which closes again
+        return CatchUp.LUCK if is_timing and (self.latest.is_level or not self.is_harmed) else CatchUp.STILL_BEHIND
 
     @property
     def behind_for(self) -> int | None:

@@ -71,7 +71,7 @@ def test_the_keys_of_a_sweep(output_of):
     sweep = output_of("sweep", "gossip", "-p", "agents=4,5", "--seeds", "2", "--jobs", "1")
     definition = set(re.findall(r"`(\w+)`", SECTIONS["sweep"].partition("|")[0]))
     assert set(sweep) - definition == documented("sweep")
-    assert {*sweep["rows"][0], "evaluation_error"} == keys_in(
+    assert {*sweep["rows"][0], "evaluation_error", "fault_cost"} == keys_in(
         API_PAGE.partition("## SweepRows\n")[2].partition("###")[0]
     )
     assert set(sweep["points"][0]) == documented("Point of a sweep")

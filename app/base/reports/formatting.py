@@ -31,10 +31,14 @@ def format_table(rows: Sequence[Sequence[str]], right: Sequence[int] = ()) -> st
     return "\n".join(lines)
 
 
+def page_width() -> int:
+    """Return the number of columns that a line may use."""
+    return min(max(shutil.get_terminal_size().columns, MIN_COLUMNS), MAX_COLUMNS)
+
+
 def wrap_after_prefix(text: str, prefix: str = GAP) -> str:
     """Wrap `text` to the terminal width after `prefix`, and align continuation lines with its start."""
-    width = min(max(shutil.get_terminal_size().columns, MIN_COLUMNS), MAX_COLUMNS)
-    text_width = max(width - len(prefix), MIN_COLUMNS // 2)
+    text_width = max(page_width() - len(prefix), MIN_COLUMNS // 2)
     indent = "  " if text.startswith("- ") else ""  # A list item gets a hanging indent.
     lines = textwrap.wrap(text, text_width, subsequent_indent=indent, break_long_words=False, break_on_hyphens=False)
     lines = lines or [""]

@@ -10,7 +10,7 @@ from engine.judge.figures import FIGURES, CatchUp, read_figure
 from engine.simulation import Simulation
 
 _INSTEAD_OF_HELP = {
-    CatchUp.LUCK: "luck decides which run is ahead",
+    CatchUp.LUCK: "luck or timing decides which run is ahead",
     CatchUp.STILL_BEHIND: "still behind the run without the fault",
     CatchUp.NEVER_BEHIND: "never clearly behind the run without the fault",
 }

@@ -74,7 +74,7 @@ def _period_data(controls: ControlRuns, faults: ComparedFaults) -> dict[str, Any
     harmful = [verdict for verdict in ordered if verdict.has_had_effect or verdict.violations]
     has_recovery = last is not None and last.work is not UNMEASURED
     return {
-        "faults": list(period.faults),
+        "faults": faults.commands,
         "start": seconds(period.start.time),
         "repaired": None if period.repair is None else seconds(period.repaired),
         "verdicts": entries,
@@ -117,7 +117,7 @@ def _recovery_data(verdict: Verdict, told: Verdict) -> dict[str, Any]:
         "time": round(seconds(verdict.latest.reading.time), DIGITS),
         "text": SEPARATOR.join(filter(None, (summarize(told), describe_cause(told)))),
         "outage": _rounded(verdict.outage),
-        "outage_lasts": verdict.latest.present_outage > 0,
+        "outage_lasts": verdict.outage_lasts,
         "catch_up": str(verdict.catch_up),
         "caught_up_after": _rounded(verdict.caught_up_after),
         "behind_for": _rounded(verdict.behind_for),

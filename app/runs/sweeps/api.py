@@ -43,7 +43,9 @@ class SweepRows(list[Row]):
     Keys:
         params, seed: The inputs of the run.
         digest, events: The hash and the number of its events.
+        time: Its duration in virtual seconds.
         metrics: Each metric by name.
+        fault_cost: Only in a sweep with a script: the [cost of the run's faults](json.md#cost-of-a-run).
         invariants: Whether each invariant holds; None without a verdict.
         exercised: Whether each invariant checked anything.
         failures: The number of exceptions.
@@ -64,7 +66,8 @@ class SweepRows(list[Row]):
         """Return a dict for each point, with `params`, `runs`, `median`, `theory`, and the mean as `value`.
 
         `low` and `high` are the ends of the mean's 95% confidence interval. `missing` counts the runs without a value.
-        If no run of a point has one, its statistics are None.
+        If no run of a point has one, its statistics are None. With a script, `metric` can be `"outage"`,
+        `"caught_up_after"` or `"behind"`, and `lower_bounds` counts the runs that had not recovered.
         """
         points: list[dict[str, Any]] = self.findings(metric).as_data()["points"]
         return points
@@ -72,8 +75,8 @@ class SweepRows(list[Row]):
     def to_frame(self, library: str | None = None) -> Any:
         """Return a data frame with a row per run and the columns of `results.csv`, such as `params.agents`.
 
-        The columns include `seed`, `digest`, `events`, `failures`, `hang`, `params.NAME`, `metrics.NAME` and
-        `invariants.NAME`.
+        The columns include `seed`, `digest`, `events`, `failures`, `hang`, `params.NAME`, `metrics.NAME`,
+        `invariants.NAME` and `fault_cost.NAME`.
 
         `library` is `"pandas"` or `"polars"`; the default is whichever is installed, and pandas if both are. Raises
         ImportError if neither is.

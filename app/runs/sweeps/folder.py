@@ -27,8 +27,18 @@ RESULTS_FILE = "results.jsonl"
 TABLE_FILE = "results.csv"
 PARQUET_FILE = "results.parquet"
 SCRIPT_FILE = "script.txt"
-NESTED_FIELDS = ("params", "metrics", "invariants")
+NESTED_FIELDS = ("params", "metrics", "invariants", "fault_cost")
 """The dicts in a row that become table columns such as `params.agents`, as in pandas.json_normalize."""
+
+
+class _StoredCost(TypedDict):
+    outage: float | None
+    outage_lasts: bool | None
+    catch_up: str | None
+    caught_up_after: float | None
+    behind_for: float | None
+    behind: int | None
+    verdicts: list[dict[str, Any]]
 
 
 class _StoredRow(TypedDict):
@@ -39,6 +49,8 @@ class _StoredRow(TypedDict):
     invariants: dict[str, bool | None]
     exercised: NotRequired[dict[str, bool]]  # since 0.5.0
     events: int
+    time: NotRequired[float]  # after 2.0.0
+    fault_cost: NotRequired[_StoredCost]  # after 2.0.0, if the sweep has a script
     failures: int
     hang: NotRequired[bool]  # since 2.0.0
     evaluation_error: NotRequired[str]  # since 2.0.0, if the run has one
@@ -219,7 +231,7 @@ def check_parquet() -> None:
 
 def flatten_row(row: Row) -> dict[str, Any]:
     """Flatten a row into table cells. A metric with one value per agent becomes JSON."""
-    cells = {f"{part}.{name}": value for part in NESTED_FIELDS for name, value in row[part].items()}
+    cells = {f"{part}.{name}": value for part in NESTED_FIELDS for name, value in row.get(part, {}).items()}
     cells = {name: to_json(value) if isinstance(value, (dict, list)) else value for name, value in cells.items()}
     scalars = {name: value for name, value in row.items() if not isinstance(value, dict)}
     return {**scalars, **cells}

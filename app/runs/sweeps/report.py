@@ -2,8 +2,8 @@
 
 import re
 from collections import Counter
-from collections.abc import Iterable, Iterator
-from itertools import count
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import chain, count
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -13,17 +13,18 @@ from app.base.reports.formatting import format_page, format_table
 from app.base.storage.files import open_for_replacement, replace_file, shell_quote
 from app.base.system.platforms import program_command
 from app.runs.sweeps.results import SweepResults
+from app.runs.sweeps.tables import format_comparisons, format_points
 from app.runs.sweeps.trial import Row
 from engine.base.commands.selection import suggest
 from engine.base.errors import ParameterError
 from engine.base.plural import plural
-from engine.base.viewdata.formatting import NO_VALUE, format_metric
+from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.sweep import SweepChart
 from engine.declarations.scenario import Scenario
 from engine.tools.sweep.charts import build_chart
 from engine.tools.sweep.plan import Job
 from engine.tools.sweep.ranges import format_value
-from engine.tools.sweep.samples import Comparison, PointSummary, Samples, SweepMetric, find_metric
+from engine.tools.sweep.samples import DURATION, Comparison, PointSummary, Samples, SweepMetric, find_metric
 from engine.tools.sweep.statistics import Estimate
 from scenarios.changed_params import ChangedParams, changes_from_defaults
 from scenarios.old_values import with_old_values
@@ -32,7 +33,7 @@ from widgets.sweep.chart import draw
 
 CHART_SIZE = 110, 26  # columns and rows of a saved chart
 BROKE_PREFIX = "broke "  # of the keys under `broken` in the JSON output
-MAX_TABLE_POINTS = 30  # a longer table is omitted
+SHOWN_COSTS = ("outage", "caught_up_after")  # beside a metric that the user has not chosen
 
 
 class PlayCommand(NamedTuple):
@@ -77,16 +78,21 @@ class PlayCommand(NamedTuple):
 class SweepReport:
     """The statistics of one metric, and the number of runs with each kind of failure."""
 
-    def __init__(self, results: SweepResults, rows: Iterable[Row], metric: SweepMetric) -> None:
+    def __init__(
+        self, results: SweepResults, rows: Iterable[Row], metric: SweepMetric, costs: Sequence[SweepMetric] = ()
+    ) -> None:
         self.samples = Samples(results.plan, metric)
+        others = [Samples(results.plan, other) for other in (*costs, *([DURATION] if metric.is_total else []))]
         self.broken: Counter[str] = Counter()
         self.undecided: Counter[str] = Counter()
         """The runs in which a safety invariant has no verdict, by its name. They are not failures."""
         self.first_broken: Job | None = None
         self.runs = 0
-        safety = results.safety_invariants
+        safety, has_fault = results.safety_invariants, False
         for row in rows:
-            self.samples.add(row)
+            for samples in (self.samples, *others):
+                samples.add(row)
+            has_fault |= "fault_cost" not in row or bool(row["fault_cost"]["verdicts"])
             self.runs += 1
             failures = [f"{BROKE_PREFIX}{name}" for name in safety if row["invariants"].get(name) is False]
             failures += ["raised an error"] if row["failures"] else []
@@ -96,6 +102,8 @@ class SweepReport:
             self.undecided.update([name for name in safety if row["invariants"].get(name, True) is None])
             if failures and self.first_broken is None:
                 self.first_broken = Job(row["params"], row["seed"])
+        self.beside = [other for other in others if (_differs(other) if other.metric is DURATION else has_fault)]
+        """The further columns of the table: the costs of the faults, and the durations if they affect the metric."""
 
     @property
     def chart(self) -> SweepChart | None:
@@ -104,7 +112,7 @@ class SweepReport:
 
     def format_points(self) -> str:
         """Return a table with the statistics of each point, or "" if there are too many points."""
-        return _points_table(self.samples)
+        return format_points(self.samples, self.beside)
 
     def as_data(self) -> dict[str, Any]:
         """Return the statistics that `--json` prints. The caller adds the definition, `runs`, `warnings` and `rows`.
@@ -117,6 +125,7 @@ class SweepReport:
             runs: The number of finished runs.
             figure: The name of the metric or invariant that the statistics describe.
             points: The [statistics of each point](#point-of-a-sweep).
+            beside: The same for each further column of the table, by name: `outage`, `caught_up_after` and `duration`.
             comparisons: The [differences between settings](#comparison-in-a-sweep).
             broken: The number of runs with each failure, under the keys `broke INVARIANT`, `raised an error`,
                 `hung without a fault` and `had an evaluation error`.
@@ -127,27 +136,34 @@ class SweepReport:
         return {
             "figure": self.samples.metric.name,
             "points": [_point_data(point) for point in self.samples.summaries()],
+            "beside": {other.metric.name: list(map(_point_data, other.summaries())) for other in self.beside},
             "comparisons": [_comparison_data(comparison) for comparison in self.samples.comparisons()],
             "broken": dict(self.broken),
             "undecided": dict(self.undecided),
         }
 
 
+def _differs(samples: Samples) -> bool:
+    """Return whether the table would show different means for the points."""
+    return len({format_metric(point.estimate.value) for point in samples.summaries() if point.estimate}) > 1
+
+
 def summarize(results: SweepResults, name: str | None, rows: Iterable[Row] | None = None) -> SweepReport:
     """Summarize one metric or invariant. Without a name, choose the first that differs between points, and prefer
-    those with a theoretical value. `rows` replaces the rows in the folder. Raises ParameterError."""
+    those with a theoretical value, and add the cost of the faults. `rows` replaces the rows in the folder. Raises
+    ParameterError."""
     rows = results if rows is None else rows
     if name is not None:
         return SweepReport(results, rows, _find_metric(results, name))
     theory: dict[str, float] = next((row["theory"] for row in rows), {})
-    candidates = sorted(results.metrics, key=lambda metric: metric.name not in theory)
+    own = [metric for metric in results.metrics if metric.row_key == "metrics"]
+    candidates = sorted(own, key=lambda metric: metric.name not in theory)
     if not candidates:
         raise ParameterError(f"{results.folder.results} has no numeric metrics or invariants to show")
-    for metric in candidates:
-        report = SweepReport(results, rows, metric)
-        if report.samples.varies:
-            return report
-    return SweepReport(results, rows, candidates[0])
+    costs = [metric for metric in results.metrics if metric.name in SHOWN_COSTS and results.spec.script]
+    reports = (SweepReport(results, rows, metric, [one for one in costs if one != metric]) for metric in candidates)
+    first = next(reports)
+    return next((report for report in chain([first], reports) if report.samples.varies), first)
 
 
 def _find_metric(results: SweepResults, name: str) -> SweepMetric:
@@ -164,19 +180,14 @@ def format_details(report: SweepReport, play: PlayCommand) -> str:
     """Return the text below the chart: comparisons, failures, and the commands that open example runs."""
     return format_page(
         "",
-        (
-            "",
-            format_table(
-                [_comparison_cells(report.samples, comparison) for comparison in report.samples.comparisons()]
-            ),
-        ),
+        ("", format_comparisons(report.samples)),
         ("", format_table([(line,) for line in _failure_lines(report)])),
         ("Open a run", _format_play_commands(report, play)),
     )
 
 
 def _failure_lines(report: SweepReport) -> Iterator[str]:
-    """Yield a line for each kind of failure, and one for the runs that the statistics leave out."""
+    """Yield a line for each kind of failure, and for each reason to read the statistics with care."""
     total = plural(report.runs, "run")
     for failure, runs in report.broken.items():
         if failure.startswith(BROKE_PREFIX):
@@ -184,73 +195,16 @@ def _failure_lines(report: SweepReport) -> Iterator[str]:
         yield f"✗ {runs:,} of {total} {failure}"
     for name, runs in report.undecided.items():
         yield f"? {name} has no verdict in {runs:,} of {total}"
-    missing = sum(point.missing for point in report.samples.summaries())
-    if 0 < missing < report.runs:
-        yield f"! {missing:,} of {total} have no value of {report.samples.metric.name}; the statistics omit them"
-
-
-def _points_table(samples: Samples) -> str:
-    summaries = samples.summaries()
-    if not any(point.runs for point in summaries):
-        return f"no run has a value of {samples.metric.name}"
-    if len(summaries) > MAX_TABLE_POINTS:
-        return ""
-    is_share = samples.is_share
-    unit = f" ({samples.metric.unit})" if samples.metric.unit and not is_share else ""
-    rows = [(*samples.names, f"{samples.metric.label}{unit}", "95% interval", "median", "p10 to p90", "theory", "runs")]
-    rows += [_point_cells(point, is_share) for point in summaries]
-    hidden = {column for column in range(len(rows[0])) if {row[column] for row in rows[1:]} == {NO_VALUE}}
-    if samples.is_binary or all(point.runs <= 1 for point in summaries):
-        hidden |= {len(samples.names) + 2, len(samples.names) + 3}  # the median and the percentiles
-    visible = [tuple(cell for column, cell in enumerate(row) if column not in hidden) for row in rows]
-    return format_table(visible, right=range(len(visible[0]) - 1))
-
-
-def _point_cells(point: PointSummary, is_share: bool) -> tuple[str, ...]:
-    statistics: tuple[str, ...] = (NO_VALUE,) * 4
-    if point.estimate is not None and (spread := point.percentiles) is not None:
-        statistics = (
-            _format_number(point.estimate.value, is_share),
-            _format_interval(point.estimate, is_share),
-            _format_number(spread.median, is_share),
-            f"{_format_number(spread.p10, is_share)} to {_format_number(spread.p90, is_share)}",
-        )
-    return (
-        *[format_value(value) for value in point.params.values()],
-        *statistics,
-        _format_number(point.theory, is_share),
-        f"{point.runs:,}{_format_missing(point.missing)}",
-    )
-
-
-def _comparison_cells(samples: Samples, comparison: Comparison) -> tuple[str, ...]:
-    is_share = samples.is_share
-    sign = "+" if comparison.difference.value > 0 else ""
-    points = " points" if is_share else ""
-    seeds = comparison.difference.runs
-    pairing = "with the same seed" if seeds == comparison.pairs else f"from {plural(seeds, 'seed')}"
-    return (
-        f"{comparison.name} {format_value(comparison.other)} instead of {format_value(comparison.base)}",
-        f"{sign}{_format_number(comparison.difference.value, is_share)}".replace("%", points),
-        _format_interval(comparison.difference, is_share).replace("%", ""),
-        f"{plural(comparison.pairs, 'pair')} {pairing}{_format_missing(comparison.missing)}",
-    )
-
-
-def _format_missing(count: int) -> str:
-    return f", {count:,} more without a value" if count else ""
-
-
-def _format_interval(estimate: Estimate, is_share: bool) -> str:
-    return (
-        f"{_format_number(estimate.low, is_share)} to {_format_number(estimate.high, is_share)}"
-        if estimate.runs > 1
-        else NO_VALUE
-    )
-
-
-def _format_number(value: float | None, is_share: bool) -> str:
-    return format_metric(value, percent=is_share)
+    has_lower_bound = False
+    for samples in (report.samples, *report.beside):
+        summaries = samples.summaries()
+        has_lower_bound |= any(point.lower_bounds for point in summaries)
+        if 0 < (missing := sum(point.missing for point in summaries)) < report.runs:
+            yield f"! {missing:,} of {total} have no value of {samples.metric.name}; the statistics omit them"
+        if samples.metric is DURATION:
+            yield "! The totals cover different durations; --until gives all runs the same one"
+    if has_lower_bound:
+        yield "! > marks a lower bound: some runs were still stalled or behind at their end"
 
 
 def _format_play_commands(report: SweepReport, play: PlayCommand) -> str:
@@ -271,6 +225,7 @@ def _point_data(point: PointSummary) -> dict[str, Any]:
         median, tenth, ninetieth: The median, and the 10th and 90th percentiles.
         theory: The theoretical value, or null.
         runs, missing: The number of runs with a value, and without one.
+        lower_bounds: The number of runs that had not recovered, so that their cost and the statistics are lower bounds.
     """
     spread = point.percentiles
     return {
@@ -278,6 +233,7 @@ def _point_data(point: PointSummary) -> dict[str, Any]:
         "median": spread and spread.median,
         "theory": point.theory,
         "missing": point.missing,
+        "lower_bounds": point.lower_bounds,
         "tenth": spread and spread.p10,
         "ninetieth": spread and spread.p90,
         **_estimate_data(point.estimate),

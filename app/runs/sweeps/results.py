@@ -14,7 +14,7 @@ from app.runs.sweeps.spec import SPEC_FILE, SweepSpec, read_spec
 from engine.base.errors import ScenarioError, SwarmscopeError
 from engine.tools.sweep.plan import Plan
 from engine.tools.sweep.ranges import Axis, Range, Value
-from engine.tools.sweep.samples import SweepMetric, metrics_of
+from engine.tools.sweep.samples import COSTS, SweepMetric, metrics_of
 from scenarios.registry import is_file_name
 
 if TYPE_CHECKING:
@@ -58,14 +58,16 @@ class SweepResults:
 
     @property
     def metrics(self) -> list[SweepMetric]:
-        """The scenario's metrics and invariants, followed by those that only the rows have."""
+        """The scenario's metrics and invariants, followed by those that only the rows have, and the faults' costs."""
         declared = [] if self.scenario_class is None else metrics_of(self.scenario_class)
         stored = [
             *map(SweepMetric, self._stored_metrics),
             *(SweepMetric(name, is_invariant=True) for name in self._stored_invariants),
         ]
         names = {metric.name for metric in declared}
-        return [*declared, *(metric for metric in stored if metric.name not in names)]
+        own = [*declared, *(metric for metric in stored if metric.name not in names)]
+        names = {metric.name for metric in own}
+        return [*own, *(cost for cost in COSTS if self.spec.script and cost.name not in names)]
 
     @property
     def safety_invariants(self) -> list[str]:

@@ -298,9 +298,11 @@ def _describe_difference(stored: Row, fresh: Row) -> str:
         return "hangs, which its row does not say"
     if "evaluation_error" in fresh and "evaluation_error" not in stored:
         return "has an evaluation error, which its row does not say"
-    for part in ("metrics", "invariants"):
-        for name, value in stored[part].items():
-            if name not in fresh[part]:
+    for part in ("metrics", "invariants", "fault_cost"):
+        for name, value in stored.get(part, {}).items():
+            if name == "verdicts" and part == "fault_cost":  # their wording may change
+                continue
+            if name not in fresh.get(part, {}):
                 return f"no longer reports {name}"
             if fresh[part][name] != value:
                 return f"now gives {name} = {fresh[part][name]} instead of {value}"

@@ -3,14 +3,16 @@
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import fsum, inf
 from statistics import fmean
-from typing import Any
+from typing import Any, Literal
 
 from msgspec import Struct
 
 from engine.base.commands.selection import suggest
 from engine.base.errors import ParameterError
 from engine.base.quantiles import interpolated_quantile
+from engine.declarations.decorators import MetricSpec
 from engine.declarations.scenario import Scenario
+from engine.judge.figures import FIGURES, read_figure
 from engine.tools.sweep import statistics
 from engine.tools.sweep.plan import Job, Plan, Point
 from engine.tools.sweep.ranges import Value
@@ -23,18 +25,34 @@ PointKey = tuple[Value, ...]
 
 
 class SweepMetric(Struct, frozen=True):
-    """The quantity that a sweep reports: a metric of the scenario, or whether an invariant held."""
+    """The quantity that a sweep reports: a metric of the scenario, whether an invariant held, or a fault's cost."""
 
     name: str
     help: str = ""
     unit: str = ""
     is_share: bool = False
     is_invariant: bool = False
+    is_total: bool = False
+    """Whether it may grow with the duration of a run."""
+    row_key: Literal["metrics", "fault_cost", "time"] = "metrics"
 
     @property
     def label(self) -> str:
         """The name as shown in tables and charts."""
         return f"{self.name} holds" if self.is_invariant else self.name.replace("_", " ")
+
+    def read(self, row: Mapping[str, Any]) -> tuple[Any, bool]:
+        """Return its value in the run of `row`, and whether that is only a lower bound."""
+        if self.is_invariant:
+            return verdict_in(row, self.name), False
+        part = row.get(self.row_key)
+        if part is None or self.row_key == "time":
+            return part, False
+        return read_figure(part, self.name) if self.row_key == "fault_cost" else (part.get(self.name), False)
+
+
+COSTS = tuple([SweepMetric(name, text, unit, row_key="fault_cost") for name, (unit, text) in FIGURES.items()])
+DURATION = SweepMetric("duration", unit="s", row_key="time")
 
 
 class Percentiles(Struct, frozen=True):
@@ -57,6 +75,10 @@ class PointSummary(Struct, frozen=True):
     """The mean, or the share of "yes" for a binary metric."""
     percentiles: Percentiles | None
     theory: float | None
+    lower_bounds: int = 0
+    """The number of runs whose value is only a lower bound. With any, so are the statistics."""
+    unmeasured: int = 0
+    """The number of `missing` runs that an earlier release has stored without this quantity."""
 
 
 class Comparison(Struct, frozen=True):
@@ -87,13 +109,19 @@ class Samples:
         self._minimum_run: Job | None = None
         self._maximum_run: Job | None = None
         self._theory: dict[PointKey, list[float]] = {}
+        self._lower_bounds: set[tuple[PointKey, int]] = set()  # by point and seed
+        self._unmeasured: set[tuple[PointKey, int]] = set()
 
     def add(self, row: Mapping[str, Any]) -> None:
         """Add the row of one run."""
         params = row["params"]
         key = tuple([params[name] for name in self.names])
         name = self.metric.name
-        value = verdict_in(row, name) if self.metric.is_invariant else row["metrics"].get(name)
+        value, is_lower_bound = self.metric.read(row)
+        if is_lower_bound:
+            self._lower_bounds.add((key, row["seed"]))
+        elif self.metric.row_key not in row:
+            self._unmeasured.add((key, row["seed"]))
         if isinstance(value, bool):
             self.is_binary = True
         number = float(value) if isinstance(value, (int, float)) else None
@@ -156,6 +184,7 @@ class Samples:
         measured = [(seed, value) for seed, value in results if value is not None]
         values = sorted([value for _, value in measured])
         theory = [value for key in keys for value in self._theory.get(key, ())]
+        runs = [(key, seed) for key in keys for seed in self.values.get(key, ())]
         return PointSummary(
             params,
             runs=len(values),
@@ -163,6 +192,8 @@ class Samples:
             estimate=self._estimate(_means_by_seed(measured)) if values else None,
             percentiles=Percentiles(*[interpolated_quantile(values, at) for at in (0.1, 0.5, 0.9)]) if values else None,
             theory=fmean(theory) if theory else None,
+            lower_bounds=len(self._lower_bounds.intersection(runs)),
+            unmeasured=len(self._unmeasured.intersection(runs)),
         )
 
     def _estimate(self, values: Sequence[float]) -> Estimate:
@@ -194,16 +225,18 @@ class Samples:
     def _paired_differences(self, index: int, other: Value, base: Value) -> Iterator[tuple[int, float | None]]:
         """Yield the seed and the difference of each two runs that differ only in the varied parameter at `index`.
 
-        The difference is the value with `other` minus that with `base`, or None if one of the runs has no value.
+        The difference is the value with `other` minus that with `base`, or None unless both runs have an exact value.
         """
         for key, by_seed in self.values.items():
             if key[index] != other:
                 continue
-            base_by_seed = self.values.get((*key[:index], base, *key[index + 1 :]), {})
+            base_key = (*key[:index], base, *key[index + 1 :])
+            base_by_seed = self.values.get(base_key, {})
             for seed, value in by_seed.items():
                 if seed in base_by_seed:
                     base_value = base_by_seed[seed]
-                    yield seed, None if value is None or base_value is None else value - base_value
+                    is_bound = (key, seed) in self._lower_bounds or (base_key, seed) in self._lower_bounds
+                    yield seed, None if value is None or base_value is None or is_bound else value - base_value
 
 
 def verdict_in(row: Mapping[str, Any], invariant: str) -> bool | None:
@@ -227,12 +260,19 @@ def _means_by_seed(results: Iterable[tuple[int, float]]) -> list[float]:
 def metrics_of(scenario: type[Scenario]) -> list[SweepMetric]:
     """Return the numeric metrics of `scenario`, followed by its invariants. Raises ParameterError if it has neither."""
     metrics = [
-        SweepMetric(spec.name, spec.help, spec.unit, spec.is_share) for spec in scenario.metrics if not spec.is_name
+        SweepMetric(spec.name, spec.help, spec.unit, spec.is_share, is_total=_is_total(spec))
+        for spec in scenario.metrics
+        if not spec.is_name
     ]
     metrics += [SweepMetric(spec.name, spec.help, is_invariant=True) for spec in scenario.invariants]
     if not metrics:
         raise ParameterError(f"{scenario.name} declares neither metrics nor invariants, so there is nothing to compare")
     return metrics
+
+
+def _is_total(spec: MetricSpec) -> bool:
+    """Return whether a metric may be a sum over the run. Shares, percentiles, rates and single times are not."""
+    return (spec.cumulative or spec.unit != "s") and not (spec.is_share or spec.of or spec.unit.endswith("/s"))
 
 
 def find_metric(scenario: type[Scenario], name: str) -> SweepMetric:
@@ -243,6 +283,8 @@ def find_metric(scenario: type[Scenario], name: str) -> SweepMetric:
     for metric in metrics:
         if metric.name == name:
             return metric
+    if name in FIGURES:
+        raise ParameterError(f"{name} is the cost of a fault, but this sweep has none; add one with --script")
     names = [metric.name for metric in metrics]
     hint = suggest(name, names) or f"; it has {', '.join(names)}"
     raise ParameterError(f"{scenario.name} has no metric {name!r}{hint}")

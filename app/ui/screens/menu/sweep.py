@@ -10,12 +10,12 @@ from app.runs.live.session import Session
 from app.runs.sweeps.folder import SweepFolder
 from app.runs.sweeps.report import summarize
 from app.runs.sweeps.results import plan_stored_sweep, read_results
+from app.runs.sweeps.tables import format_mean
 from app.ui.screens.dialog_keys import DialogKeys
 from app.ui.screens.interfaces import app_services
 from app.ui.screens.sized import SizedScreen
 from engine.base.errors import SwarmscopeError
 from engine.base.plural import plural
-from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.sweep import ChartPoint, PointRow, SweepChart, SweepPlot
 from engine.declarations.params import split_variables
 from engine.tools.sweep.charts import chart_point
@@ -41,9 +41,9 @@ class SweepScreen(SizedScreen):
         samples = report.samples
         summaries = samples.summaries()
         self._jobs = [_run_nearest_median(samples, point) for point in summaries]
-        self._points = tuple(
-            [_point_row(samples, point, job, self._chart) for point, job in zip(summaries, self._jobs, strict=True)]
-        )
+        columns = [_value_column(one) for one in (samples, *report.beside)]
+        values = ["  ".join(cells) for cells in zip(*columns, strict=True)]
+        self._points = tuple([_point_row(*one, self._chart) for one in zip(summaries, values, self._jobs, strict=True)])
         self._title = f"{self._results.title}: {plural(report.runs, 'run')}"
 
     def compose(self) -> ComposeResult:
@@ -96,13 +96,21 @@ def _run_nearest_median(samples: Samples, point: PointSummary) -> Job:
     return Job({**{axis.name: axis.values[0] for axis in samples.plan.axes}, **point.params}, seed)
 
 
-def _point_row(samples: Samples, point: PointSummary, job: Job, chart: SweepChart | None) -> PointRow:
+def _value_column(samples: Samples) -> list[str]:
+    """Return the name and the mean of a quantity for each point, all of one width."""
+    texts = []
+    for point in samples.summaries():
+        missing = point.missing if point.runs or not point.unmeasured else 0
+        note = f" ({plural(missing, 'run')} without a value)" if missing else ""
+        texts.append(f"{samples.metric.label} {format_mean(samples, point)}{note}")
+    width = max(map(len, texts), default=0)
+    return [text.ljust(width) for text in texts]
+
+
+def _point_row(point: PointSummary, value: str, job: Job, chart: SweepChart | None) -> PointRow:
     params = "  ".join([f"{name}={format_value(value)}" for name, value in point.params.items()])
-    value = format_metric(point.estimate and point.estimate.value, percent=samples.is_share)
-    if point.missing:
-        value += f" ({plural(point.missing, 'run')} without a value)"
     dot = _chart_dot(point, chart) if isinstance(chart, SweepPlot) else None
-    return PointRow(params or "all runs", f"{samples.metric.label} {value}", f"opens seed {job.seed}", dot)
+    return PointRow(params or "all runs", value, f"opens seed {job.seed}", dot)
 
 
 def _chart_dot(point: PointSummary, plot: SweepPlot) -> ChartPoint | None:
