@@ -5,8 +5,10 @@ the harm.
 """
 
 import math
+from bisect import bisect_left
 from collections.abc import Set
 from functools import cached_property
+from operator import attrgetter
 
 from engine.declarations.obstacles import Reach
 from engine.declarations.work import Work
@@ -308,7 +310,7 @@ class ConditionEvidence:
         if continues:
             own, normal = now.done_since(self._earlier(LONG_LOOK_STEPS, self._paced_from))
             return own < normal
-        paced = [one for one in self._recent if one.time >= self._paced_from.time]
+        paced = self._recent[bisect_left(self._recent, self._paced_from.time, key=attrgetter("time")) :]
         if self._work.is_broadcast and (len(paced) <= WINDOW or self._faults.absent_at(now.time)):
             return False  # the counts differ by the timing of one update, or by what dead agents lack
         deviations = STRICT_DEVIATIONS if self._scale.has_luck or self._has_drifted else MIN_DEVIATIONS
