@@ -11,6 +11,7 @@ from app.runs.rewinding.branches import BranchTree, Input
 from app.runs.rewinding.history import History
 from engine.analysis.replay import repeat
 from engine.base.commands.grammar import parse_script
+from engine.base.errors import StateError
 from engine.base.muted_output import muted_output
 from engine.judge.figures import CatchUp
 from engine.runtime.liveness.copies import new_run_like
@@ -18,6 +19,7 @@ from engine.runtime.observers.fault_log import FaultPeriod
 from engine.simulation import Simulation
 
 MAX_SHARED = 8  # control runs that a process keeps for further points of a sweep
+_UNKNOWN: dict[str, Any] = {"recovery": None, "verdicts": []}
 
 
 class FinishedRun:
@@ -65,7 +67,7 @@ def fault_cost(sim: Simulation) -> dict[str, Any]:
         sim = simulate("pbft", preset="demo", until=15, script="at 3s crash r0")
         print(fault_cost(sim)["outage"])
 
-    This repeats the run with and without its faults. Raises StateError if the repeat has other events.
+    This repeats the run with and without its faults.
     """
     return measure_cost(sim)
 
@@ -80,10 +82,13 @@ def measure_cost(
     if not sim.fault_log.has_fault:
         return _total([])
     if not has_control_runs(sim):
-        return _total([{"recovery": None, "verdicts": []}])
+        return _total([_UNKNOWN])
     if not sim.fault_log.periods:
-        with muted_output():
-            sim = repeat(sim, _new_run(sim, digest=bool(sim.digest)))
+        try:
+            with muted_output():
+                sim = repeat(sim, _new_run(sim, digest=bool(sim.digest)))
+        except StateError:  # the scenario is not deterministic
+            return _total([_UNKNOWN])
     run, control_of = FinishedRun(sim), (shared or SharedControls()).control_of
     controls = ControlRuns(run, ends_here=True, create_control=lambda period: control_of(run, period))
     return _total(period_costs(controls, on_progress))
@@ -99,8 +104,8 @@ def _total(periods: list[dict[str, Any]]) -> dict[str, Any]:
     """Return the cost of all faults of a run, as `run --json` prints it under `fault_cost`.
 
     Faults that overlap, or that start before the run has recovered, count as one. The figures are those of its
-    [recovery](#recovery-from-a-fault). They are null if the scenario measures no work, or if a control run has a
-    problem.
+    [recovery](#recovery-from-a-fault). They are null if the scenario measures no work, if a control run has a
+    problem, or if the run cannot be repeated.
 
     Keys:
         outage: The longest outage of any fault, in seconds.

@@ -67,6 +67,7 @@ class SweepResults:
         names = {metric.name for metric in declared}
         own = [*declared, *(metric for metric in stored if metric.name not in names)]
         names = {metric.name for metric in own}
+        names.update([spec.name for spec in self.scenario_class.metrics] if self.scenario_class else ())
         return [*own, *(cost for cost in COSTS if self.spec.script and cost.name not in names)]
 
     @property
