@@ -75,7 +75,9 @@ def round_notes(sim: AuctionRun, round: Round, works: Mapping[int, list[str]]) -
     notes: dict[int, RowNote] = {}
     if record.step:  # at each step of an English auction, the manager forgets those who dropped out or did not reply
         notes = dict.fromkeys([one.id for one in cluster.workers(sim)], RowNote("out of this round"))
-    notes |= dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "did not reply"))
+    notes |= dict.fromkeys(record.awaiting, RowNote("no reply yet" if is_open else "no reply in time"))
+    for contractor, amount in () if is_open else record.late.items():  # an open round has only those of earlier ones
+        notes[contractor] = RowNote(f"bid {_amount_text(sim, amount)} came too late", "warn")
     for contractor, refusal in record.refusals.items():
         notes[contractor] = RowNote(_refusal_text(sim, refusal, works.get(contractor)))
     reasons = RoundReasons(record, sim.params, sim.name_of)

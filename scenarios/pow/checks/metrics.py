@@ -57,14 +57,16 @@ class PowMetrics(Scenario):
             if not mined.hidden:
                 previous = sim.meters.observed_at.get(counters.BLOCK_INTERVAL.name, 0)
                 counters.BLOCK_INTERVAL.add(sim, seconds(sim.now - previous))
-            sim.note(noted.agent, notes.Found(mined.block, height, mined.parent, mined.hidden))
+            records = miner(sim, noted.agent).tree.records
+            parent_name = cluster.name_block(sim, records[records[block_id].parent])
+            sim.note(noted.agent, notes.Found(mined.block, height, mined.parent, mined.hidden, parent_name))
             return
         times = counters.FORKS.add(sim) if short_id(other.block_at(height).parent) == mined.parent else 0
         behind = max(tree.tip.height for tree in trees) - height
         is_partitioned = bool(sim.network.cuts)
-        rival = short_id(other.block_at(height).id)
+        rival, name = short_id(other.block_at(height).id), cluster.name_block(sim, other.block_at(height))
         outlook = self.params.fork_choice.describe_end_of_tie()
-        fork = notes.Fork(times, mined.block, height, rival, behind, mined.hidden, is_partitioned, outlook)
+        fork = notes.Fork(times, mined.block, height, rival, behind, mined.hidden, is_partitioned, outlook, name)
         sim.note(noted.agent, fork)
 
     @hears(notes.Adopted, notes.Aside)
@@ -95,7 +97,7 @@ class PowMetrics(Scenario):
                 times = counters.REPORTED_REORGS.per(data.depth).add(sim)
                 node = miner(sim, noted.agent)
                 _count_reverted_blocks(sim, node, data.depth)
-                sim.note(noted.agent, _describe_reorg(node, data, times))
+                sim.note(noted.agent, _describe_reorg(sim, node, data, times))
 
     @hears(notes.Signed, notes.Pays)
     def start_payment_time(self, sim: PowRun, noted: Noted[notes.Signed | notes.Pays]) -> None:
@@ -321,12 +323,14 @@ class PowMetrics(Scenario):
         return with_secondary(with_luck, [name for name in applies if not applies[name]])
 
 
-def _describe_reorg(node: Miner, switch: notes.LeftBranch, times: int) -> notes.Reorg:
+def _describe_reorg(sim: PowRun, node: Miner, switch: notes.LeftBranch, times: int) -> notes.Reorg:
     """Return the note for the latest reorg of `node`, with the reason that its fork choice gives."""
     rule, left, joined = node.fork_choice, node.tree.records[node.reorgs[-1].left], node.tree.tip
     kind = notes.Reorg if rule.priority(node, joined) == rule.priority(node, left) else notes.Overruled
     reason = rule.describe_switch(node, left, joined)
-    return kind(times, switch.left, switch.joined, switch.depth, switch.height, rule.outweighs(joined, left), reason)
+    left_name, joined_name = cluster.name_block(sim, left), cluster.name_block(sim, joined)
+    facts = switch.left, switch.joined, switch.depth, switch.height, rule.outweighs(joined, left)
+    return kind(times, *facts, reason, left_name, joined_name)
 
 
 def _was_just_reported(sim: PowRun, reorg: notes.LeftBranch) -> bool:

@@ -28,6 +28,7 @@ from engine.protocols.ledger import (
 )
 from engine.protocols.merkle import merkle_root
 from engine.protocols.wellformed import Digest, Number, is_well_formed
+from scenarios.pow.protocol.block_name import block_name
 
 ID_SIZE = 32
 NULL_HASH = bytes(ID_SIZE)
@@ -98,7 +99,7 @@ class Block(Struct, frozen=True, cache_hash=True):
             f"{params.fork_choice.describe_new_block()} If its parent is unknown, keep it as an orphan and "
             "request headers."
         ),
-        subject=lambda block: _short_id_of(block.header),
+        subject=lambda block: block_name(block.height),
     )
 
     @property

@@ -7,6 +7,7 @@ from engine.declarations.item_roles import CreatesItem
 from engine.declarations.notes import AgentId, Note
 from scenarios.common.key_events import is_milestone, is_notable
 from scenarios.common.note_fields import REASON
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.protocol.messages import PAYMENT_NAMES
 
 _WITHHELD = " and withholds it."
@@ -207,7 +208,7 @@ class Revealed(CountedNote):
 
     def get_event_text(self) -> str:
         blocks = plural(self.blocks, "private block")
-        return f"{{who}} publishes {blocks}, up to {{block}} at height {{height}}."
+        return f"{{who}} publishes {blocks}, up to {block_name(self.height)} ({{block}})."
 
     @property
     def many(self) -> str:
@@ -329,11 +330,19 @@ class Hashpower(Note):
 # --- network-wide events, recorded by observers -----------------------------------------------------
 
 
+def _describe_find(height: int) -> str:
+    return f"{{who}} mines block {block_name(height)} ({{block}})"
+
+
 class Found(Mined):
     """A miner found the first block at its height."""
 
+    parent_name: str = ""
+
+    display = NoteDisplay(hidden=("parent_name",))
+
     def get_event_text(self) -> str:
-        return "{who} mines block {block} at height {height}" + (_WITHHELD if self.hidden else ", on top of {parent}.")
+        return _describe_find(self.height) + (_WITHHELD if self.hidden else " on top of {parent_name}.")
 
     def get_key_event(self) -> str:
         """Return the key-event text for a public block at a round height."""
@@ -357,6 +366,7 @@ class Fork(CountedNote):
     hidden: bool
     cut: bool
     outlook: str = ""  # what will end a tie, in the words of the fork choice
+    rival_name: str = ""
     key_event = "Ψ fork at height {height}"
     tone = "warn"
 
@@ -364,18 +374,18 @@ class Fork(CountedNote):
         Field("blocksBehind", "the lead of the longest branch", "behind"),
         Field("withheld", "the miner does not publish the block", "hidden"),
         Field("partitioned", "the network is partitioned", "cut"),
-        hidden=("outlook",),
+        hidden=("outlook", "rival_name"),
     )
 
     def get_event_text(self) -> str:
-        mined = "{who} mines block {block} at height {height}"
+        mined = _describe_find(self.height)
         if self.hidden:
             return mined + _WITHHELD
         if self.behind:
             return f"{mined}, {plural(self.behind, 'block')} behind the longest branch."
         state = "the chain forks" if self.times else "the branches are tied"
         outlook = ", and {outlook}" if self.outlook and not self.cut else ""
-        return f"{mined}, competing with {{rival}}: {state}{outlook}."
+        return f"{mined}, competing with {{rival_name}}: {state}{outlook}."
 
 
 class Reorg(CountedNote):
@@ -387,17 +397,19 @@ class Reorg(CountedNote):
     height: int
     has_more_work: bool = False
     reason: str = ""  # in the words of the fork choice
+    left_name: str = ""
+    joined_name: str = ""
     key_event = "↶ reorg of {many} at {height}"
 
     display = NoteDisplay(
         Field("oldTip", "the tip before the switch", "left"),
         Field("newTip", "the tip after the switch", "joined"),
-        hidden=("has_more_work", "reason"),
+        hidden=("has_more_work", "reason", "left_name", "joined_name"),
     )
 
     def get_event_text(self) -> str:
         reason = ", {reason}" if self.reason else ""
-        return f"Reorg on {{who}}: {{left}} → {{joined}}, depth {{depth}}{reason}."
+        return f"Reorg on {{who}}: {{left_name}} → {{joined_name}}, depth {{depth}}{reason}."
 
     @property
     def many(self) -> str:

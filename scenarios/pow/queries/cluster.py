@@ -12,6 +12,7 @@ from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import NORMAL_SLOWNESS
 from engine.views.memoize import memoize
 from engine.views.stopped import running
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.protocol.chain import BLOCK_REWARD, BlockRecord, success_probability
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import counters
@@ -79,6 +80,12 @@ class PrunedTotals(Struct, frozen=True):
 def miner(sim: PowRun, agent: int) -> Miner:
     """Return the miner with the id `agent`."""
     return one_of(Miner, sim, agent)
+
+
+def name_block(sim: PowRun, record: BlockRecord) -> str:
+    """Return the `block_name` of `record`, with the miner that the block names if that is an agent."""
+    finder = record.body.miner
+    return block_name(record.height, sim.names[finder] if 0 <= finder < len(sim.names) else "")
 
 
 def _membership_key(sim: PowRun) -> object:

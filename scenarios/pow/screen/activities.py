@@ -9,7 +9,7 @@ from engine.base.viewdata.panes import Concern
 from engine.views.memoize import memoize
 from scenarios.common.silence import outnumbered_agents, unreached_agents
 from scenarios.common.wordings import BEHIND, Activity, cut_off, differs, ordinary
-from scenarios.pow.protocol.chain import short_id
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import fork_height_of, found_at
@@ -63,8 +63,8 @@ def _miner(sim: PowRun, node: Miner, best: cluster.CanonicalChain, rival: int | 
         verb, category = ("mines on", "mining") if node.power else ("follows", "following")
         if not best.holds(tip.id, tip.height):
             return ordinary(category, f"{verb} a fork", "on a fork")
-        blocks = (f"#{tip.height} {short_id(tip.id)}", f"#{tip.height}") if tip.height else ("genesis",)
-        return ordinary(category, *[f"{verb} {block}" for block in blocks])
+        name = cluster.name_block(sim, tip)
+        return ordinary(category, f"{verb} {name}", f"on {name}", f"on {block_name(tip.height)}")
     if not best.holds(tip.id, tip.height):
         return _on_fork(lag if lag > 1 or is_apart else 0, "behind")  # the block that decides a tie is in flight
     if node.downloader.pending_headers:

@@ -38,6 +38,7 @@ from scenarios.pow.checks.faults import DoubleSpender, Selfish
 from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.branches import mined_records
 from scenarios.pow.commentary.stories.partition import Partition
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster
@@ -173,7 +174,7 @@ def main_view(sim: PowRun, selected: str = "") -> StageView:
 def following_block(view: StageView, tree: Chain, selected: str) -> StageView:
     """Return `view` with a title that names the `selected` block, which the `tree` keeps in view."""
     block = next((one for one in tree.blocks if one.id == selected), None)
-    return view.following(f"block #{block.height}") if block else view
+    return view.following(f"block {block_name(block.height)}") if block else view
 
 
 def _with_followed_fork(sim: PowRun, chain: Chain) -> Chain:

@@ -12,6 +12,7 @@ from scenarios.pow.checks.formulas import selfish_revenue
 from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.why.hash_power import format_share
 from scenarios.pow.protocol import notes
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.protocol.strategy import Strategy
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
@@ -52,7 +53,7 @@ class FutileAttack(_Attack):
     def acts(self, sim: PowRun) -> StoryStop | None:
         mined = [one for one in self.take(notes.Mined) if one.agent == self.attacker and one.data.hidden]
         if mined:
-            withheld = f"{self.name} withheld its block #{mined[0].data.height}"
+            withheld = f"{self.name} withheld its block {block_name(mined[0].data.height)}"
             return StoryStop(
                 f"{withheld}. A block counts only if other miners receive it and build on it.",
                 f"{withheld}, so nobody could build on it.",
@@ -96,7 +97,7 @@ class SelfishMining(_Attack):
         if not node.hidden:
             return None
         self.block = node.tree.records[node.hidden[0]]
-        kept = f"{self.name} kept its block #{self.block.height} private"
+        kept = f"{self.name} kept its block {block_name(self.block.height)} private"
         return StoryStop(
             f"{kept}, so that the others would waste their work on a rival block.",
             f"{kept}, to waste the others' work.",
@@ -110,8 +111,8 @@ class SelfishMining(_Attack):
             outcome, winner = ("won", "its") if has_won else ("lost", "the honest")
             reason = f"because {winner} branch had {sim.params.fork_choice.words.more}"
             return StoryStop(
-                f"{self.name} published its private block #{height}, which {outcome}, {reason}.",
-                f"Block #{height} {outcome}, {reason}.",
+                f"{self.name} published its private block {block_name(height)}, which {outcome}, {reason}.",
+                f"Block {block_name(height)} {outcome}, {reason}.",
                 tone="warn" if has_won else "plain",
             )
         if len(node.hidden) < LONG_LEAD:

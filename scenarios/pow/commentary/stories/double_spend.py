@@ -14,6 +14,7 @@ from scenarios.pow.checks.formulas import double_spend_probability
 from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.branches import Branches, best_tip, branches_to, descendants, mined_records
 from scenarios.pow.protocol import notes
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.protocol.chain import BlockRecord
 from scenarios.pow.protocol.confirmations import DEFINITION, count_confirmations
 from scenarios.pow.protocol.miner import Miner
@@ -126,9 +127,10 @@ class DoubleSpend(MiningStory):
                 return None
             return StoryStop("The attack ended before a public block had the payment.", is_ending=True)
         private = "paid the same coins to itself in" if self.refund else "left that payment out of"
+        paid = f"Block {block_name(block.height)} paid the merchant"
         return StoryStop(
-            f"Block #{block.height} paid the merchant {AMOUNT}, but {self.attacker_name} {private} its private branch.",
-            f"Block #{block.height} paid the merchant, but the private branch did not.",
+            f"{paid} {AMOUNT}, but {self.attacker_name} {private} its private branch.",
+            f"{paid}, but the private branch did not.",
         )
 
     @stage("Follow the race", "The merchant did not ship, and the race did not end")

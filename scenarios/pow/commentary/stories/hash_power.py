@@ -13,6 +13,7 @@ from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.branches import best_tip, branches_to
 from scenarios.pow.commentary.why.hash_power import format_share
 from scenarios.pow.protocol import notes
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.run import PowRun
 from scenarios.pow.queries.sides import sides
@@ -53,7 +54,7 @@ class LostHashPower(MiningStory):
         mined = self.first(notes.Mined, lambda one: not one.data.hidden)
         if mined is None:
             return None
-        found = f"{sim.names[mined.agent]} found block #{mined.data.height}"
+        found = f"{sim.names[mined.agent]} found block {block_name(mined.data.height)}"
         return StoryStop(
             f"{found}, because each miner searches on its own and waits for no other.",
             f"{found}, because no miner waits for another.",
@@ -78,9 +79,9 @@ class LostHashPower(MiningStory):
 def _describe_retarget(retarget: Noted[notes.Retarget]) -> StoryStop:
     before, after = retarget.data.before, retarget.data.after
     verb, pace = ("rose", "fast") if after > before else ("fell", "slowly")
-    reason = f"because blocks had come too {pace}"
+    block, reason = block_name(retarget.data.height), f"because blocks had come too {pace}"
     return StoryStop(
-        f"After block #{retarget.data.height}, the difficulty {verb} from {before:,} to {after:,} hashes, {reason}.",
+        f"After block {block}, the difficulty {verb} from {before:,} to {after:,} hashes, {reason}.",
         f"The difficulty {verb}, {reason}.",
         retarget,
     )
@@ -123,7 +124,7 @@ class CatchUp(MiningStory):
         tip = cluster.miner(sim, self.agent).visible_tip()
         if sim.params.fork_choice.outweighs(self.target, tip):
             return None
-        brief = f"{self.name} reached block #{tip.height}, and checked each block itself"
+        brief = f"{self.name} reached block {block_name(tip.height)}, and checked each block itself"
         text = f"{brief}, so it did not have to trust its peers."
         return violation_stop(sim) or StoryStop(text, f"{brief}.", tone="good")
 

@@ -14,6 +14,7 @@ from engine.views.memoize import memoize
 from scenarios.pow.commentary.miner_names import name_running
 from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.branches import Branch, Branches, best_tip, branches_to, descendants
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import competing_trees, found_at
 from scenarios.pow.queries.run import PowRun
@@ -87,9 +88,9 @@ class Partition(_TwoSides):
     def forks(self, sim: PowRun) -> StoryStop | None:
         if not (self.branches and all(one.blocks and found_at(sim, one.tip) >= self.start for one in self.branches)):
             return None
+        base = cluster.name_block(sim, self.branches[0].base)
         return StoryStop(
-            f"The chain forked after block #{self.branches[0].base.height}, because each side extends the only branch "
-            "that it knows.",
+            f"The chain forked after {base}, because each side extends the only branch that it knows.",
             "The chain forked, because each side sees only its own blocks.",
         )
 
@@ -197,10 +198,10 @@ class Heal(_TwoSides):
         block = next((block for block in blocks if payment in block.body.transfers), None)
         if block is None or len(competing_trees(sim)) > 1:  # a rival block could revert it again
             return None
-        subject = f"The ${payment.amount} payment"
+        subject, name = f"The ${payment.amount} payment", cluster.name_block(sim, block)
         return StoryStop(
-            f"{subject} was mined again in block #{block.height}, because a reverted payment is queued again.",
-            f"{subject} stayed valid, so it was mined again in #{block.height}.",
+            f"{subject} was mined again in {name}, because a reverted payment is queued again.",
+            f"{subject} stayed valid, so it was mined again in {block_name(block.height)}.",
         )
 
     @stage("Check the guarantee", "The miners did not agree on one chain")

@@ -7,6 +7,7 @@ from scenarios.pow.commentary.stories.hash_power import format_block_time
 from scenarios.pow.commentary.why.attacks import BLOCK_CHECK
 from scenarios.pow.commentary.why.delays import timestamp_rule
 from scenarios.pow.commentary.why.hash_power import RATE_RULE
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.protocol.relay import max_timestamp_lead
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import fork_height_of
@@ -56,7 +57,7 @@ def _repair(sim: PowRun, change: FaultOrRepair) -> StoryStop | None:
     trees = [node.tree for node in cluster.running_miners(sim)]
     if not trees:
         return None
-    shared, most = f"shared the chain up to #{fork_height_of(trees)}", sim.params.fork_choice.words.most
+    shared, most = f"shared the chain up to {block_name(fork_height_of(trees))}", sim.params.fork_choice.words.most
     return StoryStop(
         f"The running miners {shared}, because each follows the branch with the {most}.",
         f"The miners {shared}, as the {most} wins.",

@@ -14,6 +14,7 @@ from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.hash_power import format_block_time
 from scenarios.pow.commentary.stories.partition import Partition
 from scenarios.pow.protocol import notes
+from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import competing_trees, fork_length
@@ -94,7 +95,7 @@ class SlowNetwork(MiningStory):
         return StoryStop(
             f"{started} at height {height}, because it lacked the block found there "
             f"{format_span(self._age_of_rival(sim, fork))} earlier.",
-            f"{started}, because it lacked block #{height}.",
+            f"{started}, because it lacked block {block_name(height)}.",
             fork,
         )
 
@@ -139,9 +140,9 @@ class Agreement(MiningStory):
     def agrees(self, sim: PowRun) -> StoryStop | None:
         if len({node.tree.tip.id for node in cluster.running_miners(sim) if not node.public_tip}) > 1:
             return None
-        height, most = cluster.canonical_chain(sim).tip.height, sim.params.fork_choice.words.most
+        tip, most = cluster.name_block(sim, cluster.canonical_chain(sim).tip), sim.params.fork_choice.words.most
         return violation_stop(sim) or StoryStop(
-            f"{name_running(sim)} reached the same tip, #{height}, because each follows the branch with the {most}.",
+            f"{name_running(sim)} agreed on {tip}, because each follows the branch with the {most}.",
             f"The miners agreed, because each follows the {most}.",
             tone="good",
         )

@@ -101,10 +101,10 @@ def stop_with(phrase, seed, script):
 @pytest.mark.parametrize("size", SIZES)
 @pytest.mark.parametrize(
     ("phrase", "mark"),
-    [("the network lost", "trust 50%"), ("barred", "barred"), ("did not", "did not reply")],
+    [("the network lost", "trust 50%"), ("barred", "barred"), ("did not", "no reply in time")],
 )
 def test_a_response_to_a_faulty_network_shows_its_contractor(phrase, mark, size):
-    script = "at 2s partition * > c-01" if mark == "did not reply" else "at 10s loss 30%"
+    script = "at 2s partition * > c-01" if mark == "no reply in time" else "at 10s loss 30%"
     _, part, story = stop_with(phrase, 5, script)
     contractor = story.subject.leases[0].holder if mark == "barred" else story.contractor
     assert part.task == story.task != "" and mark in row(part, size, contractor)

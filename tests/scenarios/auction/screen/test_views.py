@@ -138,7 +138,7 @@ def test_a_stated_value_is_beside_its_bid_and_the_price_beside_the_winner() -> N
 @pytest.mark.parametrize(
     ("fault", "notes"),
     [
-        ("partition m-1,s-1,w-1 | *", {"no reply yet", "did not reply"}),
+        ("partition m-1,s-1,w-1 | *", {"no reply yet", "no reply in time"}),
         ("crash m-1,s-1", {""}),
         ("freeze m-1,s-1", {""}),
     ],
@@ -146,6 +146,13 @@ def test_a_stated_value_is_beside_its_bid_and_the_price_beside_the_winner() -> N
 def test_the_replies_of_an_old_round_are_not_shown(fault, notes) -> None:
     part = task_timeline(play(30, f"at 10s {fault}", **DEMO))
     assert {line.note for line in part.lines if line.name.startswith("c-")} <= notes
+
+
+def test_a_late_bid_is_shown_with_its_amount() -> None:
+    sim = play(0.6, "at 0s byzantine c-01 late", contractors=3, tasks=1, gap=0, window=0.3, latency=0.02)
+    [(bidder, amount)] = sim.agent(sim.ids["m-1"]).tasks["t-01"].late.items()
+    [line] = [line for line in task_timeline(sim).lines if line.id == bidder]
+    assert f"{amount:.2f}" in line.note and line.tone == "warn"
 
 
 def test_concurrent_tasks_get_separate_rows() -> None:

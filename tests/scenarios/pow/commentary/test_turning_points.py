@@ -33,7 +33,8 @@ def test_every_block_and_every_reorg_is_reported(seed, script):
                 check_block(sim, node, blocks.pop())
             elif new != old and (depth := len(set(old) - set(new))):
                 depths.append(depth)
-                tips = f"{short_id(old[-1])} → {short_id(new[len(old)])}"  # the first block with more work
+                left, joined = (node.tree.records[one] for one in (old[-1], new[len(old)]))  # the first with more work
+                tips = " → ".join([f"{sim.names[one.body.miner]}'s #{one.height}" for one in (left, joined)])
                 if sim.seconds - reported_at.get(tips, -math.inf) > sim.params.interval:
                     expected = f"Reorg on {node.name}: {tips}, depth {depth}, because that branch has more work."
                     assert reorgs[:1] == [expected], sim.seconds
@@ -56,5 +57,5 @@ def check_block(sim, finder, line):
     tip = finder.tree.tip
     others = [node.tree.tip.height for node in sim.agents if node is not finder and sim.lifecycle.is_up(node.id)]
     behind = max(others) - tip.height
-    relation = "on top of" if behind < 0 else f"{behind} block" if behind else "competing with"
-    assert line.startswith(f"{finder.name} mines block {short_id(tip.id)} at height {tip.height}, {relation}")
+    relation = " on top of" if behind < 0 else f", {behind} block" if behind else ", competing with"
+    assert line.startswith(f"{finder.name} mines block #{tip.height} ({short_id(tip.id)}){relation}")

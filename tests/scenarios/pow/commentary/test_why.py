@@ -124,7 +124,7 @@ def test_a_fork_says_how_the_rival_in_its_line_depends_on_the_missing_block():
     moment = moment_when(run, After(notes.Fork, lambda one: one.data.height > 1 and not one.data.behind))
     fork = notes_of(moment, notes.Fork)[-1].data
     first = branch_of(moment, fork.rival, fork.height)[0].data.block
-    point = moment.line(f"competing with {fork.rival}").points[0]
+    point = moment.line(f"competing with {fork.rival_name}").points[0]
     assert f"still lacked {first} (height 1)" in point and point.endswith(f"{fork.rival} builds on that block.")
 
 

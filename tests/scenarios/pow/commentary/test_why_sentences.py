@@ -65,7 +65,7 @@ def test_a_miner_has_its_tip_and_its_share():
         f"at {format_moment(moment.sim.now)}.",
         "A miner finds blocks at random, at a rate that follows its hash power. miner-1 has 25% of the total.",
     ]
-    assert moment.line(f"mines block {found.data.block}").points == [
+    assert moment.line(f"({found.data.block})").points == [
         f"One in {2 ** int(moment.sim.params.bits):,} hashes meets the target. {moment.sim.names[found.agent]} had "
         "25% of the hash power when it found one."
     ]

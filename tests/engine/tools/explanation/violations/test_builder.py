@@ -40,7 +40,7 @@ EXPECTED = {
     "pow": (
         r"(\S+) counts",
         r"\1 receives block hash=(\w+) .* new-tip block=\2 height=3",
-        r"\1 receives block hash=(\w+) .* Reorg on \1: \2 → \3",
+        r"\1 receives block hash=(\w+) .* Reorg on \1: \S+ #3 → \S+ #4",
     ),
     "pbft": (
         r"the view-change of (\S+) omits the committed seq (\d+)",

@@ -150,7 +150,7 @@ async def test_a_fork_in_the_status_line_is_explained_instead_of_an_earlier_atta
     async with demo_at("pow", 31, script, 120) as (screen, pilot):
         assert screen.renderer.headline.texts[0].startswith("Fork: one branch has 2 blocks, the other 1")
         await press(pilot, "W", "down")
-        assert "at height 24, competing with" in dialog_text(pilot)
+        assert "mines block #24" in dialog_text(pilot) and "competing with" in dialog_text(pilot)
         assert pilot.app.screen.events[-1].time > 110 * SECOND
 
 
