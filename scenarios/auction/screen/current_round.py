@@ -21,6 +21,7 @@ from scenarios.auction.queries.run import AuctionRun
 
 SHOWN_US = 3 * SECOND  # a round that has closed stays on the screen for this long after its announcement
 AWARDED_STATES = ("awarded", "done")
+BAR_CELLS = 9  # of the highest bid
 
 
 class Round(NamedTuple):
@@ -92,6 +93,17 @@ def round_notes(sim: AuctionRun, round: Round, works: Mapping[int, list[str]]) -
         notes[record.winner] = RowNote("won, but stopped the work", "warn", is_decisive=True)
     prefix = "no rival, so" if reasons.is_lone_bid_at_limit and not sim.params.is_sale else "price ="
     return notes | {manager.id: RowNote(f"{prefix} {reasons.price_source()}", "accent")}
+
+
+def with_bid_bars(sim: AuctionRun, round: Round, notes: dict[int, RowNote]) -> dict[int, RowNote]:
+    """Return `notes` with a bar before each bid, whose length is its amount."""
+    reasons, drawn = RoundReasons(round.record, sim.params, sim.name_of), dict(notes)
+    highest = max(map(reasons.amount, round.record.bids), default=0) or 1
+    for bidder in round.record.bids:
+        whole, half = divmod(max(1, int(2 * BAR_CELLS * reasons.amount(bidder) / highest)), 2)
+        bar = "━" * whole + "╸" * half
+        drawn[bidder] = notes[bidder]._replace(text=f"{bar:<{BAR_CELLS}} {notes[bidder].text}")
+    return drawn
 
 
 def _has_dropped_task(winner: Agent, record: TaskRecord) -> bool:

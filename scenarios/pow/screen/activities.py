@@ -64,7 +64,7 @@ def _miner(sim: PowRun, node: Miner, best: cluster.CanonicalChain, rival: int | 
         if not best.holds(tip.id, tip.height):
             return ordinary(category, f"{verb} a fork", "on a fork")
         name = cluster.name_block(sim, tip)
-        return ordinary(category, f"{verb} {name}", f"on {name}", f"on {block_name(tip.height)}")
+        return ordinary(category, f"{verb} {name}", f"on {name}", f"{verb} {block_name(tip.height)}")
     if not best.holds(tip.id, tip.height):
         return _on_fork(lag if lag > 1 or is_apart else 0, "behind")  # the block that decides a tie is in flight
     if node.downloader.pending_headers:

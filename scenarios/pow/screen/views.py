@@ -27,6 +27,7 @@ from engine.base.viewdata.main_view import (
 from engine.base.viewdata.main_view.followed_fork import ChainWithFork, FollowedFork
 from engine.base.viewdata.panes import AgentRow, Column
 from engine.declarations.agent import Agent
+from engine.declarations.normal_case import TITLE
 from engine.declarations.theory import broken_premise
 from engine.views.faults import side_labels
 from engine.views.memoize import memoize
@@ -37,6 +38,7 @@ from scenarios.pow.checks import theory
 from scenarios.pow.checks.faults import DoubleSpender, Selfish
 from scenarios.pow.commentary.stories.base import MiningStory
 from scenarios.pow.commentary.stories.branches import mined_records
+from scenarios.pow.commentary.stories.normal_case import OneBlock
 from scenarios.pow.commentary.stories.partition import Partition
 from scenarios.pow.protocol.block_name import block_name
 from scenarios.pow.protocol.chain import short_id
@@ -165,9 +167,12 @@ def main_view(sim: PowRun, selected: str = "") -> StageView:
     suffix = " (sampled mining)" if sim.params.mining == "sampled" else ""
     forked = cluster.block_counts(sim).stale or cluster.attackers(sim)
     chart = stale_or_revenue_chart(sim) if forked else interval_distribution(sim)
-    tree = block_tree(sim)
+    tree, title, told = block_tree(sim), f"Block tree{suffix}", sim.fault_log.normal_case.current
+    if isinstance(told, OneBlock) and not tree.has_item(selected):
+        title = f"{TITLE} · following {cluster.name_block(sim, told.block)}" if told.block else TITLE
+        tree = replace(tree, title="", followed=told.block.id.hex() if told.block else "")
     parts = _with_followed_fork(sim, tree), hash_power(sim), chart
-    view = StageView(f"Block tree{suffix}", parts, height=MAIN_VIEW_HEIGHT, warning=_majority_warning(sim))
+    view = StageView(title, parts, height=MAIN_VIEW_HEIGHT, warning=_majority_warning(sim))
     return following_block(view, tree, selected)
 
 

@@ -13,6 +13,7 @@ from scenarios.auction.commentary.stories.contractors import (
 )
 from scenarios.auction.commentary.stories.late_bids import LateBids
 from scenarios.auction.commentary.stories.managers import Failover, Outage, VoterLoss, VoterReturn
+from scenarios.auction.commentary.stories.normal_case import NORMAL_CASE
 from scenarios.auction.commentary.stories.rules import absorbing_rule
 from scenarios.auction.commentary.why.hooks import REASONS
 
@@ -28,4 +29,5 @@ STORIES = Stories(
     obstacles=obstacles,
     patterns=PATTERNS,
     reasons=REASONS,
+    normal_case=NORMAL_CASE,
 )

@@ -6,6 +6,7 @@ from scenarios.pow.commentary.obstacles import PATTERNS, obstacles
 from scenarios.pow.commentary.stories.attacks import FutileAttack, SelfishMining
 from scenarios.pow.commentary.stories.double_spend import DoubleSpend
 from scenarios.pow.commentary.stories.hash_power import CatchUp, HashPower, LostHashPower
+from scenarios.pow.commentary.stories.normal_case import NORMAL_CASE
 from scenarios.pow.commentary.stories.partition import Heal, Partition
 from scenarios.pow.commentary.stories.rules import RULES
 from scenarios.pow.commentary.stories.slow_network import Agreement, SlowNetwork
@@ -32,4 +33,5 @@ STORIES = Stories(
     obstacles=obstacles,
     patterns=PATTERNS,
     reasons=REASONS,
+    normal_case=NORMAL_CASE,
 )

@@ -51,7 +51,7 @@ def finish(search):
             "A replay without that fault does not have this event by t=7.4s.",
         ),
         (
-            "pow", 32, "at 20s latency 5s", 50, "at height 4, competing",
+            "pow", 32, "at 20s latency 5s", 50, "'s #4: the",
             "Cause: latency 5s on all links, since t=20s. miner-3's block needed 5s to reach miner-7. "
             "A replay that repairs the links at t=43s does not have this event by t=50.4s.",
         ),
@@ -224,7 +224,7 @@ def test_each_of_two_needed_faults_is_named():
 
 
 def test_a_fork_is_not_blamed_on_a_fault_that_only_changed_the_miners_luck():
-    _, _, search = search_of("pow", 8, "at 20s freeze miner-2", 35, "at height 7, competing")
+    _, _, search = search_of("pow", 8, "at 20s freeze miner-2", 35, "'s #7: the")
     assert (finish(search), search.causes) == ("", [])  # such forks are routine
 
 

@@ -67,7 +67,7 @@ def check_partition(sim, story, number, text):
     sides = [[sim.agents[agent] for agent in side] for side in story.sides]
     leaders = [max(side, key=lambda node: node.tree.tip.work).tree for side in sides]
     if number == 2:
-        (height,) = numbers_in(r"after block #(\d+)", text)
+        (height,) = numbers_in(r"after \S+ #(\d+)", text)
         assert leaders[0].id_at(height) == leaders[1].id_at(height)
         assert len({tree.id_at(height + 1) for tree in leaders} - {None}) == 2
     elif number == 3 and "own ledger" in text:
@@ -229,7 +229,7 @@ def test_a_failed_double_spend_is_told_as_one():
 @pytest.mark.parametrize(
     ("script", "last"),
     [
-        ("at 20s partition miner-[1-4] | *; at 20s heal", "reached the same tip"),
+        ("at 20s partition miner-[1-4] | *; at 20s heal", "agreed on"),
         (f"{MINORITY_ATTACK}; at 20s byzantine miner-8 honest", "ended before a public block had the payment"),
     ],
 )
