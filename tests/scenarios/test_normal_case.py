@@ -43,7 +43,7 @@ def test_a_rewind_shows_each_stop_with_the_same_picture(name):
     before = sim.checkpoint()
 
     def shown():
-        return Framer(sim).status_text().stop, Framer(sim).main_view()
+        return Framer(sim).status_text().stop, repr(Framer(sim).main_view())  # a chart may have NaN
 
     log.begin()
     first_pass = {sim.now: shown()}

@@ -154,7 +154,7 @@ def test_reorgs_after_a_heal_get_the_partition_with_real_mining():
 def test_the_same_reorg_on_another_miner_has_not_gone():
     script = "at 20s partition 50% | 50%; at 70s heal"
     history = history_of("pow", 14, script.split("; "), 90, {"mining": "sampled"})
-    note, _ = next(pair for pair in warnings_of(history.sim, 70) if "on miner-2: a043 → 0cc7" in pair[1].text)
+    note, _ = next(pair for pair in warnings_of(history.sim, 70) if "on miner-2: miner-8's #6" in pair[1].text)
     earlier = demo_with("pow", 14, ["at 20s partition 50% | 50%", "at 67s heal"], {"mining": "sampled"})
     earlier.run(until=90)
     assert has_outcome(earlier, note, 67 * SECOND)

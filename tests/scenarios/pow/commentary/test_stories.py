@@ -88,7 +88,7 @@ def check_heal(sim, story, number, text):
         reverted = [note.data.transfers for note in notes_of(sim, notes.Reverted, story)]
         assert "$" not in text or any(story.payments[story.loser].id in transfers for transfers in reverted)
     elif "mined again" in text:
-        (height,) = numbers_in(r"in block #(\d+)", text)
+        (height,) = numbers_in(r"in \S+ #(\d+)", text)
         block = cluster.canonical_chain(sim).miner.tree.block_at(height).body
         assert story.payments[story.loser] in block.transfers
         assert f"${story.payments[story.loser].amount} payment" in text
