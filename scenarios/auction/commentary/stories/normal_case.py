@@ -48,7 +48,8 @@ class OneTask(PacedStory):
 
     def follow(self, sim: AuctionRun) -> None:
         super().follow(sim)
-        for note in [note for kind in self.hears for note in self.take(kind)]:
+        heard: list[Noted[Any]] = [note for kind in self.hears for note in self.take(kind)]
+        for note in heard:
             self.task = self.task or (note.data.task if isinstance(note.data, notes.Announced) else "")
             if note.data.task == self.task:
                 self._facts.setdefault(type(note.data), note)

@@ -144,8 +144,8 @@ def _problem(sim: PowRun) -> tuple[str, ...]:
 
 def _status(sim: PowRun) -> tuple[str, ...]:
     race = f"{plural(len(cluster.running_miners(sim)), 'miner')} race to find the next block"
-    name = cluster.name_block(sim, cluster.canonical_chain(sim).tip)
-    return () if _tell_limit(sim) else (f"{race} · the best chain ends in {name}", race)
+    length, most = plural(cluster.canonical_chain(sim).tip.height, "block"), sim.params.fork_choice.words.most
+    return () if _tell_limit(sim) else (f"{race} · the chain with the {most} has {length}", race)
 
 
 NORMAL_CASE = NormalCase(_problem, OneBlock, status=_status)

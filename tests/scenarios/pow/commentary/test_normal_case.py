@@ -52,8 +52,6 @@ def test_the_story_ends_at_the_block_limit():
     assert not wordings_of(normal_case_of(sim).status, sim)
 
 
-def test_the_status_names_the_tip_by_its_miner_and_height():
+def test_the_status_has_the_height_of_the_best_chain():
     sim = demo_at(30, 1)
-    tip = cluster.canonical_chain(sim).tip
-    name = f"{sim.names[tip.body.miner]}'s #{tip.height}"
-    assert wordings_of(normal_case_of(sim).status, sim)[0].endswith(name)
+    assert wordings_of(normal_case_of(sim).status, sim)[0].endswith(f" {sim.metrics()['height']} blocks")
