@@ -114,14 +114,12 @@ class OneSpike(NormalCaseStory):
         if not has_drained and sim.now >= self.deadline:
             event = "The queue outlasted the pause between two spikes"
             return StoryStop(f"{event}: {workers} could not clear it.", f"{event}.", tone="warn", is_ending=True)
+        is_fixed = cluster.managers(sim)[0].sizer.policy == "fixed"
         if not self.longest_queue:
-            return self.pass_on(sim)
+            return StoryStop("The spike left no queue, because workers were free.", is_ending=is_fixed)
         if not self.first(notes.Grows):
-            return StoryStop(
-                f"Up to {queue}. When the spike had ended, the workers finished tasks faster than they arrived.",
-                "The queue shrank, because the spike had ended.",
-                is_ending=cluster.managers(sim)[0].sizer.policy == "fixed",
-            )
+            text = f"Up to {queue}. When the spike had ended, the workers finished tasks faster than they arrived."
+            return StoryStop(text, "The queue shrank, because the spike had ended.", is_ending=is_fixed)
         start = f"a start takes {sim.params.startup:g} s"
         return StoryStop(
             f"The pool grew to {workers}, but up to {queue}: scaling reacts to past load, and {start}.",
