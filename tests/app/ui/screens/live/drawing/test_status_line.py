@@ -26,7 +26,7 @@ def play(screen, seconds):
 @pytest.mark.parametrize(
     ("name", "seed", "script", "seconds", "right"),
     [
-        ("scaling", 16156, "", 23, "82 tasks completed so far, 9 unfinished"),
+        ("scaling", 16156, "", 23, "The autoscaler wants to grow the pool"),
         ("membership", 16500, "", 14, "The views of 8 running members agree"),
         ("workflow", 16500, "", 15.5, "31 tasks completed so far, 6 unfinished"),
         ("scaling", 16501, "at 22s byzantine w-1 slow", 25.5, "The coordinator ejects w-1"),

@@ -57,7 +57,7 @@ async def test_a_small_terminal_shows_the_status_line_the_main_view_and_the_sele
         lines = screen_text(screen.app).splitlines()
         assert len(lines) == 24
         assert "gossip" in lines[0]
-        assert "have update f1" in lines[1]
+        assert "f1 v1 is spreading" in lines[1]
         assert screen.query_one(MainViewPane).heading in lines[2]
         assert re.search("2 Agents.*3 Messages.*4 Metrics", lines[15])
         assert "a-01" in lines[-2] and "c Crash" in lines[-1] and "? Help" in lines[-1]

@@ -193,12 +193,12 @@ async def test_a_comparison_explains_its_divergence():
 
 
 async def test_the_status_line_has_an_answer_once_something_has_happened():
-    async with open_live_screen() as (screen, pilot):
+    async with open_live_screen({"rumours": 0}) as (screen, pilot):
         await press(pilot, "W")
         assert toasts(pilot.app) == ["Nothing has happened yet."]
     async with demo_at("gossip", 1, "", 1) as (screen, pilot):
         await press(pilot, "W")
-        assert screen.renderer.headline.texts[0].startswith("2/16 have update f1")
+        assert screen.renderer.headline.texts[0].startswith("Update f1 v1 is spreading")
         assert "it has yet to reach 14 agents" in dialog_text(pilot)
 
 
