@@ -155,9 +155,10 @@ class ComparedCosts:
             return f"{measure}: {figure(after)} {after_place}".rstrip() + f", against {figure(before)} {before_place}"
 
         outage, catch_up = compare("Outage", _format_outage), compare("Time to catch up", _format_catch_up)
+        is_same_outage = _format_outage(before) == _format_outage(after)
         if before.violation != after.violation:
             texts = [compare("Violated", lambda cost: cost.violation or "nothing")]
-        elif _format_outage(before) == _format_outage(after) and (before.behind_for or after.behind_for):
+        elif is_same_outage and not after.outage_lasts and (before.behind_for or after.behind_for):
             equal = f"Outage: {_format_outage(after)} in both" if after.outage else "No outage"
             texts = [f"{equal}{SEPARATOR}{catch_up}", catch_up]
         else:
