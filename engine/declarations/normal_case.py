@@ -1,4 +1,4 @@
-"""What a run without faults says about its protocol: the problem, the present state, and the story "How it works".
+"""Declares the texts of a run without faults: the problem, the present state, and the story "How it works".
 
 `engine/runtime/stories/normal_case.py` tells that story when the user asks for it.
 """
@@ -49,7 +49,7 @@ class NormalCaseStory(Story):
 
 
 class NormalCase(Struct, frozen=True):
-    """What a run without faults says about its protocol. Pass it to `Stories` as `normal_case`.
+    """The texts that explain a run without faults. Pass it to `Stories` as `normal_case`.
 
         NormalCase(
             "All processes must commit a transaction, or none.",

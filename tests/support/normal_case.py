@@ -1,4 +1,4 @@
-"""Tells the story "How it works" of a demo without a screen."""
+"""Tells the story "How it works" in a headless run."""
 
 from engine.base.duration import NEVER
 from engine.declarations.stories import stories_of

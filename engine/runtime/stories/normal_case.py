@@ -109,7 +109,7 @@ class NormalCaseLog:
 
 
 class Telling:
-    """One `story`, from the present position of `sim` to the furthest one that the run has reached since."""
+    """The states and the stops of `story`, from the present position of `sim` to the furthest one since."""
 
     def __init__(self, sim: Simulation, story: NormalCaseStory) -> None:
         self._sim = sim
