@@ -24,6 +24,11 @@ def summary_at(name, seed, script, seconds):
     return summarize(history_of(name, seed, script, 0), seconds)[0]
 
 
+def test_proof_of_work_lists_the_time_of_a_payment_before_its_stale_blocks():
+    labels = list(row_values(summary_at("pow", 7, "", 60)))
+    assert labels.index("payment p50") + 1 == labels.index("stale blocks")
+
+
 @pytest.mark.parametrize(
     ("name", "seed", "script", "seconds", "label", "value"),
     [
