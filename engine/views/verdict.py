@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
 from engine.base.tone import Tone
+from engine.base.viewdata.countdown_text import ELAPSED, HALF_CELL, REMAINING
 from engine.base.viewdata.panes import Headline
 from engine.declarations.obstacles import Obstacle, Reach
 from engine.declarations.stories import obstacle_of, patterns_of, screen_time
@@ -84,6 +85,12 @@ def _ages(verdict: Verdict, kind: VerdictKind) -> bool:
     if kind is VerdictKind.COST:
         return not any(map(is_intermittent, verdict.active))
     return kind is VerdictKind.RECOVERED or not verdict.active
+
+
+def plain_sentence(texts: Texts) -> str:
+    """Return the longest of a verdict's `texts` that has no bar, which a screen reader cannot say, with a full stop."""
+    readable = [text for text in texts if {REMAINING, HALF_CELL, ELAPSED}.isdisjoint(text)]
+    return f"{(readable or texts)[0]}."
 
 
 def tone_of(kind: VerdictKind) -> Tone:

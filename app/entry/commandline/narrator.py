@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 from app.base.reports.plaintext import print_text
 from engine.base.duration import brief_duration
 from engine.base.plural import plural
-from engine.base.viewdata.countdown_text import ELAPSED, HALF_CELL, REMAINING
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.panes import NarrationLine
 from engine.declarations.exceptions import SCENARIO_ERRORS
@@ -15,7 +14,7 @@ from engine.declarations.notes import ENGINE_NOTE_KINDS
 from engine.runtime.observers.evidence import Evidence
 from engine.views.events import event_error_line, event_line, is_routine
 from engine.views.metrics import listed_metric_views
-from engine.views.verdict import verdict_headline
+from engine.views.verdict import plain_sentence, verdict_headline
 
 if TYPE_CHECKING:
     from engine.runtime.trace.trace import TraceEvent
@@ -70,8 +69,7 @@ class Narrator:
         said = headline.kind, headline.harm, headline.has_obstacle
         if said != self._verdict:
             self._print_repeats()
-            readable = [text for text in headline.texts if {REMAINING, HALF_CELL, ELAPSED}.isdisjoint(text)]
-            self._print(self.sim.now, f"{(readable or headline.texts)[0]}.")  # a screen reader cannot say a bar
+            self._print(self.sim.now, plain_sentence(headline.texts))
         self._verdict = said
 
     def _print_new_notes(self) -> None:

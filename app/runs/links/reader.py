@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qsl, unquote
@@ -11,7 +12,7 @@ from msgspec.structs import replace
 from app.base.storage.link_address import LINK_LABEL, MAX_LINK_CHARACTERS, VERSION, LinkError, unpack
 from app.base.system.platforms import IS_BROWSER, program_command
 from app.runs.exercises.lookup import load_experiment
-from app.runs.live.session import Replay, Session, experiment_session
+from app.runs.live.session import NormalCaseStart, Replay, Session, experiment_session
 from engine.base.commands.selection import suggest
 from engine.base.errors import ParameterError
 from engine.base.numbers import read_seed
@@ -24,6 +25,8 @@ from scenarios.registry import SCENARIOS, canonical_name, find
 if TYPE_CHECKING:
     from engine.declarations.decorators import Experiment
     from engine.declarations.scenario import Scenario
+
+_NORMAL_CASE = re.compile(r"how=([0-9]{1,18}),([0-9]{1,18})(?:,([0-9]{1,9}))?")
 
 
 def read_link(link: str, own_scenarios: Mapping[str, str] = {}, exercises: Collection[str] = ()) -> Session:
@@ -51,7 +54,10 @@ def read_link(link: str, own_scenarios: Mapping[str, str] = {}, exercises: Colle
     kind = find(known[name])
     named = {file: load_experiment(kind, file) for file in exercises if ("tutorial", file) in parse_qsl(query)}
     with refusing_all_files():
-        session = _read_run(known[name], kind, name, run) if has_run else _read_values(known[name], kind, query, named)
+        if has_run:
+            session = _read_run(known[name], kind, name, run, query)
+        else:
+            session = _read_values(known[name], kind, query, named)
         if files := all_file_parameters(read_params(kind.Params, session.params, kind.name)):
             raise LinkError(f"the link names a file for {files[0]}, which a link may not do; ask for a recording")
     return session
@@ -63,7 +69,7 @@ def scenario_in_link(link: str) -> str:
     return canonical_name(unquote(path.partition("/")[0]))
 
 
-def _read_run(scenario: str, kind: type[Scenario], name: str, text: str) -> Session:
+def _read_run(scenario: str, kind: type[Scenario], name: str, text: str, query: str) -> Session:
     """Return the session for `VERSION/DATA`, which holds a recording of the scenario that links call `name`."""
     from app.runs.recordings.old_definitions import migrate_definition
     from app.runs.recordings.old_values import migrate_values
@@ -84,7 +90,10 @@ def _read_run(scenario: str, kind: type[Scenario], name: str, text: str) -> Sess
         raise LinkError("the link is invalid: it must hold one complete branch and no file; ask for a new link")
     recording = recording._replace(source="", found="", tutorial="")  # Without a source, the run is always checked.
     recording = migrate_values(migrate_definition(recording))
-    return Session(scenario, recording.params, recording.seed, paused=True, replay=Replay(recording, opens_at_end=True))
+    story = _NORMAL_CASE.match(query)
+    start = NormalCaseStart(*[int(number) for number in story.groups() if number]) if story else None
+    replay = Replay(recording, opens_at_end=True, normal_case=start)
+    return Session(scenario, recording.params, recording.seed, paused=True, replay=replay)
 
 
 def _read_values(scenario: str, kind: type[Scenario], query: str, exercises: Mapping[str, Experiment]) -> Session:

@@ -16,6 +16,7 @@ from app.runs.rewinding.branches import DigestMark
 from app.runs.rewinding.history import History
 from engine.declarations.params import all_file_parameters
 from engine.declarations.scenario import Scenario
+from engine.simulation import Simulation
 from scenarios.registry import BUILT_IN, REAL_TIME_SCENARIOS, canonical_name, is_file_name
 
 NO_SOURCE = "0" * 32
@@ -37,7 +38,16 @@ def write_link(site: str, scenario_name: str, params: Mapping[str, Any], runs: R
     """
     sims = [history.sim for history in runs.histories]
     stops = [_Stop(len(sim.commands), DigestMark(sim.events, sim.now, sim.digest)) for sim in sims]
-    return _write_link(site, scenario_name, params, runs, stops)
+    return _write_link(site, scenario_name, params, runs, stops) + _normal_case_query(sims[0])
+
+
+def _normal_case_query(sim: Simulation) -> str:
+    """Return the end of a link that says where "How it works" has begun, if that is being told. No command holds it."""
+    log = sim.fault_log.normal_case
+    if (story := log.current) is None:
+        return ""
+    numbers = log.stops[0].event, log.stops[0].time, story.agent
+    return f"?how={','.join([str(number) for number in numbers if number is not None])}"
 
 
 def write_link_to_recording(site: str, recording: Recording, number: int) -> str:

@@ -24,6 +24,14 @@ if TYPE_CHECKING:
     from engine.simulation import Simulation
 
 
+class NormalCaseStart(Struct, frozen=True):
+    """The number of events and the time (µs) at which "How it works" has begun, and the agent that it follows."""
+
+    events: int
+    now: int
+    agent: int | None = None
+
+
 class Replay(Struct, frozen=True):
     """A recording to play, and the branch on which it opens."""
 
@@ -33,6 +41,8 @@ class Replay(Struct, frozen=True):
     """How the replay differs from the recorded run. None until the recording has been checked."""
     opens_at_end: bool = False
     """Whether the run opens at the end of the branch, as that of a link does."""
+    normal_case: NormalCaseStart | None = None
+    """Where "How it works" has begun, if a link was copied during that story."""
     reloaded_at: DigestMark | None = None
     """Where the run opens if it repeats the commands of another with an edited scenario file. It is not saved yet."""
     is_of_new_run: bool = False

@@ -6,6 +6,7 @@ from typing import NamedTuple
 from app.runs.rewinding.branches import Position
 from app.runs.rewinding.history import History
 from engine.base.duration import NEVER
+from engine.runtime.stories.log import ToldStop
 
 
 class StopMoment(NamedTuple):
@@ -60,6 +61,13 @@ class BranchStops:
         firsts = [told for told in log.stories.stops if told.number == 1 and told.total != 1]
         starts = [StopMoment(told.time, told.event if told.is_opening else NEVER, told.is_opening) for told in firsts]
         return max([*starts, *[StopMoment(one.start.time, one.events + 1) for one in log.periods[-1:]]], default=None)
+
+    def moment_of(self, told: ToldStop) -> StopMoment:
+        """Return the seek target of a stop, which the branch need not have reached."""
+        if told.is_opening:
+            return StopMoment(told.time, told.event)
+        known = [one for one in self._moments() if one.now == told.time and not one.is_command]
+        return known[0] if known else StopMoment(told.time, NEVER, is_command=False)
 
     def _branch_marks(self) -> list[tuple[Position, bool]]:
         """Return the marks that lie on the current branch, and whether each follows a command."""

@@ -292,10 +292,11 @@ class Walkthrough:
     def look_ahead(self, has_time: Callable[[], bool] = lambda: True) -> bool:
         """Find out which faults suit the moment. Return False if `has_time` ended that early.
 
-        A lead-in that gives up within the longest skip needs no forecast. A run that is slow to copy gets none.
+        A lead-in that gives up within the longest skip needs no forecast. A run gets none during a story, or if it is
+        slow to copy.
         """
         longest_s = virtual_duration(self._kind, MAX_SKIP_S) / SECOND
-        faults = self.faults if self._driver.prefetcher.is_checkpoint_cheap else ()
+        faults = self.faults if self._driver.prefetcher.is_checkpoint_cheap and not self._stories.next_stage else ()
         lead_ins = {one.title: lead_in for one in faults if (lead_in := _lead_in(one)) and lead_in.timeout > longest_s}
         return self._forecast.follow(lead_ins, has_time)
 
@@ -332,10 +333,11 @@ class Walkthrough:
         if self._next_skip() is None:
             return False
         self._driver.paused = True
-        self._take_skips(self._jumps(to_end), lambda commands: commands())
+        self._take_skips(self.skips(to_end=to_end), lambda commands: commands())
         return True
 
-    def _jumps(self, to_end: bool) -> Iterator[FindMoment]:
+    def skips(self, *, to_end: bool) -> Iterator[FindMoment]:
+        """Yield the skips of `jump`. The caller takes each before it asks for the next."""
         history, start, position = self._driver.history, self._driver.sim.now, None
         while position != history.position and (skip := self._next_skip()):
             position = history.position

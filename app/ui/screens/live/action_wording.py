@@ -47,7 +47,7 @@ CONTROL_WORDING = {
     "manual": Wording(
         "Manual mode",
         "Start or end the mode in which you deliver or drop each message",
-        "hold hand edit manually deliver message one single specific fire timer",
+        "holding hand edit manually deliver message one single specific fire timer",
     ),
     "stderr": Wording("Standard error", "Show what the selected program has printed", "stderr log output"),
 }
@@ -69,6 +69,40 @@ STORY_CONTROLS = {
     ),
 }
 """The entries that steer a story."""
+PRESENTING = {
+    "pause": Wording(
+        "Pause at each stop",
+        "Play to each stop of a story, and hold there until you resume",
+        "hold wait step by through every after until till space key press manual manually advance own pace slide talk "
+        "presenter mode me i",
+    ),
+    "continue": Wording(
+        "Continue after each stop",
+        "Wait only a few seconds there, as by default",
+        "automatic automatically auto autoplay don t no not never off end holding pausing hold pause",
+    ),
+    "page": Wording(
+        "Overview of the story",
+        "List all its stops on one page, and go to any of them",
+        "summary summarize show whole outline recap transcript list all every steps stops see full entire "
+        "one page go jump choose pick number",
+    ),
+    "text": Wording(
+        "Copy the story as text",
+        "Copy all its stops and the verdict",
+        "whole all steps stops summary transcript page clipboard paste notes handout sentences export save",
+    ),
+    "link": Wording(
+        "Link to this stop", "Copy a link or a command that opens it", "share url copy send moment step story bookmark"
+    ),
+}
+"""The entries for a user who presents a story."""
+OUTSIDE_STORY = {
+    "pause": Wording("Pause or resume", "Pause the run here, or let it play", "play continue run now here"),
+    "step": Wording("Run one event", "Pause and advance by a single event", "step forward next"),
+    "copy": Wording("Copy the selection", "Copy it, or the text marked with the mouse"),
+}
+"""The full titles that these keys have during a story, when "pause", "step" and "copy" alone refer to the story."""
 HOW_IT_WORKS = Wording(
     TITLE,
     "Follow one piece of work through the protocol, with the reason for each step",
@@ -100,7 +134,7 @@ KEYWORDS = {
     "broken": "invariant safety",
     "filter": "search find only",
     "command": "script",
-    "link": "share url",
+    "link": "share url stop",
     "save": "record recording repeat replay reproduce reproducible repeatable share students class keep run file",
     "export": "download file",
     "over": "restart start over again simulation",

@@ -37,7 +37,10 @@ _COUNT = re.compile(
 _NAME_PART = re.compile(r"[^\W\d][\w-]*")
 _WHAT_IF = re.compile(r"\s*what(?:\s+happens)?[\s-]*if\b\s*", re.IGNORECASE)
 _PHRASES = {
-    r"stop": "pause",  # and not a stop of a story
+    r"stop": "pause resume",  # and not a stop of a story
+    r"stop (?:waiting|(?:the|this) story)": "leave the story",
+    r"(?:one )?(?:step|stop) (?:at a time|by step)|(?:don't|do not|no|stop) auto[\w -]*": "pause at each stop",
+    r"(?:go|jump|skip)(?: back)? to (?:(?:a|any) (?:stop|step)|(?:stop|step) [1-6])": "overview of the story",
     r"why( (did|does|is|was) (that|this|it)( happen\w*)?)?": "explain",
     r"what(?: is|'s) an? [\w -]+|what does [\w -]+ mean": "help",
     r"what does (\S+) (?:know|think|have)": r"inspect \1",

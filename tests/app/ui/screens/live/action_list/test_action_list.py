@@ -6,6 +6,7 @@ from app.base.config.settings_file import settings_file
 from app.runs.live.commands.command_forms import CommandForm
 from app.ui.bindings.actions import LIVE
 from app.ui.screens.live.action_list.dialog import ActionListDialog
+from app.ui.screens.live.action_wording import HOW_IT_WORKS
 from app.ui.screens.live.controls.suggestion import STORIES
 from scenarios.registry import find, names
 from tests.support.app import (
@@ -48,7 +49,7 @@ async def test_the_run_accepts_every_command_that_the_list_offers(name):
         before = [sim.digest for sim in screen.run.sims]
         offered = [entry for entry in await entries_of(pilot) if entry.group not in ("", "Controls", STORIES)]
         assert [sim.digest for sim in screen.run.sims] == before
-        for entry in [entry for entry in offered if entry.action is None]:
+        for entry in [entry for entry in offered if entry.action is None and entry.title != HOW_IT_WORKS.title]:
             entry.run()
             assert screen.driver.undo_log, entry.title
             screen.driver.undo()
@@ -70,7 +71,7 @@ WISHES = {
         "raise the load": "Spike",
         "start again with 40 agents": "Change parameters",
         "freeze": "Freeze another agent",
-        "pause": "Pause",
+        "pause": "Pause at each stop",
         "40 agents": "Change parameters",
         "add 3 agents": "Add 3 agents",
         "save": "Save",

@@ -157,7 +157,7 @@ WISHES = {
     "Follow an item": ["follow", "earlier request", "what about that request?"],
     "Export: GIF": ["gif", "animation", "animation for a slide"],
     "Slower": ["slow down"],
-    "Pause": ["stop", "play"],
+    "Pause or resume": ["stop", "play"],
     "Undo": ["undo that"],
     "Explain": ["why", "Why did that happen?"],
     "Help": ["what is a view", "what does quorum mean?"],
