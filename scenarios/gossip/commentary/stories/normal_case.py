@@ -124,7 +124,7 @@ class OneUpdate(NormalCaseStory):
         event = f"{sim.names[self.marked_receiver]} was the last to get it, after {self._duration(sim)}"
         return StoryStop(
             f"{event}. No agent knows that, so all keep comparing their data, which is called anti-entropy.",
-            f"{event}. Gossip goes on.",
+            f"{event}. Gossip continues.",
             tone="good",
         )
 

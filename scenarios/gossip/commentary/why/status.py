@@ -42,7 +42,7 @@ def explain_spread(evidence: GossipEvidence, update: Tracked) -> Points:
 
 
 def explain_routine(evidence: GossipEvidence, update: Tracked) -> Points:
-    """Yield why some live agents lack `update`, or else why the agents go on gossiping or have stopped."""
+    """Yield why some live agents lack `update`, or else why the agents keep gossiping or have stopped."""
     sim = evidence.sim
     if exchanges.lacking(sim, update):
         yield from explain_spread(evidence, update)

@@ -59,7 +59,7 @@ class OneSpike(NormalCaseStory):
         pool = f"{plural(len(cluster.ready_workers(sim)), 'worker')} can finish {format_rate(capacity)}/s"
         if rate > capacity:
             return StoryStop(f"{event}, but {pool}. The excess must wait in the queue.", f"{event}.")
-        return StoryStop(f"{event}. {pool}, so only chance bursts queue.", f"{event}.")
+        return StoryStop(f"{event}. {pool}, and tasks queue whenever all are busy.", f"{event}.")
 
     @stage("Wait for the autoscaler", "The autoscaler did not decide")
     def decision(self, sim: ScalingRun) -> StoryStop | None:

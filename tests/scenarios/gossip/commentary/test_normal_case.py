@@ -43,12 +43,12 @@ def test_the_story_of_a_rumour_ends_when_no_agent_spreads_it(params):
 
 def test_a_distant_update_is_reached_within_seconds_on_the_screen():
     sim = start_demo("gossip", 1, agents=4, update_interval=200.0).sim
-    log, checks = sim.fault_log.normal_case, 0
+    log, on_screen = sim.fault_log.normal_case, 0.0
     log.begin()
     while len(log.stops) < 2:
+        on_screen += (log.next_chance - sim.now) / log.current.pace
         sim.run_to(log.next_chance, NEVER)
-        checks += 1
-    assert checks < 6 * 20 and len(holders(sim, log.current.version)) == 1
+    assert on_screen < 6 * SECOND and len(holders(sim, log.current.version)) == 1
 
 
 def test_a_run_without_further_updates_has_no_story():
