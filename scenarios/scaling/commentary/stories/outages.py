@@ -95,7 +95,7 @@ class CatchUp(PoolStory):
     def suspicion(self, sim: ScalingRun) -> StoryStop | None:
         """Tell of the workers that a coordinator suspects only because it was stopped itself."""
         suspected = self.notes(notes.Suspected)
-        if not (suspected and any(span.agent == COORDINATOR for span in self.change.ended)):
+        if not (suspected and self.change.has_resumed(sim, COORDINATOR)):
             return self.pass_on(sim)
         event = f"The coordinator suspected {plural(len(suspected), 'worker')}"
         return StoryStop(
