@@ -187,15 +187,15 @@ def _tell_price(sim: AuctionRun, reasons: RoundReasons, award: notes.Awarded) ->
     source, ranking = reasons.price_source() if reasons.has_winner else f"{award.price:.2f}", sim.params.ranking
     if reasons.is_lone_bid_at_limit:
         source, name = f"{award.price:.2f}", f"the {ranking.limit_name}"
-        lesson = f"That is the {ranking.worst} price that the manager accepts, and no rival's bid set a better one."
+        reason = f"That is the {ranking.worst} price that the manager accepts, and no rival's bid set a better one."
     elif award.rule == "first-price":
-        name, lesson = "the first price", f"A bidder gains only by bidding {side} its {worth}, at the risk of losing."
+        name, reason = "the first price", f"A bidder gains only by bidding {side} its {worth}, at the risk of losing."
     elif award.rule == "english":
-        name, lesson = "where the bidding ended", f"So a bidder should stay in until the price reaches its {worth}."
+        name, reason = "where the bidding ended", f"So a bidder should stay in until the price reaches its {worth}."
     else:
-        name, lesson = "the second price", f"A winner's bid cannot change it, so bidding the true {worth} is best."
+        name, reason = "the second price", f"A winner's bid cannot change it, so bidding the true {worth} is best."
     full, short = f"The price was {source}, {name}.", f"The price was {award.price:.2f}, {name}."
-    return fitting_stop(f"{full} {lesson}", f"{short} {lesson}", full, short)
+    return fitting_stop(f"{full} {reason}", f"{short} {reason}", full, short)
 
 
 def _problem(sim: AuctionRun) -> tuple[str, ...]:
