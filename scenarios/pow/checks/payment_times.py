@@ -6,7 +6,6 @@ A reorg can revert a confirmation. The payment then loses its time, and waits ag
 from collections.abc import Callable
 
 from engine.base.duration import seconds
-from engine.simulation import Simulation
 from scenarios.pow.protocol.confirmations import blocks_to_confirm
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import cluster, counters
@@ -21,18 +20,18 @@ type IsConfirmed = Callable[[str, int], bool]
 """Says whether the payment with a sender's address and a nonce is confirmed."""
 
 
-def open_payments(sim: Simulation) -> list[int]:
+def open_payments(sim: PowRun) -> list[int]:
     """Return when each unconfirmed payment was sent (µs)."""
     return [sent for _, _, sent in sim.meters.tables.get(UNCONFIRMED, {}).values()]
 
 
-def record_sent(sim: Simulation, payer: Miner) -> None:
+def record_sent(sim: PowRun, payer: Miner) -> None:
     """Start the time of the payment that the wallet of `payer` has just signed."""
     nonce = next(reversed(payer.wallet.signed_at_height))
     sim.meters.tables.setdefault(UNCONFIRMED, {})[counters.PAYMENTS.add(sim)] = payer.id, nonce, sim.now
 
 
-def record_confirmed(sim: Simulation, is_confirmed: IsConfirmed) -> None:
+def record_confirmed(sim: PowRun, is_confirmed: IsConfirmed) -> None:
     """Record the time of each waiting payment that is now confirmed."""
     waiting, confirmed = sim.meters.tables.get(UNCONFIRMED, {}), sim.meters.tables.setdefault(CONFIRMED, {})
     for number, (payer, nonce, sent) in list(waiting.items()):
@@ -63,7 +62,7 @@ def follow_canonical_chain(sim: PowRun, node: Miner) -> None:
     record_confirmed(sim, is_confirmed)
 
 
-def _reopen_reverted(sim: Simulation, is_confirmed: IsConfirmed) -> None:
+def _reopen_reverted(sim: PowRun, is_confirmed: IsConfirmed) -> None:
     confirmed = sim.meters.tables.get(CONFIRMED, {})
     for number, (payer, nonce, sent, time) in list(confirmed.items()):
         if not is_confirmed(cluster.miner(sim, payer).address, nonce):
