@@ -7,7 +7,7 @@ from typing import Any
 FIGURES = {
     "outage": ("s", "longest time without completed work"),
     "caught_up_after": ("s", "time to catch up with the run without the fault"),
-    "behind": ("", "units of work less than without the fault"),
+    "behind": ("units", "work missing, against the run without the fault"),
 }
 """The unit and the help of each figure, by its name."""
 

@@ -21,6 +21,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.sweep import SweepChart
 from engine.declarations.scenario import Scenario
+from engine.judge.figures import FIGURES, CatchUp
 from engine.tools.sweep.charts import build_chart
 from engine.tools.sweep.plan import Job
 from engine.tools.sweep.ranges import format_value
@@ -33,7 +34,6 @@ from widgets.sweep.chart import draw
 
 CHART_SIZE = 110, 26  # columns and rows of a saved chart
 BROKE_PREFIX = "broke "  # of the keys under `broken` in the JSON output
-SHOWN_COSTS = ("outage", "caught_up_after")  # beside a metric that the user has not chosen
 
 
 class PlayCommand(NamedTuple):
@@ -88,11 +88,16 @@ class SweepReport:
         """The runs in which a safety invariant has no verdict, by its name. They are not failures."""
         self.first_broken: Job | None = None
         self.runs = 0
-        safety, has_fault = results.safety_invariants, False
+        safety = results.safety_invariants
+        telling: set[str] = set()  # the costs that are worth a column
         for row in rows:
             for samples in (self.samples, *others):
                 samples.add(row)
-            has_fault |= "fault_cost" not in row or bool(row["fault_cost"]["verdicts"])
+            cost = row.get("fault_cost")
+            if cost is None or cost["verdicts"]:
+                telling.update(("outage", "caught_up_after"))
+            if cost and cost["catch_up"] == CatchUp.STILL_BEHIND:
+                telling.add("behind")
             self.runs += 1
             failures = [f"{BROKE_PREFIX}{name}" for name in safety if row["invariants"].get(name) is False]
             failures += ["raised an error"] if row["failures"] else []
@@ -102,7 +107,9 @@ class SweepReport:
             self.undecided.update([name for name in safety if row["invariants"].get(name, True) is None])
             if failures and self.first_broken is None:
                 self.first_broken = Job(row["params"], row["seed"])
-        self.beside = [other for other in others if (_differs(other) if other.metric is DURATION else has_fault)]
+        self.beside = [
+            one for one in others if one.metric.name in telling or (one.metric is DURATION and _differs(one))
+        ]
         """The further columns of the table: the costs of the faults, and the durations if they affect the metric."""
 
     @property
@@ -125,7 +132,7 @@ class SweepReport:
             runs: The number of finished runs.
             figure: The name of the metric or invariant that the statistics describe.
             points: The [statistics of each point](#point-of-a-sweep).
-            beside: The same for each further column of the table, by name: `outage`, `caught_up_after` and `duration`.
+            beside: The same for each further column of the table, by name, such as `outage` or `duration`.
             comparisons: The [differences between settings](#comparison-in-a-sweep).
             broken: The number of runs with each failure, under the keys `broke INVARIANT`, `raised an error`,
                 `hung without a fault` and `had an evaluation error`.
@@ -160,7 +167,7 @@ def summarize(results: SweepResults, name: str | None, rows: Iterable[Row] | Non
     candidates = sorted(own, key=lambda metric: metric.name not in theory)
     if not candidates:
         raise ParameterError(f"{results.folder.results} has no numeric metrics or invariants to show")
-    costs = [metric for metric in results.metrics if metric.name in SHOWN_COSTS and results.spec.script]
+    costs = [metric for metric in results.metrics if metric.name in FIGURES and results.spec.script]
     reports = (SweepReport(results, rows, metric, [one for one in costs if one != metric]) for metric in candidates)
     first = next(reports)
     return next((report for report in chain([first], reports) if report.samples.varies), first)

@@ -161,7 +161,7 @@ def test_a_fault_axis_shares_one_control_run_for_each_seed(monkeypatch):
         without, *_, stalled = rows.summary(name)
         assert (without["value"], without["runs"], without["lower_bounds"]) == (0, 2, 0)
         assert (stalled["value"], stalled["lower_bounds"]) == (pytest.approx(4, abs=0.6), 2)
-    assert [other.metric.name for other in rows.findings().beside] == ["outage", "caught_up_after"]
+    assert [other.metric.name for other in rows.findings().beside] == ["outage", "caught_up_after", "behind"]
 
 
 @pytest.mark.parametrize(
