@@ -1,15 +1,15 @@
-"""The figures of a fault's cost that `run` prints, and that a sweep treats like metrics."""
+"""The metrics of a fault's cost, which `run` prints and a sweep compares."""
 
 from collections.abc import Mapping
 from enum import StrEnum
 from typing import Any
 
-FIGURES = {
+COST_METRICS = {
     "outage": ("s", "longest time without completed work"),
     "caught_up_after": ("s", "time to catch up with the run without the fault"),
     "behind": ("units", "work missing, against the run without the fault"),
 }
-"""The unit and the help of each figure, by its name."""
+"""The unit and the help of each metric, by its name."""
 
 
 class CatchUp(StrEnum):
@@ -22,8 +22,8 @@ class CatchUp(StrEnum):
     NEVER_BEHIND = "never behind"
 
 
-def read_figure(cost: Mapping[str, Any], name: str) -> tuple[float | None, bool]:
-    """Return the figure `name` of a run's `fault_cost`, and whether it is only a lower bound."""
+def read_cost_metric(cost: Mapping[str, Any], name: str) -> tuple[float | None, bool]:
+    """Return the metric `name` of a run's `fault_cost`, and whether it is only a lower bound."""
     if name == "caught_up_after":
         return cost["behind_for"], cost["catch_up"] == CatchUp.STILL_BEHIND
     return cost[name], name == "outage" and bool(cost["outage_lasts"])

@@ -103,7 +103,7 @@ def _new_run(sim: Simulation, *, digest: bool) -> Simulation:
 def _total(periods: list[dict[str, Any]]) -> dict[str, Any]:
     """Return the cost of all faults of a run, as `run --json` prints it under `fault_cost`.
 
-    Faults that overlap, or that start before the run has recovered, count as one. The figures are those of its
+    Faults that overlap, or that start before the run has recovered, count as one. The values are those of its
     [recovery](#recovery-from-a-fault). They are null if the scenario measures no work, if a control run has a
     problem, or if the run cannot be repeated.
 

@@ -21,7 +21,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.sweep import SweepChart
 from engine.declarations.scenario import Scenario
-from engine.judge.figures import FIGURES, CatchUp
+from engine.judge.figures import COST_METRICS, CatchUp
 from engine.tools.sweep.charts import build_chart
 from engine.tools.sweep.plan import Job
 from engine.tools.sweep.ranges import format_value
@@ -167,7 +167,7 @@ def summarize(results: SweepResults, name: str | None, rows: Iterable[Row] | Non
     candidates = sorted(own, key=lambda metric: metric.name not in theory)
     if not candidates:
         raise ParameterError(f"{results.folder.results} has no numeric metrics or invariants to show")
-    costs = [metric for metric in results.metrics if metric.name in FIGURES and results.spec.script]
+    costs = [metric for metric in results.metrics if metric.name in COST_METRICS and results.spec.script]
     reports = (SweepReport(results, rows, metric, [one for one in costs if one != metric]) for metric in candidates)
     first = next(reports)
     return next((report for report in chain([first], reports) if report.samples.varies), first)

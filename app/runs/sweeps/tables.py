@@ -40,11 +40,11 @@ def format_points(samples: Samples, beside: Sequence[Samples]) -> str:
     return format_table(list(zip(*visible, strict=True)), right=range(len(visible) - 1))
 
 
-def format_mean(samples: Samples, point: PointSummary) -> str:
+def format_mean(samples: Samples, point: PointSummary, unit: str = "") -> str:
     """Format the mean of `point`. A lower bound is followed by the number of runs that had not recovered."""
     if point.estimate is None:
         return NOT_MEASURED if point.unmeasured else NO_VALUE
-    mean = _format_number(point.estimate.value, samples.is_share)
+    mean = f"{_format_number(point.estimate.value, samples.is_share)} {unit}".rstrip()
     state = "stalled" if samples.metric.name == "outage" else "behind"
     return f">{mean} ({point.lower_bounds:,} {state})" if point.lower_bounds else mean
 

@@ -12,7 +12,7 @@ from engine.base.errors import ParameterError
 from engine.base.quantiles import interpolated_quantile
 from engine.declarations.decorators import MetricSpec
 from engine.declarations.scenario import Scenario
-from engine.judge.figures import FIGURES, read_figure
+from engine.judge.figures import COST_METRICS, read_cost_metric
 from engine.tools.sweep import statistics
 from engine.tools.sweep.plan import Job, Plan, Point
 from engine.tools.sweep.ranges import Value
@@ -48,10 +48,10 @@ class SweepMetric(Struct, frozen=True):
         part = row.get(self.row_key)
         if part is None or self.row_key == "time":
             return part, False
-        return read_figure(part, self.name) if self.row_key == "fault_cost" else (part.get(self.name), False)
+        return read_cost_metric(part, self.name) if self.row_key == "fault_cost" else (part.get(self.name), False)
 
 
-COSTS = tuple([SweepMetric(name, text, unit, row_key="fault_cost") for name, (unit, text) in FIGURES.items()])
+COSTS = tuple([SweepMetric(name, text, unit, row_key="fault_cost") for name, (unit, text) in COST_METRICS.items()])
 DURATION = SweepMetric("duration", unit="s", row_key="time")
 
 
@@ -283,7 +283,7 @@ def find_metric(scenario: type[Scenario], name: str) -> SweepMetric:
     for metric in metrics:
         if metric.name == name:
             return metric
-    if name in FIGURES:
+    if name in COST_METRICS:
         raise ParameterError(f"{name} is the cost of a fault, but this sweep has none; add one with --script")
     names = [metric.name for metric in metrics]
     hint = suggest(name, names) or f"; it has {', '.join(names)}"

@@ -41,7 +41,7 @@ class SweepScreen(SizedScreen):
         samples = report.samples
         summaries = samples.summaries()
         self._jobs = [_run_nearest_median(samples, point) for point in summaries]
-        columns = [_value_column(one) for one in (samples, *report.beside)]
+        columns = [_value_column(one) for one in (*report.beside, samples)]  # the chart shows the last one too
         values = ["  ".join(cells) for cells in zip(*columns, strict=True)]
         self._points = tuple([_point_row(*one, self._chart) for one in zip(summaries, values, self._jobs, strict=True)])
         self._title = f"{self._results.title}: {plural(report.runs, 'run')}"
@@ -98,11 +98,11 @@ def _run_nearest_median(samples: Samples, point: PointSummary) -> Job:
 
 def _value_column(samples: Samples) -> list[str]:
     """Return the name and the mean of a quantity for each point, all of one width."""
-    texts = []
+    texts, unit = [], "s" if samples.metric.unit == "s" else ""
     for point in samples.summaries():
         missing = point.missing if point.runs or not point.unmeasured else 0
         note = f" ({plural(missing, 'run')} without a value)" if missing else ""
-        texts.append(f"{samples.metric.label} {format_mean(samples, point)}{note}")
+        texts.append(f"{samples.metric.label} {format_mean(samples, point, unit)}{note}")
     width = max(map(len, texts), default=0)
     return [text.ljust(width) for text in texts]
 

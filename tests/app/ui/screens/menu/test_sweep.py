@@ -55,3 +55,12 @@ async def test_a_folder_shows_its_rows_but_does_not_run_the_file_that_it_names(t
         await press(pilot, "enter")
         assert isinstance(menu.app.screen, SweepScreen)
         assert f"uses the Python file {relay}, which was not run" in toasts(menu.app)[-1]
+
+
+async def test_a_point_shows_the_cost_of_its_fault(tmp_path: Path) -> None:
+    rows = swarmscope.sweep("pbft", seeds=1, until=7, script="at 1s crash r0", preset="demo", jobs=1, out=tmp_path)
+    async with open_menu(size=(80, 24)) as (menu, pilot):
+        await menu.app.push_screen(SweepScreen(str(tmp_path)))
+        await settle(pilot)
+        for name in ("outage", "caught_up_after"):
+            assert f"{rows[0]['fault_cost'][name]:.2f}" in screen_text(menu.app)
