@@ -40,6 +40,7 @@ REPLAY = "Replay the next stop"
 COMPARISON_GOAL = "the recovery to be confirmed"  # as `LeadIn.goal`
 RECOVERY_TIMEOUT_S = 120  # on the screen, from the end of the faults
 MAX_UNREPORTED_SKIP_S = 2  # on the screen
+MAX_FORECAST_AGENTS = 50
 
 FindMoment = Callable[[float], int | None]
 """The argument of `Driver.skip_ahead`."""
@@ -293,10 +294,11 @@ class Walkthrough:
         """Find out which faults suit the moment. Return False if `has_time` ended that early.
 
         A lead-in that gives up within the longest skip needs no forecast. A run gets none during a story, or if it is
-        slow to copy.
+        large, because a key would have to wait for the copy.
         """
         longest_s = virtual_duration(self._kind, MAX_SKIP_S) / SECOND
-        faults = self.faults if self._driver.prefetcher.is_checkpoint_cheap and not self._stories.next_stage else ()
+        is_small = len(self._driver.sim.present()) <= MAX_FORECAST_AGENTS
+        faults = self.faults if is_small and not self._stories.next_stage else ()
         lead_ins = {one.title: lead_in for one in faults if (lead_in := _lead_in(one)) and lead_in.timeout > longest_s}
         return self._forecast.follow(lead_ins, has_time)
 
