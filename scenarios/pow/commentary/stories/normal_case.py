@@ -102,10 +102,11 @@ class OneBlock(PacedStory):
             return _tell_limit(sim)
         self.expect(sim, max(1, required - count) * self.interval)
         self.block, name = winner, cluster.name_block(sim, winner)
+        puzzles, confirmations = plural(count, "puzzle"), plural(count, "confirmation")
         return StoryStop(
-            f"Each block holds its parent's hash (fingerprint). So changing {name} would mean solving {count} puzzles "
-            f"again: {count} confirmations.",
-            f"{name} reached {count} confirmations: {count} puzzles to redo.",
+            f"Each block holds its parent's hash (fingerprint). So changing {name} would mean solving {puzzles} "
+            f"again: {confirmations}.",
+            f"{name} reached {confirmations}: {puzzles} to redo.",
         )
 
     @stage("Wait until it is safe", "The block was not confirmed")

@@ -47,7 +47,8 @@ async def test_a_warning_has_its_time_from_its_first_moment_at_80_columns():
         assert re.match(r"coordinator is saturated.* \(at 20\.0s\)", status_line(screen))
 
 
-async def test_why_explains_the_event_on_the_screen_although_a_later_one_has_happened():
+async def test_why_explains_the_event_on_the_screen_although_a_later_one_has_happened(monkeypatch):
+    set_stories(monkeypatch, find("auction"), None)
     async with demo_at("auction", 16500, "", 0) as (screen, pilot):
         play(screen, 0.5)
         screen.draw(everything=True)
