@@ -44,7 +44,7 @@ class RunCost(NamedTuple):
 
     @property
     def outage_lasts(self) -> bool:
-        return any(verdict.latest.present_outage for verdict in self.verdicts)
+        return any(verdict.outage_lasts for verdict in self.verdicts)
 
     @property
     def behind_for(self) -> int:

@@ -5,7 +5,7 @@ from engine.base.tone import Tone
 from engine.declarations.normal_case import SLOW_PACE, NormalCase, NormalCaseStory
 from engine.declarations.stories import StoryStop, stage
 from engine.runtime.events import MESSAGE
-from scenarios.common.pace import story_pace
+from scenarios.common.paced_story import story_pace
 from scenarios.gossip.commentary.stories.spreading import MAX_IDLE_CYCLES
 from scenarios.gossip.commentary.stories.wording import exchange_rule
 from scenarios.gossip.protocol import notes

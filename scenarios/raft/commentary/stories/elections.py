@@ -189,7 +189,7 @@ class Election(RaftStory):
         self.plan.insert(self.stops, "commit")
         return self.tell_step_down(sim, step, "A higher term deposes even a new leader.")
 
-    @stage("Check the outcome", "The election did not end")
+    @stage("Check the guarantee", "The election did not end")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         assert self.first_commit is not None
         leader = server_of(sim, self.first_commit.agent)

@@ -67,7 +67,7 @@ class FollowerLoss(RaftStory):
         text = f"{event} without {self.name}: {acks}. A leader waits only for a {QUORUM}."
         return StoryStop(text, f"{event} without {self.name}: a {QUORUM} is enough.", commit)
 
-    @stage("Check the outcome", "The leader did not respond")
+    @stage("Check the guarantee", "The leader did not respond")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         leader = server_of(sim, self.leader)
         spare = count_reachable(sim, leader) - leader.members.quorum_size
@@ -207,7 +207,7 @@ class Rejoin(RaftStory):
             return False
         return cluster.last_common_index(server, leader) >= server.log.last
 
-    @stage("Check the outcome", "{name} did not catch up")
+    @stage("Check the guarantee", "{name} did not catch up")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         if self._deletion():
             reason = f"{self.name} deleted only uncommitted ones, which no client saw"

@@ -79,7 +79,7 @@ class NoMajority(RaftStory):
             stands,
         )
 
-    @stage("Check the outcome", "The servers did not respond")
+    @stage("Check the guarantee", "The servers did not respond")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         rule = f"a {QUORUM}, Raft stops rather than let logs diverge"
         return conclude(sim, f"without {rule}", f"Without {rule}.")
@@ -143,7 +143,7 @@ class SlowNetwork(RaftStory):
                 )
         return self.pass_on(sim) if self.has_waited(sim) or not own else None
 
-    @stage("Check the outcome", "The servers did not respond")
+    @stage("Check the guarantee", "The servers did not respond")
     def outcome(self, sim: RaftRun) -> StoryStop | None:
         if self.server == NOBODY:
             return conclude(

@@ -144,7 +144,7 @@ class Burst(SpikeStory):
         self.new_ids = [record.id for record in cluster.starting_workers(sim)]
         return StoryStop(f"The autoscaler could not scale up, because {cause}.", f"No scale-up, because {cause}.")
 
-    @stage("Wait for the new workers", "No new worker became ready")
+    @stage("Follow the pool", "No new worker became ready")
     def new_workers(self, sim: ScalingRun) -> StoryStop | None:
         if shedding := self._tell_first_shedding(sim):
             return shedding

@@ -5,7 +5,7 @@ from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.normal_case import NormalCase, NormalCaseStory
 from engine.declarations.stories import StoryStop, stage
-from scenarios.common.pace import story_pace
+from scenarios.common.paced_story import story_pace
 from scenarios.scaling.commentary.stories.load import MIN_BACKLOG
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.protocol.manager.agent import Manager
