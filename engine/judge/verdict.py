@@ -110,8 +110,13 @@ class Verdict(NamedTuple):
 
     @property
     def outage_lasts(self) -> bool:
-        """Whether work has stopped at the `latest` state, so that `outage` is a lower bound."""
-        return self.latest.present_outage > 0 or self.has_halted
+        """Whether work has stopped at the `latest` state, so that `outage` is a lower bound.
+
+        A pause does not count if a longer one has ended under the same faults, as happens on a lossy network.
+        """
+        present, fault = self.latest.present_outage, max([span.start.time for span in self.faults.spans], default=0)
+        earlier = [state.present_outage for state in self.states if state.reading.time >= fault]
+        return self.has_halted or (present > 0 and present >= max(earlier, default=0))
 
     @property
     def caught_up_after(self) -> int | None:

@@ -79,6 +79,14 @@ def test_a_count_of_zero_is_no_fault(text: str) -> None:
     assert not sim.fault_log.has_skipped_command
 
 
+@pytest.mark.parametrize(
+    ("fault", "repair"), [("crash 0", "restart *"), ("freeze 0", "thaw *"), ("partition 0 of replica | *", "heal")]
+)
+def test_the_repair_of_a_count_of_zero_is_no_error(fault, repair):
+    sim = swarmscope.simulate("pbft", script=f"at 10ms {fault}\nat 20ms {repair}", until=0.05)
+    assert len(sim.commands) == 2 and not sim.fault_log.has_fault
+
+
 def test_a_count_of_zero_leaves_the_other_terms() -> None:
     sim = swarmscope.simulate("pbft", script="crash 0 of client, r1", until=0.01)
     assert [sim.names[agent] for agent in sim.present() if sim.lifecycle.is_down(agent)] == ["r1"]

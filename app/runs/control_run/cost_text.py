@@ -11,7 +11,7 @@ from engine.simulation import Simulation
 
 _INSTEAD_OF_HELP = {
     CatchUp.LUCK: "luck or timing decides which run is ahead",
-    CatchUp.STILL_BEHIND: "still behind the run without the fault",
+    CatchUp.STILL_BEHIND: "has not made up for the missing work",
     CatchUp.NEVER_BEHIND: "never clearly behind the run without the fault",
 }
 

@@ -106,7 +106,7 @@ def _recovery_data(verdict: Verdict, told: Verdict) -> dict[str, Any]:
         time: The end of the comparison: that of the recovery, the next fault or the end of the run.
         text: The [verdict](control-run.md#the-verdict), as Events has it, and at most one cause.
         outage: The longest time for which no work was completed because of the faults; 0 if there was none.
-        outage_lasts: Whether no work was being completed at `time`, so that `outage` is a lower bound.
+        outage_lasts: Whether the latest fault's longest outage lasted at `time`, so that `outage` is a lower bound.
         catch_up: `caught up`, `still behind`, `never behind`, or `luck` where luck exceeds the effect, as in mining.
         caught_up_after: The time from the first fault until the run had caught up or its backlog was gone. It is null
             unless `catch_up` is `caught up`.

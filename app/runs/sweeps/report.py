@@ -209,9 +209,9 @@ def _failure_lines(report: SweepReport) -> Iterator[str]:
         if 0 < (missing := sum(point.missing for point in summaries)) < report.runs:
             yield f"! {missing:,} of {total} have no value of {samples.metric.name}; the statistics omit them"
         if samples.metric is DURATION:
-            yield "! The totals cover different durations; --until gives all runs the same one"
+            yield "! The totals cover different durations. To compare them over the same time, add --until"
     if has_lower_bound:
-        yield "! > marks a lower bound: some runs were still stalled or behind at their end"
+        yield "! > marks a lower bound, with the number of runs that never resumed or never caught up"
 
 
 def _format_play_commands(report: SweepReport, play: PlayCommand) -> str:

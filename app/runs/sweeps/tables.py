@@ -45,8 +45,7 @@ def format_mean(samples: Samples, point: PointSummary, unit: str = "") -> str:
     if point.estimate is None:
         return NOT_MEASURED if point.unmeasured else NO_VALUE
     mean = f"{_format_number(point.estimate.value, samples.is_share)} {unit}".rstrip()
-    state = "stalled" if samples.metric.name == "outage" else "behind"
-    return f">{mean} ({point.lower_bounds:,} {state})" if point.lower_bounds else mean
+    return f">{mean} ({plural(point.lower_bounds, 'run')})" if point.lower_bounds else mean
 
 
 def _mean_column(samples: Samples, summaries: Sequence[PointSummary]) -> list[str]:

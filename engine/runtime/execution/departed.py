@@ -86,6 +86,8 @@ class _Reducer:
 
     def reduce(self, command: c.Command) -> c.Command | None:
         match command:
+            case c.Restart() | c.Thaw() if self._has_nobody_to_resume():
+                return None
             case c.Crash() | c.Restart() | c.Freeze() | c.Thaw() | c.Leave():
                 return self._with_present_agents(command)
             case c.Skew() | c.Slow() | c.Byzantine() | c.Upgrade():
@@ -108,6 +110,11 @@ class _Reducer:
             case c.ScenarioCommand():
                 return self._reduce_arguments(command)
         return command
+
+    def _has_nobody_to_resume(self) -> bool:
+        """Return whether all agents are up after a count of 0, as when `restart *` follows `crash 0`."""
+        sim = self._sim
+        return sim.fault_log.has_selected_nobody and all(map(sim.lifecycle.is_up, sim.present()))
 
     def _present(self, selector: Selector) -> Selector | None:
         terms = tuple([term for term in selector.items if term.count != 0])

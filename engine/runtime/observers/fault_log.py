@@ -102,6 +102,8 @@ class FaultPeriodLog:
         """Whether a command was a fault. A run without `record` knows this too."""
         self.has_skipped_command = False
         """Whether a command did not run because its agent had left. The log cannot tell whether it was a fault."""
+        self.has_selected_nobody = False
+        """Whether a command had no effect because its count was 0."""
         self.trail = WorkTrail()
         self.stories = StoryLog(sim)
         self.normal_case = NormalCaseLog(sim)

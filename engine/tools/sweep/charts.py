@@ -45,6 +45,8 @@ def _caption(samples: Samples, summaries: Sequence[PointSummary]) -> str:
     if run_counts == {1}:
         return "one run each"
     statistic = "share" if samples.is_binary else "mean"
+    if any(summary.lower_bounds for summary in summaries):
+        statistic = "mean or lower bound"
     runs = plural(max(run_counts), "run")
     return f"{statistic} of {runs}" if len(run_counts) == 1 else f"{statistic} of up to {runs}"
 
@@ -87,11 +89,12 @@ def _build_curve(label: str, summaries: Sequence[PointSummary], x_axis: Axis) ->
 
 
 def chart_point(x: float, summary: PointSummary) -> ChartPoint | None:
-    """Return the marker of `summary` at `x`, or None if no run has a value."""
+    """Return the marker of `summary` at `x`, or None if no run has a value. A lower bound has no interval."""
     estimate = summary.estimate
     if estimate is None:
         return None
-    return ChartPoint(x, estimate.value, estimate.low, estimate.high, summary.theory, is_partial=summary.missing > 0)
+    low, high = (estimate.value, estimate.value) if summary.lower_bounds else (estimate.low, estimate.high)
+    return ChartPoint(x, estimate.value, low, high, summary.theory, is_partial=summary.missing > 0)
 
 
 def _build_heat_map(samples: Samples, x_axis: Axis, y_axis: Axis) -> HeatMap:

@@ -28,7 +28,7 @@ def measure_work(sim: RaftRun) -> Work:
     clients = [client for client in sim.alive(Client) if client.command is not None]
     gap = max([client.request_timeout for client in clients], default=0) * STALL_TIMEOUTS / SECOND
     harms = (Harm("stale read", "returned", counters.STALE_READS.value(sim)),)
-    done, why_missed = counters.ANSWERED.value(sim), "the clients sent fewer"
+    done, why_missed = counters.ANSWERED.value(sim), "the clients sent fewer requests"
     oldest = min([client.issued_at for client in clients], default=0)
     return Work(
         "request",

@@ -192,3 +192,15 @@ def test_rows_of_an_earlier_release_are_not_measured_and_resume(tmp_path):
 def test_a_total_over_different_durations_comes_with_them(metric, until, beside):
     rows = swarmscope.sweep("gossip", {"fanout": [1, 3]}, seeds=2, until=until, jobs=1)
     assert [other.metric.name for other in rows.findings(metric).beside] == beside
+
+
+def test_a_short_pause_at_the_end_leaves_a_longer_outage_exact():
+    costs = [
+        swarmscope.fault_cost(
+            swarmscope.simulate(
+                "pbft", {"timeout": 0.25, "loss": 0.1}, preset="demo", script="at 3s crash r0", until=end
+            )
+        )
+        for end in (20, 22)
+    ]
+    assert [(cost["outage"], cost["outage_lasts"]) for cost in costs] == [(costs[1]["outage"], False)] * 2

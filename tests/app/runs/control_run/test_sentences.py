@@ -113,7 +113,7 @@ def test_nothing_reassures_beside_a_violation():
 
 def test_requests_that_were_never_sent_have_the_reason_of_the_scenario():
     verdict = Run("raft", 1, "at 1s crash c-1").verdict(7)
-    assert (verdict.condition, describe_cause(verdict)) == (RunCondition.LESS_WORK, "the clients sent fewer")
+    assert (verdict.condition, describe_cause(verdict)) == (RunCondition.LESS_WORK, "the clients sent fewer requests")
 
 
 def test_the_last_word_on_each_fault_stays_in_events():
