@@ -47,7 +47,7 @@ def _describe_routine(sim: GossipRun, update: Tracked) -> tuple[str, ...]:
     brief = f"All agents have {name}"
     if is_rumour:
         return f"{brief}, and each spreads it until it loses interest", brief
-    return f"{brief}, but keep gossiping, because none of them knows that", f"{brief}, and keep gossiping", brief
+    return f"{brief}, but no agent can tell, so they keep gossiping", f"{brief}, and keep gossiping", brief
 
 
 def _warning_headlines(sim: GossipRun) -> Iterator[ExplainedHeadline]:

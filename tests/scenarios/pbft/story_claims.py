@@ -120,7 +120,7 @@ def check_carried_over(sim, heir, seq, witnesses):
 CLAIMS = {
     r"(\S+) sent request (\d+) only to (\w+), so it was lost": check_lost,
     r"(\S+) resent request \d+ to all": check_resent,
-    r"(\d+) of \d+ replicas voted for view (\d+), which made it (\w+)'s turn": check_new_view,
+    r"(\d+) of \d+ replicas voted for view (\d+)\. A view is a turn as primary, here (\w+)'s": check_new_view,
     r"(\S+) got the result of request (\d+), because \d+ votes committed it in view (\d+)": check_result,
     AGREEMENT: check_agreement,
     r"(\w+) (?:came back|restarted) at seq (\d+), .* up to seq (\d+)": check_gap,

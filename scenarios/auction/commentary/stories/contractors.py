@@ -129,7 +129,7 @@ class LostTask(TaskStory):
                 delivered,
             )
         return StoryStop(
-            f"{done} for {paid.data.amount:.2f}. Its two leases never overlapped, because the first had expired.",
+            f"{done} for {paid.data.amount:.2f}. The task's leases never overlapped, because the first had expired.",
             f"{done}, after the first task lease had ended.",
             delivered,
             "good",

@@ -193,7 +193,7 @@ def _tell_price(sim: AuctionRun, reasons: RoundReasons, award: notes.Awarded) ->
     elif award.rule == "english":
         name, reason = "where the bidding ended", f"So a bidder should stay in until the price reaches its {worth}."
     else:
-        name, reason = "the second price", f"A winner's bid cannot change it, so bidding the true {worth} is best."
+        name, reason = "the second price", f"So a winner gains nothing by bidding {side} its {worth}, and might lose."
     full, short = f"The price was {source}, {name}.", f"The price was {award.price:.2f}, {name}."
     return fitting_stop(f"{full} {reason}", f"{short} {reason}", full, short)
 

@@ -62,10 +62,11 @@ class OneUpdate(NormalCaseStory):
         if note is None:
             return None
         self.version = Version(note.data.key, note.data.version, note.agent)
-        event = f"{sim.names[note.agent]} published update {self.version.name}"
+        origin, version = sim.names[note.agent], self.version
         return StoryStop(
-            f"{event}. {exchange_rule(sim)} Randomness leaves no fixed route for a crash to break.",
-            f"{event}, for random peers to spread.",
+            f"{origin} wrote version {version.version} of the value {version.key}. {exchange_rule(sim)} Crashes could "
+            "cut a fixed route.",
+            f"{origin} published update {version.name}, for random peers to spread.",
             note,
         )
 

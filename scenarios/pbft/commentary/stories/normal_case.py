@@ -76,8 +76,8 @@ class OneRequest(NormalCaseStory):
             return None
         votes = sim.params.quorums.prepare
         return StoryStop(
-            f"Round 1, prepare: {name} got {rules.PREPARE}={votes} matching votes. Two such groups always share an "
-            f"honest replica, so no other request can get seq {self.seq}.",
+            f"Round 1, prepare: {name} had {rules.PREPARE}={votes} votes, its own included. A rival request would "
+            f"need {votes} too, but honest replicas vote only once.",
             f"{name} got {votes} prepare votes, so no rival can win seq {self.seq}.",
         )
 
@@ -87,8 +87,8 @@ class OneRequest(NormalCaseStory):
             return None
         votes = sim.params.quorums.commit
         return StoryStop(
-            f"Round 2, commit: {votes} replicas told {name} that round 1 succeeded. Without this round, a replacement "
-            f"primary could miss that result and reuse seq {self.seq}.",
+            f"Round 2, commit: {votes} replicas told {name} that round 1 succeeded. Otherwise only {name} might "
+            f"know, and a new primary could reuse seq {self.seq}.",
             f"{name} got {votes} commits, so any later primary must keep seq {self.seq}.",
         )
 

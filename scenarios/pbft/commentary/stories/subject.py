@@ -107,7 +107,7 @@ class RequestStory(Story):
         cause = f"After view {view - 1} failed too" if view > self.view + 1 else "After a timeout"
         voters = f"{votes} of {sim.params.replicas} replicas"
         return StoryStop(
-            f"{cause}, {voters} voted for view {view}, which made it {heir}'s turn as primary.",
+            f"{cause}, {voters} voted for view {view}. A view is a turn as primary, here {heir}'s.",
             f"View {view - 1} timed out, so {votes} votes made {heir} the new primary.",
             note,
         )

@@ -36,9 +36,9 @@ class OneBlock(PacedStory):
 
     def open(self, sim: PowRun) -> StoryStop:
         return StoryStop(
-            f"{len(cluster.running_miners(sim)):,} miners record payments in a chain of blocks. Nobody leads, so they "
-            "race for each block by guessing at a puzzle: proof of work.",
-            "Nobody leads, so the miners race at a puzzle for each block.",
+            f"{len(cluster.running_miners(sim)):,} miners chain blocks of payments, with no leader. Proof of work is "
+            "a race: guess numbers until the block's hash (fingerprint) is small.",
+            "Nobody leads, so the miners race for each block by guessing.",
         )
 
     @stage("Wait for a block", "No miner found a block")
@@ -51,7 +51,7 @@ class OneBlock(PacedStory):
         self.expect(sim, RELAY_DELAYS * sim.params.latency * SECOND)
         name, percent = block_name(self.height), f"{100 * cluster.hash_power_shares(sim)[node.id]:.3g}%"
         return StoryStop(
-            f"{node.name} solved it by luck, with {percent} of the hash power (guessing speed). Its block {name} pays "
+            f"{node.name} won by luck, with {percent} of the hash power (guessing speed). Its block {name} pays "
             f"it {BLOCK_REWARD} coins, if others build on it.",
             f"{node.name} found {name} by luck, for a reward of {BLOCK_REWARD} coins.",
             found,
@@ -102,11 +102,11 @@ class OneBlock(PacedStory):
             return _tell_limit(sim)
         self.expect(sim, max(1, required - count) * self.interval)
         self.block, name = winner, cluster.name_block(sim, winner)
-        puzzles, confirmations = plural(count, "puzzle"), plural(count, "confirmation")
+        blocks, confirmations = plural(count, "block"), plural(count, "confirmation")
         return StoryStop(
-            f"Each block holds its parent's hash (fingerprint). So changing {name} would mean solving {puzzles} "
-            f"again: {confirmations}.",
-            f"{name} reached {confirmations}: {puzzles} to redo.",
+            f"Each block holds its parent's hash, so changing {name} would mean mining {blocks} again. "
+            f"It is said to have {confirmations}.",
+            f"{name} reached {confirmations}: {blocks} to redo.",
         )
 
     @stage("Wait until it is safe", "The block was not confirmed")

@@ -37,8 +37,8 @@ class OneEntry(NormalCaseStory):
     def open(self, sim: RaftRun) -> StoryStop:
         count = len(servers(sim))
         return StoryStop(
-            f"{count:,} servers keep copies of a log, a numbered list of requests. They elect one leader to choose "
-            "the order, so that the copies agree.",
+            f"{count:,} servers copy a log of requests. A {QUORUM} elects one leader per term (a numbered period), "
+            "so that only it chooses the order.",
             f"{count:,} servers elect one leader, so that their logs agree.",
         )
 
@@ -86,8 +86,8 @@ class OneEntry(NormalCaseStory):
             return None
         quorum = f"a {QUORUM} ({leader.members.quorum_size:,} of {len(leader.members.voters):,})"
         return StoryStop(
-            f"{leader.name} committed entry {self.entry:,} once {quorum} confirmed it. Every election's {QUORUM} "
-            "overlaps that one, so every later leader has the entry.",
+            f"{leader.name} committed entry {self.entry:,} once {quorum} confirmed it. They refuse to elect a "
+            "server without it, so later leaders have it.",
             f"{leader.name} committed entry {self.entry:,}: {quorum} confirmed it.",
         )
 

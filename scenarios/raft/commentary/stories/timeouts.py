@@ -51,7 +51,7 @@ def tell_timeout(sim: RaftRun, stands: Noted[notes.Stands], silence: Silence, ti
         return StoryStop(text, f"{event}, because its clock ran fast.", stands)
     if silence is Silence.NO_LEADER:
         wait = format_span(timeout) if timeout else "too long"
-        text = f"{event}: it heard no leader for {wait}. Timeouts are random to avoid split votes."
+        text = f"{event}: it heard no leader for {wait}. Random timeouts let one server go first."
         return StoryStop(text, f"{event}, because it heard from no leader.", stands)
     text = f"{in_term}, because {silence} heartbeats look like a crashed leader."
     return StoryStop(text, f"{event}: {silence} heartbeats look like a crash.", stands)
