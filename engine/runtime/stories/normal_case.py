@@ -45,12 +45,15 @@ class NormalCaseLog:
             return normal_case_of(sim) is not None
         return False
 
+    def can_follow(self, agent: int) -> bool:
+        """Return whether the normal case can follow the work of `agent`."""
+        with self._ending_on_error():
+            return bool((declared := normal_case_of(self._sim)) and declared.follows(self._sim, agent))
+        return False
+
     def select(self, agent: int | None) -> None:
         """Make `agent` the one whose work is followed, if the normal case can follow it, and otherwise none."""
-        sim, self.agent = self._sim, None
-        with self._ending_on_error():
-            if agent in sim.present() and (declared := normal_case_of(sim)) and declared.follows(sim, agent):
-                self.agent = agent
+        self.agent = agent if agent is not None and agent in self._sim.present() and self.can_follow(agent) else None
 
     def begin(self) -> None:
         """Begin the story here, in place of any earlier one."""

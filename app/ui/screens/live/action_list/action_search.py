@@ -43,6 +43,8 @@ _PHRASES = {
     r"(?:go|jump|skip)(?: back)? to (?:(?:a|any) (?:stop|step)|(?:stop|step) [1-6])": "overview of the story",
     r"why( (did|does|is|was) (that|this|it)( happen\w*)?)?": "explain",
     r"what(?: is|'s) an? [\w -]+|what does [\w -]+ mean": "help",
+    r"(?:the )?same faults? with (.*[0-9].*)": r"\1",
+    r"(?:the )?same faults? with .*": "vary",
     r"what does (\S+) (?:know|think|have)": r"inspect \1",
 }
 """The searches that stand for whole phrases, whose single words would find another action."""

@@ -255,6 +255,8 @@ def test_a_repair_comes_before_its_key_if_that_has_no_effect():
         ("scaling", "crash 3 work", (FORM, "crash", "3 of worker", "")),
         ("pbft", "freeze lead", (RUN, "freeze r0")),
         ("pow", "slow min 3", (FORM, "slow", "miner-3", "10x", "")),
+        ("auction", "freeze 03", (RUN, "freeze c-03")),
+        ("pbft", "same fault with a longer timeout", ("run_action", "screen.vary")),
         ("pbft", "raft", ("open_demo", "raft")),
         ("pbft", "Proof of work", ("open_demo", "pow")),
         ("pbft", "proof", ("open_demo", "pow")),
@@ -266,6 +268,22 @@ def test_a_part_of_a_name_or_another_scenario_is_found_first(scenario, wish, eff
     demo, dialog = demo_list(scenario)
     first = dialog.find(wish)[0]
     assert (demo.effect_of(first), first.ignores, first.is_candidate) == (effect, (), False)
+
+
+@pytest.mark.parametrize(
+    ("followed", "wish", "title"),
+    [
+        (None, "follow another client", "Follow c-1"),
+        ("c-1", "follow another client", "Follow c-2"),
+        ("c-2", "follow a different client", "Follow c-1"),
+        (None, "follow c-2", "Follow c-2"),
+    ],
+)
+def test_the_list_follows_the_named_client_or_else_the_next(followed, wish, title):
+    demo = Screenless("pbft")
+    demo.sim.fault_log.normal_case.select(followed and demo.sim.names.index(followed))
+    first = demo.open_list().find(wish)[0]
+    assert (first.title, first.ignores) == (title, ())
 
 
 def test_a_part_of_several_names_lists_each_as_a_candidate():
