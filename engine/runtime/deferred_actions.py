@@ -34,5 +34,5 @@ class DeferredActions:
         """Run the actions of `agent`, which has resumed. They precede the events that were queued for it."""
         sim = self._sim
         for action in self.waiting.pop(agent, ()):
-            if sim.lifecycle.is_up(agent):  # an earlier action may have raised
+            if sim.is_up(agent):  # an earlier action may have raised
                 sim.guarded(agent, partial(action, sim.agents[agent]))

@@ -73,7 +73,7 @@ def _describe_all(sim: Simulation, described: list[tuple[Noted, NarrationLine]])
 
 def _is_intent(sim: Simulation, note: Noted) -> bool:
     """Return whether the status line for `note` says what a running Byzantine agent will do, which is not past."""
-    if note.kind != "byzantine" or note.agent in sim.lifecycle.left or not sim.lifecycle.is_up(note.agent):
+    if note.kind != "byzantine" or note.agent in sim.lifecycle.left or not sim.is_up(note.agent):
         return False
     return bool(describe_intent(sim, sim.names[note.agent], note.data.get("mode", "")))
 

@@ -35,7 +35,7 @@ class StoppedState(NamedTuple):
 
 def stopped_state(sim: Simulation, agent: int) -> StoppedState | None:
     """Return `crashed`, `failed` or `frozen` as the state of `agent`, or None if it is running."""
-    if sim.lifecycle.is_up(agent):
+    if sim.is_up(agent):
         return None
     health = sim.health(agent)
     return StoppedState(str(health), "warn" if health == Health.FROZEN else "bad")
@@ -49,13 +49,13 @@ def stopped_label(sim: Simulation, agent: int) -> StoppedState | None:
 
 def running[A: Agent](sim: Simulation, kind: type[A]) -> list[A]:
     """Return the agents of the class `kind` that have neither stopped nor left."""
-    return [agent for agent in sim.alive(kind) if sim.lifecycle.is_up(agent.id)]
+    return [agent for agent in sim.alive(kind) if sim.is_up(agent.id)]
 
 
 def running_until(sim: Simulation, agent: int) -> int:
     """Return the time (µs) at which `agent` stopped, or the current time if it is running."""
     time = sim.now
-    for span in () if sim.lifecycle.is_up(agent) else reversed(_stops(sim).get(agent, [])):
+    for span in () if sim.is_up(agent) else reversed(_stops(sim).get(agent, [])):
         if span.end_time >= time:  # a crash can follow a freeze
             time = span.start.time
     return time

@@ -170,7 +170,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
 
     def _running_board(self, sim: BlackboardRun) -> Board:
         """Return the board for a command, with the first problem on it even if the run has not started."""
-        if not sim.lifecycle.is_up(BOARD):
+        if not sim.is_up(BOARD):
             raise CommandError("the board is not running; restart or thaw it first")
         board = board_of(sim)
         if board.contents.problem is None:

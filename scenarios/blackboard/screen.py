@@ -104,7 +104,7 @@ def _entry_views(sim: BlackboardRun) -> tuple[BlackboardEntry, ...]:
 
 def _rating(sim: BlackboardRun, source: int) -> int:
     """Return the rating of `source` on the agenda, or 0 if the source or the controller has stopped."""
-    is_current = sim.lifecycle.is_up(source) and sim.lifecycle.is_up(CONTROLLER)
+    is_current = sim.is_up(source) and sim.is_up(CONTROLLER)
     return controller_of(sim).agenda.get(source, 0) if is_current else 0
 
 
@@ -124,7 +124,7 @@ def _agenda_label(sim: BlackboardRun, controller: Controller, source: int) -> tu
     """Return the text after a source's bar, and its tone. Short texts are padded, so the bars keep their scale."""
     if stopped := stopped_label(sim, source):
         return stopped
-    if not sim.lifecycle.is_up(CONTROLLER):
+    if not sim.is_up(CONTROLLER):
         return "    ", "dim"
     rating = _rating(sim, source)
     if controller.activation is not None and controller.activation.assignee == source:

@@ -9,7 +9,7 @@ from scenarios.common.silence import can_exchange, describe_isolation, is_silent
 
 def is_unreachable(sim: Simulation, agent: int, peers: Collection[int]) -> bool:
     """Return whether `agent` has stopped, or has `peers` and can exchange messages with none of them."""
-    if not sim.lifecycle.is_up(agent):
+    if not sim.is_up(agent):
         return True
     return bool(peers) and not any(can_exchange(sim, agent, peer) for peer in peers)
 
@@ -37,7 +37,7 @@ def missing_coordinator(
     def isolation_texts() -> tuple[str, ...]:
         return f"The {noun} {describe_isolation(sim, agent, peers, peer_noun)}", f"The {noun} is isolated"
 
-    if not sim.lifecycle.is_up(agent):
+    if not sim.is_up(agent):
         yield Obstacle(reach, lambda: (f"No {noun}: {consequence}", f"No {noun}"))
     elif is_unreachable(sim, agent, peers):
         is_deaf = all(is_silent(sim, peer, agent) for peer in peers)  # otherwise, results can still reach it

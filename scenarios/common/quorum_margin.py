@@ -14,7 +14,7 @@ def quorum_margin(
 
     If the protocol `is_all_to_all`, each of those members must reach that many too.
     """
-    running = [member for member in members if sim.lifecycle.is_up(member)]
+    running = [member for member in members if sim.is_up(member)]
     honest = [member for member in running if sim.agents[member].mode == "honest"]
     count = len(honest)
     if may_have_closed_links(sim):

@@ -13,7 +13,7 @@ from engine.views.parts.countdowns import timer_countdown
 
 def is_silent(sim: Simulation, agent: int, observer: int) -> bool:
     """Return whether `observer` can get no message from `agent`, whichever fault is the cause."""
-    return not sim.lifecycle.is_up(agent) or not sim.network.is_open(agent, observer)
+    return not sim.is_up(agent) or not sim.network.is_open(agent, observer)
 
 
 def may_have_closed_links(sim: Simulation) -> bool:
@@ -29,7 +29,7 @@ def silence_countdown(
 
     Its `timer` fires every `period` µs, and it has counted `missed` intervals so far.
     """
-    tick = timer_countdown(observer, timer) if sim.lifecycle.is_up(observer.id) else None
+    tick = timer_countdown(observer, timer) if sim.is_up(observer.id) else None
     if tick is None:
         return None
     interval = period * observer.ctx.slowness // 1000
@@ -55,7 +55,7 @@ def stop_verb(sim: Simulation, agent: int) -> str:
     """Return `left`, `crashed` or `froze` for an `agent` that has stopped, or "" if it runs."""
     if agent in sim.lifecycle.left:
         return "left"
-    if sim.lifecycle.is_up(agent):
+    if sim.is_up(agent):
         return ""
     return "crashed" if sim.lifecycle.is_down(agent) else "froze"
 
@@ -64,7 +64,7 @@ def describe_isolation(sim: Simulation, agent: int, peers: Collection[int], noun
     """Return a predicate such as `hears from no worker`, or "" if `agent` can exchange messages with one of `peers`."""
     if not peers or any(can_exchange(sim, agent, peer) for peer in peers):
         return ""
-    running = [peer for peer in peers if sim.lifecycle.is_up(peer)]
+    running = [peer for peer in peers if sim.is_up(peer)]
     if all(is_silent(sim, agent, peer) for peer in running):
         return f"can reach no {noun}"
     if all(is_silent(sim, peer, agent) for peer in running):

@@ -152,7 +152,7 @@ def _replica_details(sim: CrdtRun, replica: Replica) -> Words:
         (f"vector clock {_clock_entries(sim, replica.clock)}", "plain"),
     ]
     lines += [(text, "dim") for text in _metadata(sim, replica.payload)]
-    if isinstance(replica, OperationReplica) and replica.held_back and sim.lifecycle.is_up(replica.id):
+    if isinstance(replica, OperationReplica) and replica.held_back and sim.is_up(replica.id):
         lines.append((f"holds back {plural(len(replica.held_back), 'operation')}", "warn"))
     return Words(replica.name, tuple(lines))
 
@@ -201,7 +201,7 @@ def agent_row(sim: CrdtRun, agent: Agent) -> AgentRow:
 def headlines(sim: CrdtRun) -> Iterator[Headline]:
     """Yield the status line: how many replicas have another value than the reference."""
     replicas, divergent = replicas_of(sim), [replica.name for replica in divergent_replicas(sim)]
-    stopped = [replica.name for replica in replicas if not sim.lifecycle.is_up(replica.id)]
+    stopped = [replica.name for replica in replicas if not sim.is_up(replica.id)]
     verb = "differs" if len(divergent) == 1 else "differ"
     if divergent and set(divergent) <= set(stopped) and len(replicas) - len(stopped) > 1:
         brief = "The running replicas have converged"

@@ -100,7 +100,7 @@ def _top_row(sim: Simulation, agent: int, waiting: int, unreported: int) -> Row:
     """Return the scheduler or the root, with the tasks that it has not handed out, and the results that it misses."""
     marks = WAITING * min(waiting, MAX_MARKS_AT_TOP)
     text: Pieces = ((f"{marks} {waiting:,} waiting", "warn"),) if waiting else (("no task waiting", "dim"),)
-    if unreported and not sim.lifecycle.is_up(agent):
+    if unreported and not sim.is_up(agent):
         text += ((f", {plural(unreported, 'result')} not received", "bad"),)
     return _agent_cell(sim, agent), TableCell(text)
 

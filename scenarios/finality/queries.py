@@ -105,7 +105,7 @@ def was_payment_due(sim: Simulation, start: int, end: int) -> bool:
 
 
 def _with_majority(sim: Simulation, payments: Sequence[Payment], rows: Sequence[bytes], reverted: int) -> PaymentStates:
-    running = [row for node, row in enumerate(rows) if sim.lifecycle.is_up(node)] or rows
+    running = [row for node, row in enumerate(rows) if sim.is_up(node)] or rows
     majority = [max(sorted(set(column), reverse=True), key=column.count) for column in zip(*running, strict=True)]
     return PaymentStates(tuple([payment.time for payment in payments]), tuple(rows), majority, reverted)
 

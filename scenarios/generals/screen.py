@@ -286,7 +286,7 @@ def _round_action(sim: GeneralsRun, number: int) -> str:
         return "g0 gave no order"
     if number > 1:
         return f"lieutenants relay the orders of round {number - 1}"
-    return "g0 sends its order" if sim.lifecycle.is_up(COMMANDER) else "g0 sent its order before it stopped"
+    return "g0 sends its order" if sim.is_up(COMMANDER) else "g0 sent its order before it stopped"
 
 
 def headlines(sim: GeneralsRun) -> Iterator[Headline]:
@@ -295,7 +295,7 @@ def headlines(sim: GeneralsRun) -> Iterator[Headline]:
     if not has_verdict(sim):
         number = min(max(1, *[general.campaign.round for general in participating_generals(sim)]), sim.params.m + 1)
         brief = f"round {number} of {sim.params.m + 1}"
-        timers = [timer_countdown(one, "round") for one in participating_generals(sim) if sim.lifecycle.is_up(one.id)]
+        timers = [timer_countdown(one, "round") for one in participating_generals(sim) if sim.is_up(one.id)]
         wait = soonest([Wait(("the round ends in",), timer) for timer in timers if timer])
         texts = status_texts(f"{prefix}{brief}: {_round_action(sim, number)}", wait, f"{prefix}{brief}")
         yield Headline((*texts, brief), "accent", NEWS - 1)

@@ -91,7 +91,7 @@ def _timeout(sim: HierarchyRun, member: Member) -> tuple[str, Wait] | None:
     assert isinstance(lead, Delegator)
     share = lead.team.get(member.id)
     observer: Agent
-    if lead.id != ROOT and sim.lifecycle.is_up(member.id) and is_silent(sim, lead.id, member.id):
+    if lead.id != ROOT and sim.is_up(member.id) and is_silent(sim, lead.id, member.id):
         observer, silent, missed, remedy = member, lead.name, member.missed, f"{member.name} looks for another lead"
     elif (
         isinstance(member, Worker)
@@ -206,7 +206,7 @@ def _node(sim: HierarchyRun, agent: Agent, layout: Layout) -> OrgNode:
     while parent != ROOT and parent in sim.lifecycle.left:
         parent = layout.home(parent)
     lead = sim.agents[agent.lead]
-    is_up = sim.lifecycle.is_up
+    is_up = sim.is_up
     is_known = isinstance(lead, Delegator) and agent.id in lead.team
     # A new lead does not know a member until its first report arrives.
     is_joining = not is_known and agent.serial == 0 and not is_silent(sim, agent.id, lead.id)

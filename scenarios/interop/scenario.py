@@ -108,7 +108,7 @@ class Interop(InteropMetrics, InteropInvariants):
     def announce_agent(self, sim: InteropRun, noted: Noted) -> None:
         """Give the client the address of a new agent. A client that is not running finds it later."""
         client = client_of(sim)
-        if sim.lifecycle.is_up(client.id):
+        if sim.is_up(client.id):
             sim.guarded(client.id, client.look_for_agents)
 
     # Commands
@@ -145,6 +145,6 @@ def _running_client(sim: InteropRun) -> Client:
     client = client_of(sim)
     if client.id in sim.lifecycle.left:
         raise CommandError("the client has left the run; rewind to a time before it left")
-    if not sim.lifecycle.is_up(client.id):
+    if not sim.is_up(client.id):
         raise CommandError("the client is not running; restart or thaw it first")
     return client

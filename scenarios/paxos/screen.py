@@ -257,7 +257,7 @@ def agent_row(sim: PaxosRun, agent: Agent) -> AgentRow:
     if agent.phase == IDLE:
         cells = {"knows": learned, "waits": waiting}
         return row_of(sim, agent, "waiting" if agent.waiting else "idle", cells, tone="plain")
-    ballot = _ballot_name(sim, agent.ballot) if sim.lifecycle.is_up(agent.id) else ""
+    ballot = _ballot_name(sim, agent.ballot) if sim.is_up(agent.id) else ""
     cells = {"ballot": ballot, "knows": learned, "waits": waiting}
     return row_of(sim, agent, _PHASE_LABELS[agent.phase], cells, tone="accent")
 

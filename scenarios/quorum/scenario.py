@@ -122,10 +122,10 @@ class QuorumStore(QuorumInvariants):
         if self.is_endless:
             return ""
         clients = [agent for agent in sim.agents[self.params.nodes :] if isinstance(agent, Client)]
-        if any(sim.lifecycle.is_up(client.id) and (client.has_work or client.requests) for client in clients):
+        if any(sim.is_up(client.id) and (client.has_work or client.requests) for client in clients):
             return ""
         if not divergent_keys(sim):
-            if not any(sim.lifecycle.is_up(agent.id) for agent in sim.agents if agent.role == "node"):
+            if not any(sim.is_up(agent.id) for agent in sim.agents if agent.role == "node"):
                 return self._with_outcomes(sim, "the operations have ended, and no replica is running")
             return self._with_outcomes(sim, "the operations have ended and the running replicas agree")
         if sim.now > counters.ACTIVE_AT.value(sim, 0) + self._settling_time():
@@ -189,6 +189,6 @@ def _submit(sim: QuorumRun, agent: int, call: Call) -> None:
     """Pass `call` to the client that a command names. Raise CommandError if it is not a running client."""
     _check_text("key", call.key, MAX_KEY_LENGTH)
     client = one_of(Client, sim, agent)
-    if not sim.lifecycle.is_up(agent):
+    if not sim.is_up(agent):
         raise CommandError(f"{client.name} is not running; restart or thaw it first")
     sim.guarded(agent, lambda: client.submit(call))

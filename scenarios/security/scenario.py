@@ -220,5 +220,5 @@ class Security(SecurityMetrics, SecurityInvariants):
 
 
 def _require_running(sim: SecurityRun, agent: int) -> None:
-    if not sim.lifecycle.is_up(agent):
+    if not sim.is_up(agent):
         raise CommandError(f"{sim.names[agent]} is not running; restart or thaw it first")

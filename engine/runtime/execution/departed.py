@@ -114,7 +114,7 @@ class _Reducer:
     def _has_nobody_to_resume(self) -> bool:
         """Return whether all agents are up after a count of 0, as when `restart *` follows `crash 0`."""
         sim = self._sim
-        return sim.fault_log.has_selected_nobody and all(map(sim.lifecycle.is_up, sim.present()))
+        return sim.fault_log.has_selected_nobody and all(map(sim.is_up, sim.present()))
 
     def _present(self, selector: Selector) -> Selector | None:
         terms = tuple([term for term in selector.items if term.count != 0])

@@ -64,7 +64,7 @@ def waiting_reason(sim: Simulation, command: c.Command) -> str:
     """Say what `command` waits for, and list the messages or timers that are pending instead."""
     if isinstance(command, c.Fire):
         selected = matching.selected_agents(sim, command.pattern.who)
-        if stopped := [agent for agent in sorted(selected) if not sim.lifecycle.is_up(agent)]:
+        if stopped := [agent for agent in sorted(selected) if not sim.is_up(agent)]:
             return f"{sim.names[stopped[0]]} is {sim.lifecycle.health[stopped[0]]}"
         timers = matching.pending_timers(sim, selected or sim.present())
         return _list_pending("timer", [str(matching.pattern_of_timer(sim, event)) for event in timers])

@@ -98,12 +98,12 @@ class FaultOrRepair(NamedTuple):
     def has_resumed(self, sim: Simulation, agent: int) -> bool:
         """Return whether it has restarted or thawed `agent`."""
         was_stopped = any(span.effect is Effect.SILENCE and span.agent == agent for span in self.ended)
-        return was_stopped and sim.lifecycle.is_up(agent)
+        return was_stopped and sim.is_up(agent)
 
     def has_restarted(self, sim: Simulation, agent: int) -> bool:
         """Return whether it has started `agent` again, with only its durable state."""
         was_down = any(span.kind in DOWN_KINDS and span.target == agent for span in self.ended)
-        return was_down and sim.lifecycle.is_up(agent)
+        return was_down and sim.is_up(agent)
 
 
 def _silences(spans: Sequence[FaultSpan], agent: int, other: int) -> bool:

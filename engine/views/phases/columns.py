@@ -182,7 +182,7 @@ def _timer(
     causes = {one.event[CAUSE] if one.source == agent else one.position for _, one in own}
     timers = {name: event[SENT] for name, event in sim.agents[agent].ctx.timers.items() if event[CAUSE] in causes}
     begun = [phases.index(kind) for kind, one in own if kind in phases and (one.source == agent or one.has_arrived)]
-    if not (timers and begun and sim.lifecycle.is_up(agent)):
+    if not (timers and begun and sim.is_up(agent)):
         return None
     for place, kind in list(enumerate(phases))[max(begun) :]:
         need, have = votes.get(kind, (int(place > max(begun)), {}))

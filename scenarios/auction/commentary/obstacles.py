@@ -36,7 +36,7 @@ def _market_obstacles(sim: AuctionRun, managers: list[Manager]) -> Iterator[Obst
     leader = waiting.working_leader(sim, managers)
     if leader is None:
         # A leader that cannot renew its lease accepts results until that expires.
-        has_lease = any(one.is_leader and sim.lifecycle.is_up(one.id) for one in managers)
+        has_lease = any(one.is_leader and sim.is_up(one.id) for one in managers)
         reason = partial(leadership.no_leader, managers=managers)
         texts = partial(_no_leader_texts, sim, managers)
         is_starting = not sim.disturbed and sim.now < sim.params.leadership_lease.length
@@ -72,7 +72,7 @@ def _round_trips(sim: AuctionRun) -> dict[int, dict[int, int]]:
 
 def _no_leader_texts(sim: AuctionRun, managers: list[Manager]) -> tuple[str, ...]:
     """Say why a market has no working leader, and when a standby tries to take over or why none can."""
-    holder = next((one for one in managers if one.is_leader and sim.lifecycle.is_up(one.id)), None)
+    holder = next((one for one in managers if one.is_leader and sim.is_up(one.id)), None)
     brief = "No leading manager" if holder is None else f"Leader {holder.name} cannot renew its lease"
     if not any(waiting.has_majority(sim, one) for one in managers):
         return f"{brief}: no manager can get {MAJORITY} of the {VOTERS} votes", brief

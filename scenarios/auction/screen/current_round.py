@@ -56,7 +56,7 @@ def _round_of(sim: AuctionRun, note: Noted[Any]) -> Round | None:
     if not isinstance(manager, Manager) or note.data.task not in manager.tasks:
         return None
     record = manager.tasks[note.data.task]
-    is_open = record.state == "bidding" and sim.lifecycle.is_up(manager.id)
+    is_open = record.state == "bidding" and sim.is_up(manager.id)
     return Round(manager, record) if is_open or sim.now - note.time <= SHOWN_US else None
 
 
@@ -148,7 +148,7 @@ def with_trust(sim: AuctionRun, story: TaskStory, notes: dict[int, RowNote], rou
     holder = story.subject.leases[0].holder
     manager = story.subject.manager(sim)
     trust = cluster.next_trust(manager, holder)
-    if trust >= 1 or (round and holder in round.record.bids and sim.lifecycle.is_up(holder)):
+    if trust >= 1 or (round and holder in round.record.bids and sim.is_up(holder)):
         return notes
     note = notes.get(holder, RowNote())
     standing = f"{'barred; ' * cluster.is_barred(manager, holder)}trust {format_trust(trust)}"

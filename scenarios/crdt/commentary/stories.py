@@ -84,7 +84,7 @@ class Merging(Story):
     def at_change(cls, sim: CrdtRun, change: FaultOrRepair) -> Story | None:
         previous = change.previous
         if isinstance(previous, Divergence) and previous.pair and change.is_repair:
-            is_running = all(sim.lifecycle.is_up(update.origin) for update in previous.pair)
+            is_running = all(sim.is_up(update.origin) for update in previous.pair)
             return cls(sim, previous, *previous.pair) if is_running else None
         return None
 

@@ -18,7 +18,7 @@ def replicas_of(sim: CrdtRun) -> list[Replica]:
 def reference_replica(sim: CrdtRun) -> Replica:
     """Return the replica with which the others are compared: the first that is running, or else the first."""
     replicas = replicas_of(sim)
-    return next((replica for replica in replicas if sim.lifecycle.is_up(replica.id)), replicas[0])
+    return next((replica for replica in replicas if sim.is_up(replica.id)), replicas[0])
 
 
 def divergent_replicas(sim: CrdtRun) -> list[Replica]:

@@ -57,7 +57,7 @@ def _rule_headline(pow_sim: Simulation, pbft_sim: Simulation) -> Iterator[Headli
 
 def _count_connected(sim: Simulation, total: int) -> int:
     """Return the size of the largest running group among the `total` nodes that can reach each other."""
-    nodes = list(filter(sim.lifecycle.is_up, range(total)))
+    nodes = list(filter(sim.is_up, range(total)))
     return max([len(side_of(sim, node, nodes)) for node in nodes], default=0)
 
 

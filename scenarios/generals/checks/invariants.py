@@ -54,7 +54,7 @@ class GeneralsInvariants(Scenario):
             campaign.status = "loyal" if noted.data["mode"] == "honest" and not has_started else "traitor"
         elif noted.kind == "restart" and campaign.status == "loyal" and sim.now > campaign.start_time:
             campaign.status = "down"
-        decisions = [general.campaign.decision for general in generals if sim.lifecycle.is_up(general.id)]
+        decisions = [general.campaign.decision for general in generals if sim.is_up(general.id)]
         if decisions and all(decisions):
             sim.note(None, end_campaign(sim))
 

@@ -12,7 +12,7 @@ def theories(sim: GeneralsRun, measured: Mapping[str, Any]) -> dict[str, Theory]
     """Return the cost of one campaign. The number of messages is withheld if a general may send others."""
     sends_everything = ("honest", "random", "flip", "split") if sim.params.algorithm == "om" else ("honest",)
     all_send = all(
-        general.mode in sends_everything and sim.lifecycle.is_up(general.id) for general in participating_generals(sim)
+        general.mode in sends_everything and sim.is_up(general.id) for general in participating_generals(sim)
     )
     cost = (
         Theory(sim.params.message_count)

@@ -156,7 +156,7 @@ class Majority(Story):
 
 def _lieutenants(sim: GeneralsRun) -> Sequence[General]:
     """Return the running lieutenants that are no traitors."""
-    return [one for one in participating_generals(sim)[1:] if one.mode == "honest" and sim.lifecycle.is_up(one.id)]
+    return [one for one in participating_generals(sim)[1:] if one.mode == "honest" and sim.is_up(one.id)]
 
 
 def _is_missing_votes(sim: GeneralsRun) -> bool:

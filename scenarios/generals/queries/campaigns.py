@@ -46,7 +46,7 @@ def checked_generals(sim: GeneralsRun) -> list[General]:
 
 def is_order_missing(sim: GeneralsRun) -> bool:
     """Return whether the commander stopped before it sent the order of the latest campaign."""
-    return not (sim.lifecycle.is_up(COMMANDER) or participating_generals(sim)[COMMANDER].campaign.sent)
+    return not (sim.is_up(COMMANDER) or participating_generals(sim)[COMMANDER].campaign.sent)
 
 
 def has_verdict(sim: GeneralsRun) -> bool:

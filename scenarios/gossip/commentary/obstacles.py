@@ -102,5 +102,5 @@ def _describe_missed(sim: GossipRun, update: Tracked, agents: Collection[int]) -
 
 def _describe_blocked(sim: GossipRun, update: Tracked, agents: Collection[int]) -> tuple[str, ...]:
     brief = f"{_name(sim, agents)} cannot get update {update.version.name}"
-    has_source = any(map(sim.lifecycle.is_up, update.receipts))
+    has_source = any(map(sim.is_up, update.receipts))
     return (brief,) if has_source else (f"{brief}, because no running agent has it", brief)

@@ -190,7 +190,7 @@ def _can_spread(sim: GossipRun, tracked: Tracked) -> bool:
     if sim.params.protocol == "rumour" and not tally_of(sim).update(tracked.version.key).spreaders:
         return False
     table = tracked.receipts
-    running = {one for one in sim.present() if sim.lifecycle.is_up(one)}
+    running = {one for one in sim.present() if sim.is_up(one)}
     groups = [running.intersection(group) for group in sim.reachability().groups] if sim.network.cuts else [running]
     return any(0 < len(group & table.keys()) < len(group) for group in groups)
 

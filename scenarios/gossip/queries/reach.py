@@ -19,7 +19,7 @@ def running_ids(sim: GossipRun) -> set[int]:
 
 def helpers(sim: GossipRun, agents: Collection[int]) -> set[int]:
     """Return those of the `agents` that pass on updates: they are running, and are not silent."""
-    return {agent for agent in agents if sim.lifecycle.is_up(agent) and sim.agents[agent].mode != "silent"}
+    return {agent for agent in agents if sim.is_up(agent) and sim.agents[agent].mode != "silent"}
 
 
 def within_reach(

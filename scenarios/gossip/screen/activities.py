@@ -37,7 +37,7 @@ class Situation(NamedTuple):
 
 def activities(sim: GossipRun) -> dict[int, Activity]:
     """Return the activity of each running agent by id."""
-    agents = [agent for agent in cast("list[Gossiper]", sim.agents) if sim.lifecycle.is_up(agent.id)]
+    agents = [agent for agent in cast("list[Gossiper]", sim.agents) if sim.is_up(agent.id)]
     followed = propagation.followed(sim)
     if followed is None:
         return dict.fromkeys([agent.id for agent in agents], ordinary("idle", "waits for the first update"))

@@ -123,7 +123,7 @@ def _tone(sim: GossipRun, agent: Gossiper, receipts: Receipts) -> Tone:
     """Return the agent's tone, given the `receipts` of the followed update."""
     if agent.id not in receipts:
         return "dim"
-    update = propagation.followed_update(sim) if agent.hot and sim.lifecycle.is_up(agent.id) else None
+    update = propagation.followed_update(sim) if agent.hot and sim.is_up(agent.id) else None
     return "good" if update is not None and update.key in agent.hot else "plain"
 
 
@@ -246,7 +246,7 @@ def _infecting(sim: GossipRun, tracked: Tracked, moving: Sequence[Passage]) -> f
         message = message_of(sim, passage)
         if passage.fate != "moving" or passage.target in tracked.receipts or not isinstance(message, Push | Answer):
             continue
-        is_received = sim.lifecycle.is_up(passage.target)
+        is_received = sim.is_up(passage.target)
         if is_received and any(tracked.includes(Version(one.key, one.version, one.origin)) for one in message.entries):
             first.setdefault(passage.target, passage.number)
     return frozenset(first.values())
@@ -309,7 +309,7 @@ def update_matrix(sim: GossipRun) -> Matrix:
             return CERTIFICATE
         if entry is not newest[key] and entry != newest[key]:
             return OTHER_VERSION
-        return SPREADING if key in agent.hot and sim.lifecycle.is_up(agent.id) else HAS_UPDATE
+        return SPREADING if key in agent.hot and sim.is_up(agent.id) else HAS_UPDATE
 
     down = bytes([DOWN]) * len(keys)
     present = sim.present()
@@ -427,7 +427,7 @@ def _count_holders(holders: Counter[str], *, with_texts: bool) -> str:
 def _warning_lines(sim: GossipRun, agent: int) -> list[tuple[str, Tone]]:
     """List the peers that `agent` avoids because of warnings, with the agents that sent them."""
     names = sim.names
-    warnings = cluster.active_warnings(one_of(Gossiper, sim, agent)) if sim.lifecycle.is_up(agent) else {}
+    warnings = cluster.active_warnings(one_of(Gossiper, sim, agent)) if sim.is_up(agent) else {}
     return [
         (f"avoids {names[peer]} after warnings from {names[first]} and {names[second]}", "warn")
         for peer, (first, second) in warnings.items()

@@ -100,7 +100,7 @@ class HybridInvariants(PowInvariants):
         """eventually, every honest node's finality is at most one checkpoint behind schedule"""
         for node in nodes(sim):
             late = node.tree.tip.height - node.final.height - self.params.min_finality_lag
-            if late > 2 * self.params.checkpoint_every and node.mode == "honest" and sim.lifecycle.is_up(node.id):
+            if late > 2 * self.params.checkpoint_every and node.mode == "honest" and sim.is_up(node.id):
                 return (
                     f"{node.name} is at height {node.tree.tip.height} but has finalized only height {node.final.height}"
                 )

@@ -47,7 +47,7 @@ def _view_change_headline(sim: Simulation, node: CommitteeNode) -> Iterator[Head
     number, holders = node.committee.number, node.committee.holders
     causes = {}
     for member in sim.alive(CommitteeNode):
-        is_running = member.committee.number == number and sim.lifecycle.is_up(member.id)
+        is_running = member.committee.number == number and sim.is_up(member.id)
         for seat, replica in member.committee.seats.items() if is_running else ():
             timer = timer_countdown(member, GuestTimer(number, seat, view_change_timer_name(replica)))
             if timer is None or replica.is_primary:

@@ -31,7 +31,7 @@ def is_finality_current(sim: Simulation) -> bool:
 
 
 def _is_mining(sim: Simulation) -> bool:
-    return any(node.power and sim.lifecycle.is_up(node.id) for node in nodes(sim))
+    return any(node.power and sim.is_up(node.id) for node in nodes(sim))
 
 
 class FinalityStory(Story):

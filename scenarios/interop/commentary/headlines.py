@@ -47,7 +47,7 @@ def obstacles(sim: InteropRun) -> Iterator[Obstacle]:
     effect = "agents finish their tasks and get no new ones"
     yield from missing_coordinator(sim, client, "client", effect, peers=agents, peer_noun="agent", reach=Reach.SOME)
     silent = [one.name for one in sim.agents if isinstance(one, ToolServer) and is_unreachable(sim, one.id, agents)]
-    silent += [one.name for one in sim.agents if isinstance(one, LegacyAgent) and not sim.lifecycle.is_up(one.id)]
+    silent += [one.name for one in sim.agents if isinstance(one, LegacyAgent) and not sim.is_up(one.id)]
     if silent:
         yield Obstacle(Reach.SOME, lambda: _describe_silence(silent), answer=suggested_repair(sim))
 

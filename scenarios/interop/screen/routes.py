@@ -35,8 +35,8 @@ def routes(sim: InteropRun) -> TextTable:
     servers: list[A2aServer] = [*remote[:MAX_ROUTES], *adapters]
     for server in servers:
         backend, protocol = (legacy, "ACP") if isinstance(server, Adapter) else (tools, "MCP")
-        order = oldest_orders.get(server.id) if sim.lifecycle.is_up(client.id) else None
-        is_calling = bool(server.store.active) and sim.lifecycle.is_up(server.id)
+        order = oldest_orders.get(server.id) if sim.is_up(client.id) else None
+        is_calling = bool(server.store.active) and sim.is_up(server.id)
         status, remark, tone = _status(sim, client, server, backend, order)
         rows.append(
             (
@@ -77,14 +77,14 @@ def _discovery(sim: InteropRun, client: Client, server: A2aServer) -> TableCell:
     """Say by which protocol the client has found `server`, or why it has not."""
     if server.id in client.directory.skills:
         return _text(f"found by {'ANP' if isinstance(server, RemoteAgent) and server.uses_anp else 'A2A'}")
-    if not sim.lifecycle.is_up(client.id):
+    if not sim.is_up(client.id):
         return _text("not found")
     return _text("discovering" if client.directory.pending.get(server.id) is None else "not verified", "warn")
 
 
 def _status(sim: InteropRun, client: Client, server: A2aServer, backend: Agent, order: Delegation | None) -> Status:
     """Describe the oldest task of `server`, or else the oldest `order` for which the client waits."""
-    if server.store.active and sim.lifecycle.is_up(server.id):
+    if server.store.active and sim.is_up(server.id):
         return _task_status(server)
     if order is not None:
         remark = _attempt(client, ("retry", order.message.message_id), order.attempts)

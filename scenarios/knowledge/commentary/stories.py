@@ -38,7 +38,7 @@ def is_graph_shared(sim: KnowledgeRun) -> bool:
 
 
 def _running(sim: KnowledgeRun) -> list[int]:
-    return [peer.id for peer in sim.alive(Peer) if sim.lifecycle.is_up(peer.id)]
+    return [peer.id for peer in sim.alive(Peer) if sim.is_up(peer.id)]
 
 
 def _agree(sim: KnowledgeRun, agents: Collection[int]) -> bool:

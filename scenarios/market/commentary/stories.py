@@ -50,7 +50,7 @@ def _orders(sim: MarketRun) -> list[RestingOrder]:
 def _is_halted(sim: MarketRun) -> bool:
     """Return whether the market maker has stopped, or no running trader can reach it."""
     traders = running(sim, Trader)
-    return not sim.lifecycle.is_up(HOST) or (bool(traders) and all(is_silent(sim, one.id, HOST) for one in traders))
+    return not sim.is_up(HOST) or (bool(traders) and all(is_silent(sim, one.id, HOST) for one in traders))
 
 
 def _is_settled(sim: MarketRun) -> bool:

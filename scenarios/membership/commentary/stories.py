@@ -62,7 +62,7 @@ def running_suspects(sim: MembershipRun) -> list[str]:
     """Return the names of the running members that some view has as suspects."""
     views = [holder.view for holder, *_ in census(sim).holders]
     suspects = {member for view in views for member in view.changes if opinion(view, member) == SUSPECT}
-    return [sim.names[member] for member in sorted(suspects) if sim.lifecycle.is_up(member)]
+    return [sim.names[member] for member in sorted(suspects) if sim.is_up(member)]
 
 
 class Detection(Story):
@@ -97,7 +97,7 @@ class Detection(Story):
         is_slowed = is_affected and change.effect in (Effect.LOSS, Effect.DELAY, Effect.PACE)
         reads_late = any(sim.agents[one].mode == OVERLOADED.name for one in (member, accuser) if one in change.agents)
         is_provoked = is_slowed or reads_late or change.separates(member, accuser)
-        if not (is_provoked and _has_every_step(sim) and sim.lifecycle.is_up(member)):
+        if not (is_provoked and _has_every_step(sim) and sim.is_up(member)):
             return None
         return cls(sim, member, _unreached(sim, member) or [one for one in _running(sim) if one != member])
 
@@ -161,7 +161,7 @@ class Detection(Story):
         if death is None or set(_opinions(sim, self.member, self.judges)) != {DEAD}:
             return None
         timeout, count = format_span(self.timeout), len(self.judges)
-        if sim.lifecycle.is_up(self.member):
+        if sim.is_up(self.member):
             fact = f"{self.name} was running, but dead in {count:,} of {len(_running(sim)):,} views"
             return fitting_stop(
                 f"No refutation arrived within {timeout}. {fact}: SWIM cannot tell silence from a crash.",

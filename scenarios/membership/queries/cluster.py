@@ -43,7 +43,7 @@ def census(sim: MembershipRun) -> Census:
 
 def census_without_frozen(sim: MembershipRun) -> Census:
     """Return the census for the screen, on which a frozen member does not count as running."""
-    group, is_up = census(sim), sim.lifecycle.is_up
+    group, is_up = census(sim), sim.is_up
     if not sim.lifecycle.frozen_queues:
         return group
     running = [member for member in group.running if is_up(member.id)]

@@ -42,6 +42,6 @@ class Opinions:
             for holders in self._group.holders
             if opinion(holders[0].view, member) == SUSPECT
             for holder in holders
-            if self._sim.lifecycle.is_up(holder.id)
+            if self._sim.is_up(holder.id)
         ]
         return min([timer.remaining for timer in timers if timer], default=None)

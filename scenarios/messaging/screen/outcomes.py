@@ -55,7 +55,7 @@ def hop_row(sim: MessagingRun, hop: Hop, traffic: Traffic) -> Journey:
 
 def _until_stop(sim: MessagingRun, stay: Stay, agent: int) -> Stay:
     """Return `stay`. If `agent` has stopped, the period ends no later than that."""
-    if sim.lifecycle.is_up(agent):
+    if sim.is_up(agent):
         return stay
     stop = max(stay.start, running_until(sim, agent))
     return replace(stay, end=stop if stay.end == ONGOING else min(stop, stay.end))

@@ -173,7 +173,7 @@ def detail(sim: MessagingRun, key: str) -> Words | None:
     if key not in sim.ids:
         return journeys.detail(sim, key)
     worker = sim.agents[sim.ids[key]]
-    if not sim.lifecycle.is_up(worker.id):
+    if not sim.is_up(worker.id):
         return None
     lines: list[tuple[str, Tone]] = [
         (f"{sim.names[task.id[0]]}'s task {task.id[1]}, from {sim.names[broker]}", "plain")

@@ -56,7 +56,7 @@ _STATE_TONES: dict[str, Tone] = {"working": "good", "eating": "good", "holding":
 def _is_queued(sim: NegotiationRun, process: int) -> bool:
     """Return whether `process` is running, and waits for an owner that is running."""
     request = one_of(Process, sim, process).pending
-    return request is not None and sim.lifecycle.is_up(process) and sim.lifecycle.is_up(request.owner)
+    return request is not None and sim.is_up(process) and sim.is_up(request.owner)
 
 
 def state_of(sim: NegotiationRun, process: Process) -> tuple[str, Tone]:
@@ -172,7 +172,7 @@ def _allocation_row(sim: NegotiationRun, resource: str, owner_id: int) -> Alloca
     sessions = sorted(table.holders(resource), key=lambda session: session.process)
     queue = [sim.names[process] for process in table.queue if resource in table.sessions[process].wanted]
     used, expired = capacity - table.free[resource], []
-    if not sim.lifecycle.is_up(owner_id):  # its table is out of date
+    if not sim.is_up(owner_id):  # its table is out of date
         expired = [sim.names[session.process] for session in sessions if not _lease_left(owner, session)]
         sessions = [session for session in sessions if _still_holds(sim, owner, session)]
         queue = [one.name for one in running(sim, Process) if one.pending and resource in one.pending.amounts]
@@ -217,7 +217,7 @@ def _still_holds(sim: NegotiationRun, owner: Owner, session: Session) -> bool:
     """Return whether the process of `session` is running, and may still use what `owner` granted."""
     process = one_of(Process, sim, session.process)
     holding = process.holdings.get(owner.id)
-    return bool(sim.lifecycle.is_up(process.id) and holding and holding.amounts and process.may_use(holding))
+    return bool(sim.is_up(process.id) and holding and holding.amounts and process.may_use(holding))
 
 
 def _share_bars(sim: NegotiationRun) -> Bars:
@@ -249,13 +249,13 @@ def _banker_table(sim: NegotiationRun, configuration: Configuration) -> Words:
     lines = [("  ".join(map(str.ljust, cells, widths, strict=False)).rstrip(), tone) for cells, tone in rows]
     if order := [sim.names[session.process] for session in completion_order(table.free, sessions)]:
         lines.append((f"safe order: {abbreviate_list(order, MAX_QUEUE_NAMES)}", "good"))
-    title = "The banker's state" if sim.lifecycle.is_up(banker.id) else "The banker's state when it stopped"
+    title = "The banker's state" if sim.is_up(banker.id) else "The banker's state when it stopped"
     return Words(title, tuple(lines))
 
 
 def detail(sim: NegotiationRun, key: str) -> Words | None:
     """Describe the running owner or process that is named `key`. Return None if there is none."""
-    agent = sim.agents[sim.ids[key]] if key in sim.ids and sim.lifecycle.is_up(sim.ids[key]) else None
+    agent = sim.agents[sim.ids[key]] if key in sim.ids and sim.is_up(sim.ids[key]) else None
     if isinstance(agent, Owner):
         return owner_detail(sim, agent)
     return process_detail(sim, agent) if isinstance(agent, Process) else None

@@ -25,7 +25,7 @@ LONE_FAILED_BALLOTS = 5  # or one has failed this often.
 
 def headlines(sim: PaxosRun) -> Iterator[Headline]:
     """Yield a status line while ballots keep failing or the leader is unreachable, although there is a quorum."""
-    proposers = [proposer for proposer in sim.alive(Proposer) if sim.lifecycle.is_up(proposer.id)]
+    proposers = [proposer for proposer in sim.alive(Proposer) if sim.is_up(proposer.id)]
     failing = [proposer for proposer in proposers if proposer.failed_ballots >= DUEL_FAILED_BALLOTS]
     if not any(reaches_quorum(sim, proposer) for proposer in proposers):
         return
@@ -44,7 +44,7 @@ def _lost_leader_headline(sim: PaxosRun, stranded: Sequence[MultiProposer]) -> I
     for proposer in stranded:
         if wait := _next_timeout([proposer]):
             leader = sim.name_of(proposer.leader)
-            is_one_way = sim.lifecycle.is_up(proposer.leader) and not sim.network.blocks(proposer.id, proposer.leader)
+            is_one_way = sim.is_up(proposer.leader) and not sim.network.blocks(proposer.id, proposer.leader)
             problem, state = ("does not hear", "silent") if is_one_way else ("cannot reach", "unreachable")
             texts = status_texts(f"{proposer.name} {problem} its leader {leader}", wait, f"{leader} {state}")
             yield Headline(texts, "warn", LOST_LEADER_RANK)

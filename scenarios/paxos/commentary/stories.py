@@ -73,7 +73,7 @@ class MissedChoice(ProposerStory):
         for one in sim.agents if rivals and sim.params.variant == "basic" else ():
             if isinstance(one, Proposer) and any(change.separates(one.id, acceptor) for acceptor in acceptors):
                 heard = sum([not is_silent(sim, acceptor, one.id) for acceptor in acceptors])
-                if heard < sim.params.phase2_quorum or not sim.lifecycle.is_up(one.id):
+                if heard < sim.params.phase2_quorum or not sim.is_up(one.id):
                     return cls(sim, one)
         return None
 

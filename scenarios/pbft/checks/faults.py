@@ -175,7 +175,7 @@ class Colluder(Equivocator):
         """Return the ids of the running replicas with this behaviour. Colluders know each other."""
         sim = world_of(agent)
         colluders = [replica for replica in range(agent.n) if sim.agents[replica].mode == self.name]
-        return tuple(filter(sim.lifecycle.is_up, colluders))
+        return tuple(filter(sim.is_up, colluders))
 
     def equivocate(self, agent: Replica, message: m.PrePrepare, colluders: tuple[int, ...] = ()) -> list[m.PrePrepare]:
         versions = super().equivocate(agent, message, self.live_colluders(agent))

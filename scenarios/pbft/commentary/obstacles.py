@@ -180,7 +180,7 @@ def _view_change_texts(sim: PbftRun, view: int) -> tuple[str, ...]:
 
 def _stranded_texts(sim: PbftRun, stranded: list[Client]) -> tuple[str, ...]:
     """Say why the running clients among the `stranded` ones get no result, or else that the others send nothing."""
-    running = [client for client in stranded if sim.lifecycle.is_up(client.id)]
+    running = [client for client in stranded if sim.is_up(client.id)]
     names = list_names([client.name for client in running or stranded])
     if len(stranded) == 1 and not running:
         return (f"{names} sends no requests",)

@@ -79,7 +79,7 @@ def is_cut_off(sim: PbftRun, agent: int) -> bool:
 
 def client_isolation(sim: PbftRun, client: int) -> str:
     """Return why `client` can get no result from the `working_replicas`, as in `is frozen`, or else ""."""
-    if not sim.lifecycle.is_up(client):
+    if not sim.is_up(client):
         return {"left": "has left", "crashed": "crashed", "froze": "is frozen"}[stop_verb(sim, client)]
     if not may_have_closed_links(sim):
         return ""
@@ -92,7 +92,7 @@ def client_isolation(sim: PbftRun, client: int) -> str:
 
 def stranded_clients(sim: PbftRun) -> list[Client]:
     """Return the running clients that can get no result, and the stopped ones that have requests to send."""
-    clients = [one for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) or one.has_work]
+    clients = [one for one in cluster.clients(sim) if sim.is_up(one.id) or one.has_work]
     return [client for client in clients if client_isolation(sim, client.id)]
 
 
@@ -100,7 +100,7 @@ def is_unheard(sim: PbftRun, primary: int) -> bool:
     """Return whether `primary` runs, but reaches none of the other replicas that do."""
     backups = [one for one in sending_replicas(sim) if one != primary]
     is_heard = not backups or any(sim.network.is_open(primary, one) for one in backups)
-    return not is_heard and sim.lifecycle.is_up(primary)
+    return not is_heard and sim.is_up(primary)
 
 
 @memoize()
@@ -134,7 +134,7 @@ def late_clients(sim: PbftRun) -> list[Client]:
     limit = late_after(params)
     late = []
     for client in cluster.clients(sim):
-        if client.pending is not None and sim.lifecycle.is_up(client.id):
+        if client.pending is not None and sim.is_up(client.id):
             primary = client.primary_of(client.view)
             if not can_exchange(sim, client.id, primary) or sim.now - client.sent_at > limit:
                 late.append(client)
@@ -204,7 +204,7 @@ def counted_voters(replica: Replica, slot: Slot) -> set[int]:
 
 
 def _up_replicas(sim: PbftRun) -> list[Replica]:
-    return [replica for replica in cluster.replicas(sim) if sim.lifecycle.is_up(replica.id)]
+    return [replica for replica in cluster.replicas(sim) if sim.is_up(replica.id)]
 
 
 def _view_change_waits(replicas: list[Replica]) -> Iterator[Wait]:

@@ -20,7 +20,7 @@ def activities(sim: PbftRun) -> dict[int, Activity]:
     furthest = max(cluster.correct_replicas(sim), key=lambda replica: replica.last_executed)
     found = {}
     for agent in map(sim.agent, sim.present()):
-        if not sim.lifecycle.is_up(agent.id):
+        if not sim.is_up(agent.id):
             if cluster.is_primary(sim, agent):
                 found[agent.id] = ordinary("primary", f"primary of view {cluster.current_view(sim)}")
         elif isinstance(agent, Client):

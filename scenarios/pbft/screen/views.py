@@ -123,12 +123,12 @@ def _replica_state(replica: Replica) -> tuple[str, Tone]:
 def node_style(sim: PbftRun, agent: Agent) -> tuple[Tone, str]:
     """Return the agent's tone and label in the network drawing: ♛ for the primary, → during a view change."""
     if isinstance(agent, Client):
-        return "accent" if agent.pending and sim.lifecycle.is_up(agent.id) else "dim", "c"
+        return "accent" if agent.pending and sim.is_up(agent.id) else "dim", "c"
     assert isinstance(agent, Replica)
     _, tone = _replica_state(agent)
     if cluster.is_primary(sim, agent):
         return tone, "♛"
-    return tone, "→" if agent.view_pending and sim.lifecycle.is_up(agent.id) else ""
+    return tone, "→" if agent.view_pending and sim.is_up(agent.id) else ""
 
 
 # --- main view ------------------------------------------------------------------------------------

@@ -38,7 +38,7 @@ def vote_matrix(sim: PbftRun, versions: Versions) -> PhaseGrid:
             note=_status(sim, replica, view),
             cells=tuple([phase_cells(replica, seq, versions.letters(seq)) for seq in shown]),
             tone=_tone(sim, replica),
-            timer=waiting.view_change_timer(replica) if shows_timers and sim.lifecycle.is_up(replica.id) else None,
+            timer=waiting.view_change_timer(replica) if shows_timers and sim.is_up(replica.id) else None,
         )
         for replica in replicas
     ]
@@ -57,7 +57,7 @@ def _shown_sequence_numbers(sim: PbftRun) -> tuple[range, int]:
 
     A replica that is cut off or Byzantine therefore neither holds the view back nor takes it along.
     """
-    is_up = sim.lifecycle.is_up
+    is_up = sim.is_up
     live = [replica for replica in cluster.replicas(sim) if is_up(replica.id)] or cluster.replicas(sim)
     correct = [replica for replica in cluster.correct_replicas(sim) if is_up(replica.id)] or live
     newest = max([max(replica.last_executed, replica.highest_seen) for replica in live])
@@ -82,7 +82,7 @@ def _status(sim: PbftRun, replica: Replica, view: int) -> str:
 
 
 def _tone(sim: PbftRun, replica: Replica) -> Tone:
-    if not sim.lifecycle.is_up(replica.id):
+    if not sim.is_up(replica.id):
         return "dim"
     if replica.view_pending:
         return "warn"
@@ -91,7 +91,7 @@ def _tone(sim: PbftRun, replica: Replica) -> Tone:
 
 def _view_change_banner(sim: PbftRun, view: int) -> str:
     """Describe the pending view with the most support, or return "" if no view after `view` is pending."""
-    live = [replica for replica in cluster.correct_replicas(sim) if sim.lifecycle.is_up(replica.id)]
+    live = [replica for replica in cluster.correct_replicas(sim) if sim.is_up(replica.id)]
     views = [replica.view for replica in live if replica.view_pending and replica.view > view]
     if not views or waiting.outvoted_replicas(sim):
         return ""

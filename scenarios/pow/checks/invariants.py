@@ -172,7 +172,7 @@ class PowInvariants(Scenario):
         honest = [
             node
             for node in miners(sim)
-            if sim.lifecycle.is_up(node.id) and node.mode in ("honest", "invalid-transactions") and not node.eclipsed_by
+            if sim.is_up(node.id) and node.mode in ("honest", "invalid-transactions") and not node.eclipsed_by
         ]
         blocks = {node.tree.tip.id: node.tree.tip for node in honest}
         if len(blocks) < 2:
@@ -196,7 +196,7 @@ class PowInvariants(Scenario):
     def paid(self, sim: PowRun) -> str:
         """eventually, every funded transaction of an honest node is on that node's chain"""
         for node in miners(sim):
-            if node.mode != "honest" or node.eclipsed_by or not sim.lifecycle.is_up(node.id):
+            if node.mode != "honest" or node.eclipsed_by or not sim.is_up(node.id):
                 continue
             tree = node.tree
             address = node.address

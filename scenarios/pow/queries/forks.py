@@ -44,7 +44,7 @@ def fork_length(sim: PowRun) -> int:
     The block tree's longest bar has this length, so a private branch counts too.
     """
     canonical = public_chain(sim)
-    trees = {node.tree.tip.id: node.tree for node in miners(sim) if sim.lifecycle.is_up(node.id)}
+    trees = {node.tree.tip.id: node.tree for node in miners(sim) if sim.is_up(node.id)}
     rivals = [tree for tree in trees.values() if not canonical.holds(tree.tip.id, tree.tip.height)]
     if not rivals:
         return 0
@@ -67,9 +67,7 @@ def record_end_of_fork(sim: PowRun, node: Miner, depth: int) -> None:
 @memoize()
 def competing_trees(sim: PowRun) -> list[BlockTree]:
     """Return one tree for each public tip of a running node, omitting tips that another one extends."""
-    tips = {
-        node.tree.tip.id: node.tree for node in miners(sim) if sim.lifecycle.is_up(node.id) and node.public_tip is None
-    }
+    tips = {node.tree.tip.id: node.tree for node in miners(sim) if sim.is_up(node.id) and node.public_tip is None}
     trees = list(tips.values())
     return [tree for tree in trees if not any(other.is_active(tree.tip) for other in trees if other is not tree)]
 

@@ -25,11 +25,11 @@ def activities(sim: PowRun) -> dict[int, Activity]:
     best = cluster.canonical_chain(sim)
     holders = {node.id for node in cluster.running_miners(sim) if node.tree.tip.id == best.tip.id}
     smaller, unreached = outnumbered_agents(sim), unreached_agents(sim, holders)
-    others = [cluster.miner(sim, agent).tree.tip for agent in unreached - smaller if sim.lifecycle.is_up(agent)]
+    others = [cluster.miner(sim, agent).tree.tip for agent in unreached - smaller if sim.is_up(agent)]
     rival = max([tip.height for tip in others if not best.holds(tip.id, tip.height)], default=None)
     found = {}
     for node in cluster.miners(sim):
-        if sim.lifecycle.is_up(node.id):
+        if sim.is_up(node.id):
             is_apart = node.id in unreached
             activity = _miner(sim, node, best, None if node.id in smaller else rival, is_apart=is_apart)
             if node.id in smaller:  # its side shows the partition, so a narrow row keeps the lag

@@ -163,7 +163,7 @@ def _miner_details(sim: PowRun, node: Miner) -> Words:
         f"tip {short_id(tip.id)} at height {tip.height}",
         f"{plural(cluster.mined_count(sim, node), 'block')} mined with {round(node.hashes_done()):,} hashes",
     ]
-    if sim.lifecycle.is_up(node.id):
+    if sim.is_up(node.id):
         lines.append(
             f"{len(node.orphans)} orphans, {len(node.downloader.pending_headers)} blocks to download, "
             f"{len(node.mempool)} transactions in the mempool"

@@ -85,6 +85,6 @@ def _block_sides(
 def _has_recent_fork(sim: PowRun, chain: Chain, side_of: dict[str, int]) -> bool:
     """Return whether a running node follows the branch of a losing side, or has recently left it."""
     winner = side_of.get(cluster.canonical_chain(sim).tip.id.hex(), -1)
-    tips = [tip.block for tip in chain.tips if any(map(sim.lifecycle.is_up, tip.agents))]
+    tips = [tip.block for tip in chain.tips if any(map(sim.is_up, tip.agents))]
     left = [reorg.left for reorg in chain.reorganisations if reorg.is_recent]
     return any(side_of.get(block, -1) not in (-1, winner) for block in (*tips, *left))

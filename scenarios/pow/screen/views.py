@@ -377,7 +377,7 @@ def _tips(sim: PowRun) -> Iterator[Tip]:
             tuple(agents),
             marks,
             _stopped_note(sim, agents),
-            is_running=any(map(sim.lifecycle.is_up, agents)),
+            is_running=any(map(sim.is_up, agents)),
         )
 
 

@@ -105,10 +105,10 @@ class StaleReplica(Story):
     def at_change(cls, sim: QuorumRun, change: FaultOrRepair) -> Story | None:
         if not _is_strict(sim):
             return None
-        clients = [client.id for client in sim.alive(Client) if sim.lifecycle.is_up(client.id)]
+        clients = [client.id for client in sim.alive(Client) if sim.is_up(client.id)]
         previous = change.previous if isinstance(change.previous, cls) else None
         for node in current_ring(sim).nodes:
-            cut = [one for one in clients if not (sim.lifecycle.is_up(node) and sim.network.is_open(one, node))]
+            cut = [one for one in clients if not (sim.is_up(node) and sim.network.is_open(one, node))]
             if any(change.separates(node, client) for client in cut) and has_keys(sim, node):
                 story = cls(sim, node)
                 story.plan = ["write"]
@@ -128,7 +128,7 @@ class StaleReplica(Story):
             return None
         awaited = {one[TARGET] for one in sim.calendar if one[KIND] in IN_FLIGHT and isinstance(one[MESSAGE], Write)}
         nodes = [one for one in current_ring(sim).replicas(cue.data.key) if one not in awaited]
-        return next((cls(sim, one) for one in nodes if sim.lifecycle.is_up(one) and _has_missed(sim, one, cue)), None)
+        return next((cls(sim, one) for one in nodes if sim.is_up(one) and _has_missed(sim, one, cue)), None)
 
     def follow(self, sim: QuorumRun) -> None:
         """Forget the notes about other keys, which would fill the limit under a high load."""
@@ -161,7 +161,7 @@ class StaleReplica(Story):
     @stage("Wait for a write", "No put missed {name}")
     def write(self, sim: QuorumRun) -> StoryStop | None:
         for note in self.take(notes.Wrote):
-            is_reached = sim.lifecycle.is_up(self.node) and sim.network.is_open(note.agent, self.node)
+            is_reached = sim.is_up(self.node) and sim.network.is_open(note.agent, self.node)
             if _has_missed(sim, self.node, note) and (note.index == self.start_event or not is_reached):
                 self._hold(sim, note.data.key)
                 put = f"{sim.names[note.agent]} put {self.label} = {_describe((note.data.version,))}"
@@ -186,7 +186,7 @@ class StaleReplica(Story):
         event = sim.trace.ring.at(repaired.index)
         if repaired.data.source != "read repair" or event is None:
             return StoryStop(f"{self.name} got a newer {self.label} by {repaired.data.source}.", note=repaired)
-        get = one_of(Client, sim, event[SOURCE]).operation if sim.lifecycle.is_up(event[SOURCE]) else None
+        get = one_of(Client, sim, event[SOURCE]).operation if sim.is_up(event[SOURCE]) else None
         if get and get.number == event[MESSAGE].request[0]:
             return None  # the get returns only after the replica's ack
         client, old = sim.names[event[SOURCE]], _describe(self.held)

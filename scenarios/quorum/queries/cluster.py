@@ -75,7 +75,7 @@ def lagging_keys(sim: QuorumRun) -> list[str]:
 def fewest_replicas(sim: QuorumRun) -> int:
     """Return the lowest number of replicas of one key with which a running client can exchange messages."""
     groups = {tuple(current_ring(sim).replicas(key)) for key in known_keys(sim)}
-    clients = [client.id for client in sim.alive(Client) if sim.lifecycle.is_up(client.id)]
+    clients = [client.id for client in sim.alive(Client) if sim.is_up(client.id)]
     counts = [sum([can_exchange(sim, client, node) for node in group]) for client in clients for group in groups]
     return min(counts, default=sim.params.n)
 

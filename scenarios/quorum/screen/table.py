@@ -37,7 +37,7 @@ def answer_table(sim: QuorumRun, ring: HashRing, selected_key: str = "") -> Text
     """
     clients = shown_clients(sim)
     callers = [client.id for client in clients if client.operation or client.last_call]
-    answers = latest_answers(sim, {client for client in callers if sim.lifecycle.is_up(client)})
+    answers = latest_answers(sim, {client for client in callers if sim.is_up(client)})
     rows = [_client_row(sim, client, answers.get(client.id, {})) for client in clients]
     rows += [(), (_text("key", "dim"), TableCell(), _text("value at each replica", "dim"))]
     story = sim.fault_log.stories.current

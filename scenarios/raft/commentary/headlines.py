@@ -21,7 +21,7 @@ PROGRESS_RANK = 15  # below the headlines about recent key events and partitions
 def explained_headlines(sim: RaftRun) -> Iterator[ExplainedHeadline]:
     """Yield what a running leader does. `obstacles.py` says why the cluster has none that can commit."""
     leader = current_leader(sim)
-    if leader is None or not sim.lifecycle.is_up(leader.id):
+    if leader is None or not sim.is_up(leader.id):
         return
     if can_commit(sim, leader):
         brief = f"{leader.name} leads term {leader.term}"
@@ -50,7 +50,7 @@ def _waiting_client_headline(sim: RaftRun, leader: Server) -> Iterator[Explained
             and not can_exchange(sim, leader.id, client.leader)
         ):
             start, server = f"{leader.name} leads, but {client.name}", sim.name_of(client.leader)
-            state = "cut off" if sim.lifecycle.is_up(client.leader) else "not running"
+            state = "cut off" if sim.is_up(client.leader) else "not running"
             texts = f"{start} sent its request to {server}, which is {state}", f"{start} waits for {server}"
             headline = Headline(texts, "warn", WAITING_CLIENT_RANK)
             yield ExplainedHeadline(headline, partial(clients.pending_request, client=client))

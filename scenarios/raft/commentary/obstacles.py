@@ -38,7 +38,7 @@ PATTERNS = (
 def obstacles(sim: RaftRun) -> Iterator[Obstacle]:
     """Yield the states that hold up the requests, the worst first."""
     leader = cluster.current_leader(sim)
-    if leader is None or not sim.lifecycle.is_up(leader.id):
+    if leader is None or not sim.is_up(leader.id):
         yield Obstacle(Reach.ALL, partial(_no_leader_texts, sim), status.no_leader)
     elif cluster.can_commit(sim, leader):
         yield from _obstacles_despite(sim, leader)

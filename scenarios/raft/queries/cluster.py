@@ -32,7 +32,7 @@ def servers_ever(sim: RaftRun) -> list[Server]:
 
 def running_candidates(sim: RaftRun) -> list[Server]:
     """Return the running servers that have started an election. A pre-vote is not an election."""
-    return [server for server in servers(sim) if server.raft_state == "candidate" and sim.lifecycle.is_up(server.id)]
+    return [server for server in servers(sim) if server.raft_state == "candidate" and sim.is_up(server.id)]
 
 
 def leading_candidate(candidates: list[Server]) -> Server:
@@ -49,7 +49,7 @@ def election_timer(sim: RaftRun, server: Server) -> Countdown | None:
 
 def vote_counts(sim: RaftRun, server: Server) -> tuple[int, int, int]:
     """Return the votes granted, rejected and needed; all 0 unless the server is a candidate or pre-candidate."""
-    if not server.raft_state.endswith("candidate") or not sim.lifecycle.is_up(server.id):
+    if not server.raft_state.endswith("candidate") or not sim.is_up(server.id):
         return 0, 0, 0
     return len(server.votes), len(server.rejections - server.votes), server.members.quorum_size
 
@@ -70,7 +70,7 @@ def last_common_index(server: Server, leader: Server) -> int:
 def reachable_members(sim: RaftRun, leader: Server) -> list[Server]:
     """Return the running members that can exchange messages with `leader`, including the leader."""
     members = set(leader.members.servers)
-    up = [server for server in servers(sim) if server.id in members and sim.lifecycle.is_up(server.id)]
+    up = [server for server in servers(sim) if server.id in members and sim.is_up(server.id)]
     if not may_have_closed_links(sim):
         return up
     return [server for server in up if server is leader or can_exchange(sim, leader.id, server.id)]
@@ -78,7 +78,7 @@ def reachable_members(sim: RaftRun, leader: Server) -> list[Server]:
 
 def reached_members(sim: RaftRun, leader: Server) -> set[int]:
     """Return the ids of the running members that messages from `leader` can reach, including the leader."""
-    up = filter(sim.lifecycle.is_up, leader.members.servers)
+    up = filter(sim.is_up, leader.members.servers)
     return {member for member in up if member == leader.id or sim.network.is_open(leader.id, member)}
 
 
@@ -102,7 +102,7 @@ def cut_off_clients(sim: RaftRun, leader: Server) -> list[Client]:
 def stopped_clients(sim: RaftRun) -> list[Client]:
     """Return the clients that have crashed or are frozen."""
     clients = [agent for agent in sim.agents if isinstance(agent, Client) and agent.id not in sim.lifecycle.left]
-    return [client for client in clients if not sim.lifecycle.is_up(client.id)]
+    return [client for client in clients if not sim.is_up(client.id)]
 
 
 def supporters(sim: RaftRun, leader: Server) -> set[int]:
@@ -112,7 +112,7 @@ def supporters(sim: RaftRun, leader: Server) -> set[int]:
 
 def can_commit(sim: RaftRun, leader: Server) -> bool:
     """Return whether `leader` could accept and commit a new entry."""
-    if not sim.lifecycle.is_up(leader.id) or leader.transfer_target != NOBODY:
+    if not sim.is_up(leader.id) or leader.transfer_target != NOBODY:
         return False
     return leader.members.is_quorum(supporters(sim, leader))
 

@@ -21,7 +21,7 @@ from scenarios.raft.queries.run import RaftRun
 
 
 def running_voters(sim: RaftRun) -> list[Server]:
-    return [server for server in servers(sim) if sim.lifecycle.is_up(server.id) and server.can_campaign]
+    return [server for server in servers(sim) if sim.is_up(server.id) and server.can_campaign]
 
 
 def latest_winner(sim: RaftRun) -> Server | None:
@@ -43,7 +43,7 @@ def _faults_and_voters(sim: RaftRun) -> object:
 
 def could_win(sim: RaftRun, server: Server) -> bool:
     """Return whether `server` runs, and can exchange messages with a majority."""
-    if not sim.lifecycle.is_up(server.id) or not server.can_campaign:
+    if not sim.is_up(server.id) or not server.can_campaign:
         return False
     return server.members.is_quorum({member.id for member in reachable_members(sim, server)})
 
@@ -98,7 +98,7 @@ def is_election_due(sim: RaftRun) -> bool:
     leader = current_leader(sim)
     if best_connected_loser(sim) or (leader and can_commit(sim, leader)):
         return False
-    if leader is None or not sim.lifecycle.is_up(leader.id):
+    if leader is None or not sim.is_up(leader.id):
         return True
     reached = reached_members(sim, leader)  # its heartbeats keep these from timing out
     voters = running_voters(sim)

@@ -21,9 +21,9 @@ def activities(sim: RaftRun) -> dict[int, Activity]:
     leaders = [server for server in servers if server.raft_state == "leader"]
     leader = max(leaders, key=lambda server: server.term, default=None)
     clients = [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Client)]
-    found = {client.id: _client(sim, client) for client in clients if sim.lifecycle.is_up(client.id)}
+    found = {client.id: _client(sim, client) for client in clients if sim.is_up(client.id)}
     for server in servers:
-        if sim.lifecycle.is_up(server.id):
+        if sim.is_up(server.id):
             activity = _server(sim, server, leader, usual_lag=len(clients))
             found[server.id] = isolated(sim, server.id, activity) if is_cut_off(sim, server) else activity
         elif server is leader:
@@ -57,7 +57,7 @@ def _server(sim: RaftRun, server: Server, leader: Server | None, usual_lag: int)
         return _leader(sim, server)
     if server.raft_state != "follower":
         return _candidate(sim, server)
-    if leader is not None and sim.lifecycle.is_up(leader.id):
+    if leader is not None and sim.is_up(leader.id):
         lag, is_isolated = _entries_behind(server, leader), is_cut_off(sim, server)
         if lag > usual_lag or (lag and is_isolated):
             return differs(BEHIND, f"{plural(lag, 'entry')} behind", f"{lag:,} behind")

@@ -91,7 +91,7 @@ def node_style(sim: RaftRun, agent: Agent) -> tuple[Tone, str]:
     if isinstance(agent, Client):
         return "accent" if agent.command else "dim", "c"
     assert isinstance(agent, Server)
-    if agent.raft_state == "follower" or not sim.lifecycle.is_up(agent.id):
+    if agent.raft_state == "follower" or not sim.is_up(agent.id):
         return "plain", ""
     if agent.raft_state == "leader":
         return "accent", "♛" if agent is current_leader(sim) else ""
@@ -155,7 +155,7 @@ def logs_view(sim: RaftRun) -> Logs:
     """Build the view of the newest entries in each server's log."""
     shown = _shown_servers(sim)
     leader = current_leader(sim)
-    if leader is not None and not sim.lifecycle.is_up(leader.id):
+    if leader is not None and not sim.is_up(leader.id):
         leader = None
     last_hidden = max(0, max([server.log.last for server in shown], default=0) - MAX_SHOWN_ENTRIES)
     sides = side_labels(sim)

@@ -41,7 +41,7 @@ def quiet_since(sim: NodeRun) -> int | None:
 
 def starting_nodes(sim: NodeRun) -> list[Node]:
     """Return the running nodes that have not answered their setup requests yet."""
-    return [node for node in sim.alive(Node) if not node.is_ready and sim.lifecycle.is_up(node.id)]
+    return [node for node in sim.alive(Node) if not node.is_ready and sim.is_up(node.id)]
 
 
 def due_phase(sim: NodeRun) -> Phase | None:
@@ -81,7 +81,7 @@ def start_phase(sim: NodeRun, phase: Phase) -> None:
 
 
 def _running_clients(sim: NodeRun) -> list[Client]:
-    return [client for client in sim.alive(Client) if sim.lifecycle.is_up(client.id)]
+    return [client for client in sim.alive(Client) if sim.is_up(client.id)]
 
 
 def _announcement(sim: NodeRun, phase: Phase) -> str:

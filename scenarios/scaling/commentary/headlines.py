@@ -113,7 +113,7 @@ def _backlog_causes(sim: ScalingRun) -> tuple[tuple[str, ...], Reason, Wait | No
         return (cause,), partial(status.overdue_results, plans=overdue), None
     manager = cluster.busiest_manager(sim)
     pool = _describe_pool(sim)
-    if not sim.lifecycle.is_up(manager.id):
+    if not sim.is_up(manager.id):
         return (f"{manager.name} is not running",), partial(status.stopped_manager, manager=manager), None
     lead = "" if manager.id == COORDINATOR else f" ({manager.name})"
     obstacle = obstacles.find_obstacle(sim, manager)

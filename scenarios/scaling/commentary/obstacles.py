@@ -34,7 +34,7 @@ def has_outage(sim: ScalingRun) -> bool:
 def coordinator_obstacle(sim: ScalingRun) -> Obstacle | None:
     """Return the obstacle if the coordinator has stopped, or is cut off from its workers and from any new ones."""
     coordinator = cluster.coordinator(sim)
-    if not sim.lifecycle.is_up(COORDINATOR):
+    if not sim.is_up(COORDINATOR):
         return Obstacle(
             Reach.ALL,
             lambda: ("No coordinator assigns tasks or accepts results", "No coordinator assigns tasks"),
@@ -57,7 +57,7 @@ def coordinator_obstacle(sim: ScalingRun) -> Obstacle | None:
 def client_obstacle(sim: ScalingRun) -> Obstacle | None:
     """Return the obstacle if new tasks cannot reach the coordinator."""
     clients = cluster.clients(sim).id
-    if not sim.lifecycle.is_up(clients):
+    if not sim.is_up(clients):
         texts = ("No client submits new tasks", "No new task is submitted")
     elif not sim.network.is_open(clients, COORDINATOR):
         texts = ("New tasks cannot reach the coordinator", "No new task is accepted")

@@ -61,17 +61,17 @@ def records_in_state(sim: ScalingRun, state: str) -> list[WorkerRecord]:
 
 def ready_workers(sim: ScalingRun) -> list[WorkerRecord]:
     """Return the records of the workers that are ready, except those that have crashed or frozen unnoticed."""
-    return [record for record in records_in_state(sim, "ready") if sim.lifecycle.is_up(record.id)]
+    return [record for record in records_in_state(sim, "ready") if sim.is_up(record.id)]
 
 
 def starting_workers(sim: ScalingRun) -> list[WorkerRecord]:
     """Return the records of the workers that are starting, except those that have crashed or frozen unnoticed."""
-    return [record for record in records_in_state(sim, "starting") if sim.lifecycle.is_up(record.id)]
+    return [record for record in records_in_state(sim, "starting") if sim.is_up(record.id)]
 
 
 def count_starting(sim: ScalingRun) -> int:
     """Return the number of `starting_workers`, plus the restarted ones, of which their manager does not know yet."""
-    restarted = {one.id for one in workers(sim) if one.status == "starting" and sim.lifecycle.is_up(one.id)}
+    restarted = {one.id for one in workers(sim) if one.status == "starting" and sim.is_up(one.id)}
     counted = {record.id for _, record in worker_records(sim) if record.state in ("ready", "draining", "leaving")}
     return len({record.id for record in starting_workers(sim)} | (restarted - counted))
 
@@ -115,7 +115,7 @@ def count_queued(sim: ScalingRun) -> int:
     queued = sum(manager.dispatcher.waiting for manager in {*managers(sim), coordinator(sim)})
     for manager, record in worker_records(sim):
         plan = manager.plans[record.id]
-        if plan.is_ready and not plan.stalled and sim.lifecycle.is_up(record.id):
+        if plan.is_ready and not plan.stalled and sim.is_up(record.id):
             queued += len(cast("Worker", sim.agents[record.id]).waiting)
         else:
             queued += max(0, plan.peek_load(sim.now, manager.dispatcher.slack) - 1)

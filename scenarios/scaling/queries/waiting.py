@@ -30,7 +30,7 @@ def _first_lease_wait(sim: ScalingRun) -> Wait | None:
 
 def lease_wait(sim: ScalingRun, manager: Manager, record: WorkerRecord) -> Wait | None:
     """Return the time until `manager` gives up on a silent worker or an overdue task, or None if it has neither."""
-    if not sim.lifecycle.is_up(manager.id) or record.state == "starting":
+    if not sim.is_up(manager.id) or record.state == "starting":
         return None
     found = []
     lease = manager.health.leases.held.get(record.id)
@@ -51,7 +51,7 @@ def lease_wait(sim: ScalingRun, manager: Manager, record: WorkerRecord) -> Wait 
 
 def _stabilization_wait(sim: ScalingRun, manager: Manager) -> Wait | None:
     """Return the time until the last recommendation that keeps the pool at its size leaves the window."""
-    if manager.sizer.held_size < 0 or not sim.lifecycle.is_up(manager.id):
+    if manager.sizer.held_size < 0 or not sim.is_up(manager.id):
         return None
     window = manager.sizer.window
     if (support := window.latest_support(manager.sizer.desired)) is None:

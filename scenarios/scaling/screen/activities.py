@@ -28,7 +28,7 @@ def activities(sim: ScalingRun) -> dict[int, Activity]:
     """Return the activity of each agent by id. That of a stopped worker is what its manager believes."""
     found = {}
     for agent in map(sim.agent, sim.present()):
-        if not sim.lifecycle.is_up(agent.id):
+        if not sim.is_up(agent.id):
             if isinstance(agent, Worker):
                 belief = worker_status(sim, agent).text
                 found[agent.id] = ordinary(belief) if belief == "undetected" else differs(belief)
@@ -86,7 +86,7 @@ def _worker(sim: ScalingRun, worker: Worker) -> Activity:
         remaining = worker.ready_at - sim.now
         texts = (f"starting, ready in {format_tenths(remaining)}", f"starting, {format_tenths(remaining)}")
         return ordinary("starting", *(texts if remaining > 0 else ()))
-    if not sim.lifecycle.is_up(worker.manager):
+    if not sim.is_up(worker.manager):
         return waits(f"waits for {sim.names[worker.manager]}", f"awaits {sim.names[worker.manager]}")
     if entry is None:
         return differs("not in the pool", "runs, but is not in the pool", "not in pool")

@@ -26,7 +26,7 @@ def autoscaler_caption(sim: ScalingRun) -> str:
     sizer = cluster.coordinator(sim).sizer
     if sim.params.lead_count or sizer.policy == "fixed":
         return ""
-    if not sim.lifecycle.is_up(COORDINATOR):
+    if not sim.is_up(COORDINATOR):
         return "Autoscaler: stopped with the coordinator"
     if not sizer.calculation:
         return f"Autoscaler: decides every {format_span(sizer.interval)}"

@@ -74,7 +74,7 @@ def _task_lines(sim: ScalingRun, manager: Manager, task: Task) -> Lines:
 
 def _worker_lines(sim: ScalingRun, worker: Worker) -> Lines:
     status = worker_status(sim, worker)
-    is_up = sim.lifecycle.is_up(worker.id)
+    is_up = sim.is_up(worker.id)
     assigned = f", {len(worker.held)} assigned" if is_up else ""
     lines: Lines = [
         (f"{status.health}: {status.text}", "accent"),

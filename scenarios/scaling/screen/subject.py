@@ -41,7 +41,7 @@ def subject_of(sim: ScalingRun, task: int) -> Subject:
         return Subject(NO_TASK, (), roles)
     holders = [one for one in cluster.workers(sim) if one.task and one.task.task == task]
     done = [note for note in sim.trace.notes if isinstance(note.data, notes.Done) and note.data.task == task]
-    attempts = [Attempt(one.id, one.started_at) for one in holders if sim.lifecycle.is_up(one.id)]
+    attempts = [Attempt(one.id, one.started_at) for one in holders if sim.is_up(one.id)]
     attempts += [Attempt(note.data.worker, note.time - note.data.service, note.time) for note in done]
     return Subject(task, attempts, {one.worker: f"{'finished' if one.end else 'runs'} task {task}" for one in attempts})
 

@@ -92,7 +92,7 @@ def sample_tail(sim: ScalingRun) -> dict[str, float]:
 def states(sim: ScalingRun) -> bytes:
     """Return each agent's timeline state, or 0 if it is not a worker in the pool."""
     agents = sim.agents
-    is_alive, is_up = sim.lifecycle.is_alive, sim.lifecycle.is_up
+    is_alive, is_up = sim.lifecycle.is_alive, sim.is_up
     result = bytearray(len(agents))
     for manager in cluster.managers(sim):
         for worker, record in manager.records.items():
@@ -137,10 +137,10 @@ def agent_row(sim: ScalingRun, agent: Agent) -> AgentRow:
 
 def _worker_row(sim: ScalingRun, worker: Worker) -> AgentRow:
     status = running_status(sim, worker)  # the engine replaces the state of a stopped worker
-    load = float(worker.task is not None and sim.lifecycle.is_up(worker.id))  # unless its manager has a report
+    load = float(worker.task is not None and sim.is_up(worker.id))  # unless its manager has a report
     busy = suspicion = pace = ""
     entry = cluster.find_record(sim, worker.id)
-    if entry and sim.lifecycle.is_up(entry[0].id):
+    if entry and sim.is_up(entry[0].id):
         manager, record = entry
         if record.state != "suspected" and record.busy is not None:
             load = record.busy / 1000
@@ -176,7 +176,7 @@ def _detection(sim: ScalingRun, worker: Worker) -> str:
 def node_style(sim: ScalingRun, agent: Agent) -> tuple[Tone, str]:
     """Return the agent's tone and badge in the Network pane."""
     if isinstance(agent, Worker):
-        tasks = len(agent.held) if sim.lifecycle.is_up(agent.id) else 0
+        tasks = len(agent.held) if sim.is_up(agent.id) else 0
         return worker_status(sim, agent).tone, str(tasks or "")
     return "accent", ""
 
@@ -266,7 +266,7 @@ def _load_title(sim: ScalingRun) -> str:
     capacity = f"capacity {arrivals.format_rate(arrivals.capacity(sim))}/s"
     if clients.closed:
         return f"No more arrivals, {capacity}"
-    if not sim.lifecycle.is_up(clients.id):
+    if not sim.is_up(clients.id):
         return f"No arrivals, {capacity}"
     if params.loop == "closed":
         return f"{plural(params.users, 'user')}, {capacity}"
@@ -285,7 +285,7 @@ def _row_label(sim: ScalingRun, agent: int) -> tuple[str, Tone]:
     assert isinstance(worker, Worker)
     health, text, tone, _ = worker_status(sim, worker)
     if entry is None:
-        return text if sim.lifecycle.is_up(agent) else "declared dead", "dim"
+        return text if sim.is_up(agent) else "declared dead", "dim"
     manager, record = entry
     if health == Health.FROZEN:
         return "frozen", "warn"
@@ -390,7 +390,7 @@ def _rule_bars(adaptive: AdaptiveRouting) -> Bars:
 
 def _worker_tile(sim: ScalingRun, worker: Worker, manager: Manager, record: WorkerRecord) -> PoolWorker:
     health, text, *_ = worker_status(sim, worker)
-    if not sim.lifecycle.is_up(worker.id):
+    if not sim.is_up(worker.id):
         fill = 0.0
     elif record.state == "starting":
         fill = _task_progress(worker.ready_at - round(sim.params.startup * SECOND), worker.ready_at, sim.now)
@@ -430,9 +430,9 @@ def _suspicion_warning(sim: ScalingRun) -> list[tuple[str, Tone]]:
 
 def _pool_warnings(sim: ScalingRun) -> list[tuple[str, Tone]]:
     coordinator = cluster.coordinator(sim)
-    managers = [manager for manager in cluster.managers(sim) if sim.lifecycle.is_up(manager.id)]
+    managers = [manager for manager in cluster.managers(sim) if sim.is_up(manager.id)]
     warnings: list[tuple[str, Tone]] = []
-    is_shedding = coordinator.sizing.degraded and sim.lifecycle.is_up(COORDINATOR)
+    is_shedding = coordinator.sizing.degraded and sim.is_up(COORDINATOR)
     if is_shedding:
         shed = {name: counters.SHED_WITH_PRIORITY.per(number).value(sim) for number, name in enumerate(PRIORITY_NAMES)}
         shares = " + ".join([f"{count:,} {name}" for name, count in shed.items()])  # one clause, so never cut in part
@@ -457,7 +457,7 @@ def _may_shed_soon(sim: ScalingRun) -> bool:
     sizer, threshold = cluster.coordinator(sim).sizer, shedding_threshold(sim)
     if sim.params.lead_count or not can_shed(sim) or not sizer.is_capped or cluster.pool_size(sim) < sizer.max_size:
         return False
-    return sim.lifecycle.is_up(COORDINATOR) and threshold / 2 < cluster.count_queued(sim) <= threshold
+    return sim.is_up(COORDINATOR) and threshold / 2 < cluster.count_queued(sim) <= threshold
 
 
 def _budget_note(sim: ScalingRun) -> tuple[str, Tone]:

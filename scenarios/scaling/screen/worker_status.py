@@ -20,7 +20,7 @@ class WorkerStatus(NamedTuple):
 
 def worker_status(sim: ScalingRun, worker: Worker) -> WorkerStatus:
     """Return a worker's status, from its own state and its manager's record."""
-    if sim.lifecycle.is_up(worker.id):
+    if sim.is_up(worker.id):
         return running_status(sim, worker)
     health = sim.health(worker.id)
     entry = cluster.find_record(sim, worker.id)
@@ -61,5 +61,5 @@ def running_status(sim: ScalingRun, worker: Worker) -> WorkerStatus:
 
 def suspicion_level(sim: ScalingRun, manager: Manager, record: WorkerRecord) -> float | None:
     """Return the failure detector's value for a worker, or None if the worker is starting or its manager stopped."""
-    is_monitored = record.state != "starting" and sim.lifecycle.is_up(manager.id)
+    is_monitored = record.state != "starting" and sim.is_up(manager.id)
     return record.detector.suspicion(manager.ctx.steady) if is_monitored else None

@@ -28,7 +28,7 @@ MAX_ADMISSION_DELAY = 10 * SECOND  # far more than a slow clock can explain
 def measure_work(sim: SchedulingRun) -> Work:
     """Count the tasks that are done or unfinished. Tasks also arrive while the scheduler is not running."""
     scheduler = scheduler_of(sim)
-    is_blocked = scheduler.workload.next_time is not None and not sim.lifecycle.is_up(SCHEDULER)
+    is_blocked = scheduler.workload.next_time is not None and not sim.is_up(SCHEDULER)
     waiting = cluster.unfinished(sim) or (None if is_blocked else 0)
     harms = (Harm("deadline", "missed", counters.LATE.value(sim) + cluster.overdue(sim)),)
     return Work("task", "marked done", counters.DONE.value(sim), waiting, 5 * sim.params.size, harms)

@@ -42,4 +42,4 @@ def _arrivals(sim: SchedulingRun) -> _Arrivals:
 
 def unadmitted(sim: SchedulingRun) -> Unadmitted:
     """Count the tasks that the scheduler would admit if it resumed now."""
-    return Unadmitted() if sim.lifecycle.is_up(SCHEDULER) else _arrivals(sim).count_until(sim.now)
+    return Unadmitted() if sim.is_up(SCHEDULER) else _arrivals(sim).count_until(sim.now)

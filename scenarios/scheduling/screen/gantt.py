@@ -79,7 +79,7 @@ def gantt_chart(sim: SchedulingRun, window: int, selected: str = "") -> Gantt:
         rows.append(GanttRow(worker.name, tuple(bar for _, bar in own), deadlines, worker.id, note, tone))
     waiting = [record for record in scheduler.tasks.values() if record.is_ready and record.task.status == "pending"]
     note = f"{len(waiting):,} ready" if waiting else "empty"
-    if not sim.lifecycle.is_up(SCHEDULER) and (unfinished := cluster.unfinished(sim)):
+    if not sim.is_up(SCHEDULER) and (unfinished := cluster.unfinished(sim)):
         note = f"{unfinished:,} waiting"
     rows.append(GanttRow("queue", (), _deadlines(waiting[:MAX_QUEUED], now), note=note, has_bars=False))
     return Gantt(title, tuple(rows), start, start + window, now, len(sim.agents) - 1 - len(workers), SCHEDULER)
@@ -146,7 +146,7 @@ def _bars(
         start, number = busy_time.busy_since(sim).get(worker.id, (0, 0))
         if number in records:
             free_at += worker.ctx.remaining_work(RUN) * worker.ctx.slowness // 1000
-            is_lost = not sim.lifecycle.is_up(worker.id) and records[number].task.assignee != worker.id
+            is_lost = not sim.is_up(worker.id) and records[number].task.assignee != worker.id
             add(worker.id, records[number], start, sim.now, "lost" if is_lost else "run")
             add(worker.id, records[number], sim.now, free_at, "planned", has_label=False)
         elif (known := scheduler.workers.get(worker.id)) and known.task and known.task != worker.finished:

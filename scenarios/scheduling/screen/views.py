@@ -137,7 +137,7 @@ def _run_times(sim: SchedulingRun, fleet: Fleet) -> Words:
 
 def _queue(sim: SchedulingRun) -> Words:
     """List the ready tasks that have no worker, in the policy's order if it has one."""
-    if not sim.lifecycle.is_up(SCHEDULER):
+    if not sim.is_up(SCHEDULER):
         return _waiting_for_scheduler(sim)
     scheduler = scheduler_of(sim)
     policy = scheduler.queues

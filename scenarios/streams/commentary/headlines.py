@@ -28,7 +28,7 @@ def headlines(sim: StreamsRun) -> Iterator[Headline]:
     """Yield the status lines about the brokers, the consumer group and the controller."""
     yield from _broker_headlines(sim)
     yield from _group_headlines(sim)
-    if not sim.lifecycle.is_up(cluster.controller(sim).id):
+    if not sim.is_up(cluster.controller(sim).id):
         brief = "the controller is not running"
         yield Headline((f"{brief}: no partition can get a new leader", brief), "warn", OUTAGE_RANK)
 
@@ -48,7 +48,7 @@ def _broker_headlines(sim: StreamsRun) -> Iterator[Headline]:
 def _group_headlines(sim: StreamsRun) -> Iterator[Headline]:
     coordinator = cluster.coordinator(sim)
     group = coordinator.group
-    if group.is_rebalancing and sim.lifecycle.is_up(coordinator.id):
+    if group.is_rebalancing and sim.is_up(coordinator.id):
         brief, _ = group_status(sim)
         awaited = [sim.names[consumer] for consumer, member in group.members.items() if not member.has_joined]
         full = f"{brief}; waiting for {abbreviate_list(awaited)}" if awaited else brief
@@ -69,7 +69,7 @@ def _group_headlines(sim: StreamsRun) -> Iterator[Headline]:
 
 def _silence(sim: StreamsRun, agent: int, silent_ticks: int) -> str:
     """Say why the heartbeats of `agent` are missing, or return "" if they are not."""
-    if not sim.lifecycle.is_up(agent):
+    if not sim.is_up(agent):
         return "is not running"
     return "has missed heartbeats" if silent_ticks >= LATE_TICKS else ""
 

@@ -47,11 +47,7 @@ class NoQuorum(Story):
     @classmethod
     def at_change(cls, sim: VotingRun, change: FaultOrRepair) -> Story | None:
         poll = chair_of(sim).poll
-        if (
-            not sim.lifecycle.is_up(CHAIR)
-            or set(sim.present()) != {CHAIR, *poll.roll}
-            or present_votes(sim) >= poll.quorum
-        ):
+        if not sim.is_up(CHAIR) or set(sim.present()) != {CHAIR, *poll.roll} or present_votes(sim) >= poll.quorum:
             return None
         may_count = any(_has_voted(sim, one) or not is_silent(sim, one.id, CHAIR) for one in _absent_voters(sim))
         if poll.counted is None and not may_count:

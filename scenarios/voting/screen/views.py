@@ -35,7 +35,7 @@ def main_view(sim: VotingRun) -> StageView:
     }
     statuses |= dict.fromkeys(poll.box, tally_views.LOST_DELEGATION)
     title = f"Poll {poll.proposal.poll}: {_poll_status(sim)}"
-    if (pause := timer_countdown(chair_of(sim), "next poll")) and pause.remaining and sim.lifecycle.is_up(CHAIR):
+    if (pause := timer_countdown(chair_of(sim), "next poll")) and pause.remaining and sim.is_up(CHAIR):
         title += f"; next in {format_remaining(pause.remaining)}"
     election = tally_views.election_view(title, tally, poll.quorum, statuses, is_final=bool(poll.winner))
     rankings = (tally_views.ranking_bars(tally),) if election.support else ()

@@ -30,7 +30,7 @@ def measure_work(sim: WorkflowRun) -> Work:
     An execution may rightly wait for days, for a timer or a callback, so executions are not the unit.
     """
     orchestrator = orchestrator_of(sim)
-    is_blocked = not sim.lifecycle.is_up(ORCHESTRATOR) and (sim.scenario.is_endless or orchestrator.histories)
+    is_blocked = not sim.is_up(ORCHESTRATOR) and (sim.scenario.is_endless or orchestrator.histories)
     waiting = len(orchestrator.queue.tasks) + len(orchestrator.leases) or (None if is_blocked else 0)
     gap = LONGEST_EXPONENTIAL * sim.params.task_time
     harms = (Harm("execution", "failed", counters.FAILED.value(sim)),)

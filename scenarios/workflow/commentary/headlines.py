@@ -29,7 +29,7 @@ def _lease_headline(sim: WorkflowRun, worker: int) -> Iterator[Headline]:
     orchestrator = orchestrator_of(sim)
     lease = orchestrator.leases[worker]
     check = timer_countdown(orchestrator, "check workers")
-    if check is None or not sim.lifecycle.is_up(ORCHESTRATOR):
+    if check is None or not sim.is_up(ORCHESTRATOR):
         return
     remaining = orchestrator.time_until_dead(worker, check.remaining)
     timers = (

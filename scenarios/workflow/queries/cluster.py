@@ -23,4 +23,4 @@ def stopped_agent(sim: WorkflowRun, thread: Thread) -> int | None:
     """Return the id of the stopped orchestrator or worker for which `thread` waits, or None."""
     orchestrator = orchestrator_of(sim)
     needed = orchestrator.id, orchestrator.holders.get(thread.token)
-    return next((agent for agent in needed if agent is not None and not sim.lifecycle.is_up(agent)), None)
+    return next((agent for agent in needed if agent is not None and not sim.is_up(agent)), None)

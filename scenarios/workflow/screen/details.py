@@ -43,7 +43,7 @@ def execution_list(sim: WorkflowRun) -> Words:
     lines += [_running_line(sim, execution) for execution in running]
     latest = islice(reversed(orchestrator.ended.items()), MAX_LINES - len(lines))
     lines += [_ended_line(summary, duration_of(sim, number)) for number, summary in latest]
-    state = "running" if sim.lifecycle.is_up(orchestrator.id) else "waiting"
+    state = "running" if sim.is_up(orchestrator.id) else "waiting"
     return Words(f"Executions: {len(orchestrator.running):,} {state}".ljust(LIST_WIDTH), tuple(lines))
 
 

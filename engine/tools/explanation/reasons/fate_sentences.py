@@ -24,7 +24,7 @@ def describe_fates(evidence: RunEvidence, fates: Fates) -> str:
     """Return the sentences about `fates`. The text is empty if no sender has stopped and all messages came on time."""
     telling = _most_telling(evidence, fates)
     sentences = [_describe_messages(evidence, fates, telling)] if telling else []
-    stopped = [sender for sender in fates.senders if not evidence.sim.lifecycle.is_up(sender)]
+    stopped = [sender for sender in fates.senders if not evidence.sim.is_up(sender)]
     senders = _describe_senders(evidence, fates, sorted({*stopped, *fates.silent}))
     return " ".join(islice(chain(sentences, senders), MAX_SENTENCES))
 
@@ -70,7 +70,7 @@ def _describe_senders(evidence: RunEvidence, fates: Fates, senders: Sequence[int
     for spans in by_fault.values():
         agents = [span.target for span in spans]
         text = describe_own_fault(evidence, agents, spans[0])
-        if evidence.sim.lifecycle.is_up(agents[0]):
+        if evidence.sim.is_up(agents[0]):
             text += f", and {_sent_none(evidence, fates, agents)}"
         evidence.named_faults.update([span.start.event for span in spans])
         yield f"{text}."
@@ -104,7 +104,7 @@ def _most_telling(evidence: RunEvidence, fates: Fates) -> list[MessageFate]:
     if disturbed := max([fates.with_outcome(*outcomes) for outcomes in DISTURBANCES], key=len):
         return disturbed
     heard = {message.sender for message in fates.with_outcome(MessageOutcome.ARRIVED)}
-    is_up = evidence.sim.lifecycle.is_up
+    is_up = evidence.sim.is_up
     in_flight = [one for one in fates.messages if one.sender not in heard and is_up(one.sender) and is_up(one.receiver)]
     return in_flight if fates.senders or not heard else []
 

@@ -73,7 +73,7 @@ class Failover(TaskStory):
         self.voter = old.id
         self.old = old.name
         self.leader = ""
-        if not (old.is_leader and sim.lifecycle.is_up(old.id)):
+        if not (old.is_leader and sim.is_up(old.id)):
             self.omit("lease_ends")
         if not old.leadership.acting or all(is_silent(sim, old.id, voter) for voter in old.leadership.voters):
             self.omit("heartbeats_end")
@@ -97,7 +97,7 @@ class Failover(TaskStory):
 
     def open(self, sim: AuctionRun) -> StoryStop:
         old, change = one_of(Manager, sim, self.voter), self.change
-        if old.leadership.acting and sim.lifecycle.is_up(old.id):
+        if old.leadership.acting and sim.is_up(old.id):
             return StoryStop(
                 f"The manager {old.name} lost contact with both other voters. Only their acks renew its "
                 "leadership lease.",

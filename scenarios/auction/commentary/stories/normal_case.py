@@ -205,7 +205,7 @@ def _problem(sim: AuctionRun) -> tuple[str, ...]:
 
 
 def _status(sim: AuctionRun) -> tuple[str, ...]:
-    workers = [one for one in cluster.workers(sim) if sim.lifecycle.is_up(one.id)]
+    workers = [one for one in cluster.workers(sim) if sim.is_up(one.id)]
     managers, done = cluster.acting_managers(sim), counters.DONE.value(sim) - counters.FAKED.value(sim)
     host = managers[0].name if len(managers) == 1 else "Each manager"
     if sim.params.is_sale:

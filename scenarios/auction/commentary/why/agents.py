@@ -100,7 +100,7 @@ def _witness(evidence: AuctionEvidence, witness: Witness) -> Points:
     leaders = [one.id for one in cluster.acting_managers(evidence.sim) if one.market == market]
     since = leadership.silence_start(evidence, witness, market)
     beats = evidence.fates(messages.Heartbeat, since=since, senders=leaders, to=witness.id)
-    if is_disturbed(beats) or not any(map(evidence.sim.lifecycle.is_up, leaders)):
+    if is_disturbed(beats) or not any(map(evidence.sim.is_up, leaders)):
         yield beats
 
 
@@ -132,7 +132,7 @@ def _only_names(point: object, stopped: Agent) -> bool:
 def _stopped_contractor(evidence: AuctionEvidence, contractor: Contractor, since: int) -> Points:
     """Yield what became of the tasks of a `contractor` that stopped at `since` (µs), and how rounds wait for it."""
     sim = evidence.sim
-    leaders = [one for one in cluster.acting_managers(sim) if one.is_leader and sim.lifecycle.is_up(one.id)]
+    leaders = [one for one in cluster.acting_managers(sim) if one.is_leader and sim.is_up(one.id)]
     held = [
         (one, task)
         for one in leaders
@@ -222,7 +222,7 @@ def _open_bid(evidence: AuctionEvidence, contractor: Contractor, name: str) -> P
     for manager in cluster.acting_managers(evidence.sim):
         record = manager.tasks.get(name)
         is_open = record and (record.state, record.round) == ("bidding", bid.round)
-        if record and is_open and evidence.sim.lifecycle.is_up(manager.id):
+        if record and is_open and evidence.sim.is_up(manager.id):
             yield from rounds.open_round(evidence, manager, record)
 
 

@@ -60,13 +60,13 @@ def witness_vote(evidence: AuctionEvidence, witness: Witness, market: int) -> St
 def slowdown(evidence: AuctionEvidence, sender: int, since: int, delayed: str) -> str:
     """Say that a slowdown of the running `sender` since the time `since` (µs) delays some messages, or return ""."""
     fault = own_fault(evidence, sender, since, FaultKind.SLOWDOWN)
-    return f"{fault}, which also delays its {delayed}." if fault and evidence.sim.lifecycle.is_up(sender) else ""
+    return f"{fault}, which also delays its {delayed}." if fault and evidence.sim.is_up(sender) else ""
 
 
 def no_leader(evidence: AuctionEvidence, managers: list[Manager]) -> Points:
     """Yield why a market has no working leader now, and what its election waits for."""
     sim = evidence.sim
-    running = [one for one in managers if sim.lifecycle.is_up(one.id)]
+    running = [one for one in managers if sim.is_up(one.id)]
     if not running:
         stops = [span for one in managers for span in faults_of(evidence, one.id, sim.now, *STOP_KINDS)]
         rule = "Only a manager announces tasks and accepts results, and the witness cannot take over."
@@ -105,7 +105,7 @@ def _deaf_leader(evidence: AuctionEvidence, running: list[Manager]) -> Manager |
     """Return the acting manager whose heartbeats still keep a voter from electing its standby, or None."""
     for manager in running:
         is_heard = any(
-            not evidence.sim.network.blocks(manager.id, voter) and evidence.sim.lifecycle.is_up(voter)
+            not evidence.sim.network.blocks(manager.id, voter) and evidence.sim.is_up(voter)
             for voter in manager.leadership.voters
         )
         is_latest = all(one.leadership.term <= manager.leadership.term for one in running)
@@ -156,7 +156,7 @@ def _missing_heartbeats(evidence: AuctionEvidence, standby: Manager, since: int)
         yield stop
     else:
         beats = evidence.fates(messages.Heartbeat, since=since, senders=[partner.id], to=standby.id)
-        missed = [one for one in beats.messages if one.is_disturbed or evidence.sim.lifecycle.is_up(partner.id)]
+        missed = [one for one in beats.messages if one.is_disturbed or evidence.sim.is_up(partner.id)]
         yield slowdown(evidence, partner.id, since, "heartbeats") or beats._replace(messages=missed)
 
 

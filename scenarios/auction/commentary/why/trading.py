@@ -105,7 +105,7 @@ def obstacles(evidence: AuctionEvidence) -> Points:
     """Yield what holds up the traders' tasks now."""
     traders = [agent for agent in evidence.sim.agents if isinstance(agent, Trader)]
     for trader in traders:
-        if not evidence.sim.lifecycle.is_up(trader.id):
+        if not evidence.sim.is_up(trader.id):
             continue
         for held in trader.held.values():
             if held.state == "giving" and held.tries > 1:

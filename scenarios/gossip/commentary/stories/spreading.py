@@ -200,7 +200,7 @@ class Spreading(SubjectStory):
             text, brief = f"Update {event} agents, because {barrier.text}.", f"{event}: {barrier.brief}."
         else:
             only = f"Only {who(sim, receipts)} had"
-            state = "silent" if any(map(sim.lifecycle.is_up, receipts)) else "stopped"
+            state = "silent" if any(map(sim.is_up, receipts)) else "stopped"
             text = f"{only} update {version.name}, and a {state} agent passes no update on."
             brief = f"{only} {version.name}, and {state} agents do not gossip."
         return StoryStop(text, brief, tone="warn", is_ending=True)

@@ -137,7 +137,7 @@ def explain_stopped_gossiper(evidence: GossipEvidence, agent: Gossiper) -> Point
     """Yield what the stop of `agent` means for the updates and for its peers."""
     sim = evidence.sim
     update = propagation.followed(sim)
-    if update is not None and agent.id in update.receipts and not any(map(sim.lifecycle.is_up, update.receipts)):
+    if update is not None and agent.id in update.receipts and not any(map(sim.is_up, update.receipts)):
         yield by_rule(exchanges.SOURCE_RULE, f"{agent.name} has {update.label}, and no running agent does.")
     yield describe_stopped_peer(sim, agent)
     if update is not None and agent.id not in update.receipts:

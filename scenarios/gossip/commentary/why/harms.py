@@ -142,7 +142,7 @@ def explain_tolerance(evidence: GossipEvidence) -> Points:
     """Yield the rules by which updates spread despite the active faults, and how far the newest update has come."""
     sim, spans = evidence.sim, evidence.active_faults()
     update = _newest_missing_update(sim)
-    awake = [agent for agent in exchanges.lacking(sim, update) if sim.lifecycle.is_up(agent)] if update else []
+    awake = [agent for agent in exchanges.lacking(sim, update) if sim.is_up(agent)] if update else []
     obstacles = list(describe_obstacles(evidence, update, awake)) if update else []
     if obstacles and any(span.kind in OBSTACLE_KINDS for span in spans):
         yield from obstacles

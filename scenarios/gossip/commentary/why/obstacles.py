@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 def describe_obstacles(evidence: GossipEvidence, update: Tracked, agents: Collection[int]) -> Iterator[Statement]:
     """Yield why `update` cannot reach the `agents`, which lack it, while the run stays as it is."""
     sim = evidence.sim
-    awake = [agent for agent in agents if sim.lifecycle.is_up(agent)]
+    awake = [agent for agent in agents if sim.is_up(agent)]
     if awake:
         yield from _describe_missing_source(evidence, update, awake)
     frozen = [span for span in sim.fault_log.spans.active(FaultKind.FREEZE) if span.agent in agents]

@@ -59,7 +59,7 @@ def _silence(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
     timeout, primary = format_span(request_timeout(sim.params)), _primary(sim).id
     working, is_open = waiting.working_replicas(sim), sim.network.is_open
     clients = [one for one in cluster.clients(sim) if any(change.separates(one.id, other) for other in working)]
-    if stopped := [one.name for one in clients if not sim.lifecycle.is_up(one.id)]:
+    if stopped := [one.name for one in clients if not sim.is_up(one.id)]:
         brief = f"No replica waited for {stopped[0]}, because a client has no vote."
         return StoryStop(f"{brief} A replica keeps only its last reply.", brief, tone="warn")
     replies = sim.params.quorums.reply

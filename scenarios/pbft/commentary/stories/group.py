@@ -86,7 +86,7 @@ def describe_votes(replica: Replica, slot: Slot) -> str:
 
 def running_clients(sim: PbftRun) -> list[Client]:
     """Return the honest clients that run."""
-    return [one for one in cluster.clients(sim) if sim.lifecycle.is_up(one.id) and one.mode == "honest"]
+    return [one for one in cluster.clients(sim) if sim.is_up(one.id) and one.mode == "honest"]
 
 
 def served_clients(sim: PbftRun) -> list[Client]:

@@ -60,7 +60,7 @@ class NoQuorum(RequestStory):
 
     def _describe_progress(self, sim: PbftRun, request: RequestId) -> StoryStop:
         name = request.describe(sim).capitalize()
-        running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
+        running = [one for one in cluster.replicas(sim) if sim.is_up(one.id)]
         if any(one.bank.last_timestamp(request.client) >= request.timestamp for one in running):
             return StoryStop(f"{name} was executed, but got too few replies.")
         slots = [(one, slot) for one in running if (slot := group.slot_of(one, request))]
@@ -84,7 +84,7 @@ class NoQuorum(RequestStory):
             return None
         if sim.now - one_of(Client, sim, self.request.client).sent_at > MAX_VOTE_TIMEOUTS * sim.params.timeout_us:
             return _describe_failure(sim) if sim.now - self.start > sim.params.timeout_us else None
-        running = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id)]
+        running = [one for one in cluster.replicas(sim) if sim.is_up(one.id)]
         if not waiting.changing_replicas(sim) or any(map(waiting.view_change_timer, running)):
             return None
         if group.is_in_flight(sim, lambda message: isinstance(message, m.ViewChange)):

@@ -82,7 +82,7 @@ class RequestStory(Story):
     def open_request(self, sim: PbftRun) -> RequestId | None:
         """Return the request, if its client runs and still waits for it."""
         request = self.request
-        return request if request and sim.lifecycle.is_up(request.client) and group.is_pending(sim, request) else None
+        return request if request and sim.is_up(request.client) and group.is_pending(sim, request) else None
 
     def choose_request(self, sim: PbftRun, request: RequestId | None) -> None:
         """Follow another request."""

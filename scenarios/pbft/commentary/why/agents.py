@@ -40,7 +40,7 @@ def running_agent(evidence: PbftEvidence, agent: Agent) -> Points:
 def stopped_agent(evidence: PbftEvidence, agent: Agent) -> Points:
     """Say how the group continues without `agent`, or why it cannot."""
     sim = evidence.sim
-    up = [replica for replica in cluster.replicas(sim) if sim.lifecycle.is_up(replica.id)]
+    up = [replica for replica in cluster.replicas(sim) if sim.is_up(replica.id)]
     if isinstance(agent, Client):
         yield by_rule("No replica waits for a client.", f"Only the requests of {agent.name} are missing.")
     elif agent.id >= sim.params.replicas:
@@ -131,7 +131,7 @@ def _idle_replica(evidence: PbftEvidence, replica: Replica) -> Points:
     sim = evidence.sim
     primary = replica.primary_of(replica.view)
     progress = f"{replica.name} has executed up to seq {replica.last_executed}, and knows of no other request."
-    if sim.lifecycle.is_up(primary):
+    if sim.is_up(primary):
         yield by_rule(PRIMARY_RULE, f"View {replica.view} is the turn of {sim.names[primary]}.", progress)
     else:
         yield by_rule(requests.SUSPICION_RULE, progress, describe_absence(evidence, [primary]))

@@ -142,7 +142,7 @@ def _slow_steps(evidence: PbftEvidence, slow: SlowRequest) -> Points:
         yield resends[0]
         yield from (own, completion)
     elif (
-        any(sim.lifecycle.is_up(one.receiver) for one in missed(votes))
+        any(sim.is_up(one.receiver) for one in missed(votes))
         and not (delayed(own) or delayed(votes))
         and end - slow.sent > waiting.late_after(sim.params)
         and delivered(sent_before(evidence.fates(m.Status, since=slow.sent), end))

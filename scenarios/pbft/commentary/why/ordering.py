@@ -167,7 +167,7 @@ def _missing_votes(evidence: PbftEvidence, replica: Replica, seq: int, slot: Slo
     missing = [one for one in members if one.id not in counted]
     kind = m.Commit if slot.prepared else m.Prepare
     votes = _step_fates(evidence, kind, view, seq, [one.id for one in missing], [replica.id])
-    is_up = evidence.sim.lifecycle.is_up
+    is_up = evidence.sim.is_up
     quiet = [one for one in missing if one.id in votes.silent and is_up(one.id) and one.mode != "silent"]
     if others := [one.id for one in missing if one not in quiet]:
         yield votes._replace(senders=others)

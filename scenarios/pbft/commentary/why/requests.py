@@ -64,7 +64,7 @@ def obstacle(evidence: PbftEvidence, client: Client) -> Points:
     assert request is not None
     members, view = cluster.replicas(sim), cluster.current_view(sim)
     primary = members[cluster.primary_of(sim, view)]
-    up = [replica for replica in members if sim.lifecycle.is_up(replica.id)]
+    up = [replica for replica in members if sim.is_up(replica.id)]
     executed = [one.id for one in members if ordering.has_executed(one, request) and one.mode == HONEST]
     informed = [one for one in up if ordering.knows(one, request) and not ordering.has_executed(one, request)]
     changing = waiting.changing_replicas(sim)
@@ -102,7 +102,7 @@ def _slow_network(evidence: PbftEvidence, since: int) -> Points:
     """Say that every quorum needs a slow replica, or that most messages have been slow from `since` (µs) on."""
     sim = evidence.sim
     members = range(sim.params.replicas)
-    up = [member for member in members if sim.lifecycle.is_up(member)]
+    up = [member for member in members if sim.is_up(member)]
     slowdowns = [span for span in sim.fault_log.spans.active(FaultKind.SLOWDOWN) if span.agent in up]
     steps = evidence.fates(STEPS, since=since)
     if len(up) - len(slowdowns) < sim.params.quorum <= len(up):

@@ -78,7 +78,7 @@ def late_request(evidence: PbftEvidence, late: list[Client]) -> Points:
     if waiting.count_reachable(sim) < sim.params.quorum:
         yield from no_quorum(evidence)
         return
-    backups = [one for one in cluster.replicas(sim) if sim.lifecycle.is_up(one.id) and not one.is_primary]
+    backups = [one for one in cluster.replicas(sim) if sim.is_up(one.id) and not one.is_primary]
     timing = [(one.ctx.timers["progress"][SENT], one.id) for one in backups if "progress" in one.ctx.timers]
     if waits := delays.waits_so_far(evidence, client.sent_at):
         yield from waits

@@ -146,7 +146,7 @@ def view_messages(
 def _missing_view_changes(evidence: PbftEvidence, view: int, primary: Replica, voters: list[int]) -> Points:
     sim, quorums = evidence.sim, evidence.sim.params.quorums
     missing = [one for one in cluster.replicas(sim) if one.id not in voters]
-    content = [one.id for one in missing if one.view < view and sim.lifecycle.is_up(one.id)]
+    content = [one.id for one in missing if one.view < view and sim.is_up(one.id)]
     if senders := [one.id for one in missing if one.id not in content and one is not primary]:
         fates = view_messages(evidence, m.ViewChange, view, primary.id, senders)
         yield fates

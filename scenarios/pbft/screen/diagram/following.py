@@ -27,7 +27,7 @@ def requests_since(sim: PbftRun, start: int) -> list[Followed]:
     requests = [
         Followed(RequestId(client.id, client.timestamp), client.sent_at, NEVER)
         for client in cluster.clients(sim)
-        if client.pending and sim.lifecycle.is_up(client.id)
+        if client.pending and sim.is_up(client.id)
     ]
     for note in reversed(sim.trace.notes):
         if note.time <= start:

@@ -137,7 +137,7 @@ class NormalCase:
     def _replica_states(self) -> Iterator[list[LaneState | None]]:
         """Yield the state of each running honest replica in the phases from the pre-prepare to the reply."""
         for replica in cluster.replicas(self._sim):
-            if self._id and replica.mode == "honest" and self._sim.lifecycle.is_up(replica.id):
+            if self._id and replica.mode == "honest" and self._sim.is_up(replica.id):
                 yield [*self._votes(replica), self._execution(replica, self._id)]
 
     def _votes(self, replica: Replica) -> tuple[LaneState | None, ...]:

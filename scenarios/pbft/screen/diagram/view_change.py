@@ -32,7 +32,7 @@ def phases(sim: PbftRun, traffic: Traffic, request: Followed, view: int) -> tupl
     """Return the columns of the change to `view`."""
     params, heir = sim.params, cluster.primary_of(sim, view)
     everyone = tuple(range(params.replicas))
-    honest = [one for one in cluster.replicas(sim) if one.mode == "honest" and sim.lifecycle.is_up(one.id)]
+    honest = [one for one in cluster.replicas(sim) if one.mode == "honest" and sim.is_up(one.id)]
     votes = own(traffic.of(m.ViewChange, lambda message: message.view == view))
     new_views = own(traffic.of(m.NewView, lambda message: message.view == view))
     end = new_views[0].time if new_views else NEVER

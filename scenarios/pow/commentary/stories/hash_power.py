@@ -41,7 +41,7 @@ class LostHashPower(MiningStory):
         stopped = [cluster.miner(sim, agent) for agent in self.change.agents]
         shares = cluster.shares_among([*stopped, *cluster.running_miners(sim)])
         share = math.fsum([shares[node.id] for node in stopped])
-        has_lost_before = any(not sim.lifecycle.is_up(node.id) for node in cluster.miners(sim) if node not in stopped)
+        has_lost_before = any(not sim.is_up(node.id) for node in cluster.miners(sim) if node not in stopped)
         percent = f"{100 * share:.3g}%"
         return StoryStop(
             f"The {self.change.noun} stopped {percent} of the {'remaining ' * has_lost_before}hash power, but mining "
@@ -156,7 +156,7 @@ class HashPower(MiningStory):
         self.miner = change.agent
         self.share = cluster.hash_power_shares(sim).get(self.miner, 0.0)
         name = sim.names[self.miner]
-        if not sim.lifecycle.is_up(self.miner):
+        if not sim.is_up(self.miner):
             return StoryStop(f"{name} was not running, so its new hash power had no effect.", is_ending=True)
         got = f"{name} got {format_share(sim, [self.miner])} of the hash power, its chance per block."
         return StoryStop(f"{got} The expected block time became {format_block_time(sim)}.", got, change)

@@ -173,5 +173,5 @@ def explain_tolerance(evidence: PowEvidence) -> Points:
         yield by_rule("A node keeps a block that arrives before its parent, and uses it when the parent arrives.")
     if active(FaultKind.SKEW, FaultKind.DRIFT):
         yield by_rule(delays.timestamp_rule(miner(sim, 0)))
-    for span in [one for one in active(FaultKind.BYZANTINE) if sim.lifecycle.is_up(one.target)][-1:]:
+    for span in [one for one in active(FaultKind.BYZANTINE) if sim.is_up(one.target)][-1:]:
         yield from explain_attack(evidence, miner(sim, span.target))

@@ -201,7 +201,7 @@ def _released(evidence: PowEvidence, noted: Noted[notes.Released]) -> Points:
 
 
 def _hashpower(evidence: PowEvidence, noted: Noted[notes.Hashpower]) -> Points:
-    if evidence.sim.lifecycle.is_up(noted.agent):
+    if evidence.sim.is_up(noted.agent):
         yield from hash_power.explain_revenue(evidence, miner(evidence.sim, noted.agent))
 
 

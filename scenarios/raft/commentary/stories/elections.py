@@ -221,7 +221,7 @@ class LeaderStops(Election):
     @classmethod
     def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Election | None:
         leader = _leader_to_replace(sim)
-        is_stopped = leader and not sim.lifecycle.is_up(leader.id) and change.separates(leader.id, leader.id)
+        is_stopped = leader and not sim.is_up(leader.id) and change.separates(leader.id, leader.id)
         return cls(sim, leader) if is_stopped else None
 
     def open(self, sim: RaftRun) -> StoryStop:
@@ -241,7 +241,7 @@ class LeaderCutOff(Election):
     @classmethod
     def at_change(cls, sim: RaftRun, change: FaultOrRepair) -> Election | None:
         leader = _leader_to_replace(sim)
-        if leader is None or not sim.lifecycle.is_up(leader.id) or could_win(sim, leader):
+        if leader is None or not sim.is_up(leader.id) or could_win(sim, leader):
             return None
         return cls(sim, leader) if any(change.separates(leader.id, voter) for voter in leader.members.voters) else None
 

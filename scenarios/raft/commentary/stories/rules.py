@@ -36,7 +36,7 @@ def _silence(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop |
         if sim.network.is_open(client.id, leader.id):
             text = f"{client.name} could reach the leader {leader.name}, but not hear it. {EXECUTED_ONCE}"
         return StoryStop(text, brief, tone="warn")
-    if any(isinstance(sim.agents[agent], Client) and not sim.lifecycle.is_up(agent) for agent in change.agents):
+    if any(isinstance(sim.agents[agent], Client) and not sim.is_up(agent) for agent in change.agents):
         text = "No server waited for the stopped client, because a client has no vote and stores no entry."
         return StoryStop(text, "No server waits for a client, which has no vote and no log.", tone="warn")
     brief = "Only the leader's links carry entries and answers."
@@ -113,7 +113,7 @@ def _with_leader(rule: Callable[[RaftRun, FaultOrRepair, Server], StoryStop | No
 
     def apply(sim: RaftRun, change: FaultOrRepair) -> StoryStop | None:
         leader = cluster.current_leader(sim)
-        if leader is None or not sim.lifecycle.is_up(leader.id):
+        if leader is None or not sim.is_up(leader.id):
             return StoryStop(f"{GUARANTEE}: {STORED_BY_QUORUM}.", tone="warn")
         return rule(sim, change, leader)
 

@@ -64,7 +64,7 @@ def stopped_agent(evidence: RaftEvidence, agent: Agent) -> Points:
     leader = cluster.current_leader(sim)
     if isinstance(agent, Client):
         yield by_rule("No server waits for a client.", f"Only the requests of {agent.name} are missing.")
-    elif leader is None or not sim.lifecycle.is_up(leader.id):
+    elif leader is None or not sim.is_up(leader.id):
         yield from status.no_leader(evidence, stopped=agent.id)
     elif not leader.members.has_vote(agent.id):
         yield f"{agent.name} is not a voter, so no {QUORUM} needs it."
@@ -96,7 +96,7 @@ def _leader(evidence: RaftEvidence, leader: Server) -> Points:
 def _follower(evidence: RaftEvidence, server: Server) -> Points:
     sim = evidence.sim
     leader = cluster.current_leader(sim)
-    if leader is not None and (not sim.lifecycle.is_up(leader.id) or leader.term < server.term):
+    if leader is not None and (not sim.is_up(leader.id) or leader.term < server.term):
         leader = None
     if leader is not None and (lag := list(replication.follower_lag(evidence, leader, server))):
         yield from lag
@@ -126,5 +126,5 @@ def _non_voter(evidence: RaftEvidence, server: Server) -> Points:
     else:
         yield by_rule("A new server asks to join, and has no vote until a leader adds it to the configuration.")
         yield evidence.fates(m.AddServer, since=0, where=lambda request: request.server == server.id)
-    if leader is not None and evidence.sim.lifecycle.is_up(leader.id):
+    if leader is not None and evidence.sim.is_up(leader.id):
         yield from replication.follower_lag(evidence, leader, server)

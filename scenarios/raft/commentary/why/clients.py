@@ -76,7 +76,7 @@ def pending_request(evidence: RaftEvidence, client: Client) -> Points:
     if answers.messages:
         yield answers._replace(about=f"for request {client.serial}")
     elif last not in delivered(sent):
-        if leader is not None and leader.id != last.receiver and not sim.lifecycle.is_up(last.receiver):
+        if leader is not None and leader.id != last.receiver and not sim.is_up(last.receiver):
             yield by_rule(
                 "A client learns who leads only from a reply.", f"So {client.name} does not know of {leader.name}."
             )

@@ -127,7 +127,7 @@ def leader_silence(evidence: RaftEvidence, server: Server, contact: MessageFate)
     sim = evidence.sim
     leader = one_of(Server, sim, contact.sender) if contact.sender not in sim.lifecycle.left else None
     heartbeats = evidence.fates(m.Heartbeat, since=contact.sent + 1, senders=[contact.sender], to=server.id)
-    if troubled(heartbeats) or leader is None or not sim.lifecycle.is_up(leader.id):
+    if troubled(heartbeats) or leader is None or not sim.is_up(leader.id):
         yield heartbeats
     elif (leader.raft_state, leader.term) != ("leader", contact.message.term):
         yield f"{leader.name} {be(evidence)} no longer the leader of term {contact.message.term}."
@@ -186,7 +186,7 @@ def _election_timeout(evidence: RaftEvidence, server: Server, previous: Noted[no
         yield stale
     elif (contact := last_contact(evidence, server)) is not None and arrival(contact) == start:
         yield from leader_silence(evidence, server, contact)
-    elif (leader := cluster.current_leader(sim)) is not None and sim.lifecycle.is_up(leader.id):
+    elif (leader := cluster.current_leader(sim)) is not None and sim.is_up(leader.id):
         sent = evidence.fates((m.RequestVote, m.AppendEntries), since=start, senders=[leader.id], to=server.id)
         if troubled(sent):
             yield with_exact_label(sent)
@@ -227,9 +227,7 @@ def _missing_votes(
     answers = [one for one in replies.messages if one.sender in received and one.sent == arrival(received[one.sender])]
     replies = replies._replace(messages=answers)
     granted = {one.sender for one in delivered(replies) if one.message.granted}
-    absent = [
-        peer for peer in replication.other_voters(candidate) if not sim.lifecycle.is_up(peer) and peer not in granted
-    ]
+    absent = [peer for peer in replication.other_voters(candidate) if not sim.is_up(peer) and peer not in granted]
     requests = requests._replace(senders=[], messages=[one for one in requests.messages if one.receiver not in absent])
     split = [] if tentative else _split_vote(evidence, term)
     if cause := slow_round_trip(evidence, candidate, requests, replies) or split:

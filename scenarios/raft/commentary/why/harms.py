@@ -98,7 +98,7 @@ def _blockage(evidence: RaftEvidence) -> Points:
     """Say why the cluster cannot commit."""
     sim = evidence.sim
     leader = cluster.current_leader(sim)
-    if leader is None or not sim.lifecycle.is_up(leader.id):
+    if leader is None or not sim.is_up(leader.id):
         yield from status.no_leader(evidence)
     elif leader.transfer_target != NOBODY:
         yield from status.transfer(evidence, leader)

@@ -102,7 +102,7 @@ def exchange(evidence: RaftEvidence, leader: Server, peers: Collection[int], sin
     """Say what has disturbed the requests from `leader` to `peers`, or their replies, from the time `since` (µs) on."""
     sim = evidence.sim
     yield describe_absence(evidence, peers)
-    up = [peer for peer in peers if sim.lifecycle.is_up(peer)]
+    up = [peer for peer in peers if sim.is_up(peer)]
     requests = evidence.fates(m.AppendEntries, since=since, to=up, where=lambda request: request.term == leader.term)
     replies = evidence.fates(m.Appended, since=since, senders=up, to=leader.id)
     directions = to_disturbed_receivers(requests), from_disturbed_senders(replies)

@@ -23,21 +23,21 @@ class Outage(Story):
     def __init__(self, sim: ScalingRun) -> None:
         super().__init__(sim)
         clients = cluster.clients(sim).id
-        if not sim.lifecycle.is_up(clients) or not (is_silent(sim, COORDINATOR, clients) or client_obstacle(sim)):
+        if not sim.is_up(clients) or not (is_silent(sim, COORDINATOR, clients) or client_obstacle(sim)):
             self.omit("resend")
 
     @classmethod
     def at_change(cls, sim: ScalingRun, change: FaultOrRepair) -> Story | None:
         if change.effect is not Effect.SILENCE:
             return None
-        if not sim.lifecycle.is_up(COORDINATOR):
+        if not sim.is_up(COORDINATOR):
             return cls(sim) if COORDINATOR in change.agents else None
         stops_clients = change.separates(COORDINATOR, cluster.clients(sim).id) and client_obstacle(sim)
         stops_workers = any(change.separates(COORDINATOR, peer) for peer in cluster.coordinator(sim).records)
         return cls(sim) if stops_clients or (stops_workers and coordinator_obstacle(sim)) else None
 
     def open(self, sim: ScalingRun) -> StoryStop:
-        if not sim.lifecycle.is_up(COORDINATOR):
+        if not sim.is_up(COORDINATOR):
             brief = f"The coordinator {describe_stop(sim, COORDINATOR)}, and it has no standby."
             rule = "Only it assigns tasks and scales the pool."
         elif coordinator_obstacle(sim):

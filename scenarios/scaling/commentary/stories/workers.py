@@ -106,7 +106,7 @@ class WorkerStory(PoolStory):
     def record_attempt(self, sim: ScalingRun) -> None:
         """End the latest attempt at the task if it has stopped, and add the one that runs now."""
         task = cluster.coordinator(sim).open.get(self.task)
-        worker = sim.agents[task.worker] if task and task.worker >= 0 and sim.lifecycle.is_up(task.worker) else None
+        worker = sim.agents[task.worker] if task and task.worker >= 0 and sim.is_up(task.worker) else None
         running = None
         if isinstance(worker, Worker) and worker.task and worker.task.task == self.task:
             running = Attempt(worker.id, worker.started_at)
@@ -204,7 +204,7 @@ class SilentWorker(WorkerStory):
         if not silent or coordinator_obstacle(sim) or change.separates(COORDINATOR, cluster.clients(sim).id):
             return None
         story = cls(sim, max(silent, key=lambda worker: bool(unfinished_task(sim, worker))))
-        story.task, is_running = unfinished_task(sim, story.worker), sim.lifecycle.is_up(story.worker)
+        story.task, is_running = unfinished_task(sim, story.worker), sim.is_up(story.worker)
         if story.task and not is_running:
             started = min(sim.now, cluster.coordinator(sim).plans[story.worker].tasks[story.task].start)
             story.attempts.append(Attempt(story.worker, started, sim.now))
@@ -258,9 +258,7 @@ class SilentWorker(WorkerStory):
             return StoryStop(f"{self.name} was removed as surplus before its lease expired.")
         lease = f"{cluster.coordinator(sim).health.rule.lease / SECOND:g} s lease"
         tasks = f" and took back {_name_tasks(dead.data.reclaimed)}" if dead.data.reclaimed else ""
-        event = (
-            f"The coordinator declared {'the live ' if sim.lifecycle.is_up(self.worker) else ''}{self.name} dead{tasks}"
-        )
+        event = f"The coordinator declared {'the live ' if sim.is_up(self.worker) else ''}{self.name} dead{tasks}"
         text = concise_text(f"{event}: no heartbeat renewed its {lease}.", f"{event}: its lease expired.")
         return StoryStop(text, f"{self.name} was declared dead, because its {lease} expired.", dead)
 

@@ -61,7 +61,7 @@ def _stopped_worker(evidence: ScalingEvidence, worker: Worker) -> Points:
             yield dead
         if manager.health.pool_size() < manager.sizer.desired:
             yield autoscaler.next_decision(evidence, manager)
-    elif not evidence.sim.lifecycle.is_up(manager.id):
+    elif not evidence.sim.is_up(manager.id):
         yield f"Only {manager_name(manager)} watches {worker.name}, and it is not running either."
     elif record.state == "starting":
         rule = "A starting worker counts towards the size of the pool until it is declared dead."
@@ -77,7 +77,7 @@ def _worker(evidence: ScalingEvidence, worker: Worker) -> Points:
     record = manager.records.get(worker.id)
     if worker.status == "starting":
         yield from _starting_worker(evidence, worker)
-    elif not evidence.sim.lifecycle.is_up(manager.id):
+    elif not evidence.sim.is_up(manager.id):
         yield f"{worker.name} gets its tasks only from {manager_name(manager)}, which is not running."
     elif record is None or record.state == "starting":
         yield from _unregistered_worker(evidence, manager, worker)
@@ -146,7 +146,7 @@ def _working_worker(evidence: ScalingEvidence, manager: Manager, worker: Worker)
 def _manager(evidence: ScalingEvidence, manager: Manager) -> Points:
     sim, coordinator = evidence.sim, cluster.coordinator(evidence.sim)
     own = coordinator.records.get(manager.id)
-    if own and own.state == "suspected" and sim.lifecycle.is_up(COORDINATOR):
+    if own and own.state == "suspected" and sim.is_up(COORDINATOR):
         yield from health.silent_worker(evidence, coordinator, own)
     if manager.sizing.degraded:
         yield from load.shedding(evidence, manager)

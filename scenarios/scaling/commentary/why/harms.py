@@ -76,7 +76,7 @@ def _stopped_managers(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
     """Yield the stop of a manager in `period`, and that of the clients."""
     sim = evidence.sim
     stops = {span.target: span for span in period.faults if span.kind in STOP_KINDS}
-    if not period.is_over and not sim.lifecycle.is_up(COORDINATOR):
+    if not period.is_over and not sim.is_up(COORDINATOR):
         yield from status.stopped_manager(evidence, cluster.coordinator(sim))
         return
     managers = [one for one in (cluster.coordinator(sim), *cluster.managers(sim)) if one.id in stops]
@@ -174,7 +174,7 @@ def _slow_tasks(evidence: ScalingEvidence, period: HarmPeriod) -> Points:
 def _present_limit(evidence: ScalingEvidence) -> Points:
     """Yield why a pool with waiting tasks has no more workers now."""
     sim, manager = evidence.sim, cluster.busiest_manager(evidence.sim)
-    if not sim.lifecycle.is_up(manager.id) or not cluster.count_queued(sim):
+    if not sim.is_up(manager.id) or not cluster.count_queued(sim):
         return
     if obstacle := obstacles.find_obstacle(sim, manager):
         yield obstacle.rule()

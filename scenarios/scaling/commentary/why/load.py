@@ -29,7 +29,7 @@ def spike_factor(sim: ScalingRun, time: int) -> float | None:
     `time` must not precede the latest `spike` command.
     """
     clients, usual = cluster.clients(sim), sim.params.arrival_rate
-    if not usual or sim.params.loop == "closed" or clients.closed or not sim.lifecycle.is_up(clients.id):
+    if not usual or sim.params.loop == "closed" or clients.closed or not sim.is_up(clients.id):
         return None
     factor: float = clients.load.rate(time) / usual
     return factor if factor >= SPIKE_FACTOR else None

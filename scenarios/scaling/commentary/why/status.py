@@ -42,7 +42,7 @@ def stopped_manager(evidence: ScalingEvidence, manager: Manager) -> Points:
             )
         return
     yield by_rule("A team lead has no standby.", f"The workers of {manager.name} can get no task.")
-    if sim.lifecycle.is_up(COORDINATOR):
+    if sim.is_up(COORDINATOR):
         yield from health.silent_worker(evidence, coordinator, coordinator.records[manager.id])
 
 
@@ -50,7 +50,7 @@ def cut_off_coordinator(evidence: ScalingEvidence) -> Points:
     """Yield what a coordinator does when a partition separates it from all its workers."""
     coordinator = cluster.coordinator(evidence.sim)
     records = list(coordinator.records.values())
-    if not evidence.sim.lifecycle.is_up(COORDINATOR):
+    if not evidence.sim.is_up(COORDINATOR):
         yield from stopped_manager(evidence, coordinator)
         return
     yield from troubled_workers(evidence, with_details=True)
@@ -61,7 +61,7 @@ def cut_off_coordinator(evidence: ScalingEvidence) -> Points:
 
 def absent_clients(evidence: ScalingEvidence) -> Points:
     """Yield what happens to the tasks that cannot reach the coordinator."""
-    is_running = evidence.sim.lifecycle.is_up(cluster.clients(evidence.sim).id)
+    is_running = evidence.sim.is_up(cluster.clients(evidence.sim).id)
     yield by_rule(tasks.client_resend_rule(evidence.sim.params) if is_running else tasks.RESUME_RULE)
     yield from filter(is_disturbed, [evidence.fates(messages.Submit, since=0)])
 
@@ -69,7 +69,7 @@ def absent_clients(evidence: ScalingEvidence) -> Points:
 def empty_pool(evidence: ScalingEvidence) -> Points:
     """Yield why no worker can take a task, and when the next one can."""
     sim = evidence.sim
-    if stopped := [manager for manager in cluster.managers(sim) if not sim.lifecycle.is_up(manager.id)]:
+    if stopped := [manager for manager in cluster.managers(sim) if not sim.is_up(manager.id)]:
         yield from stopped_manager(evidence, stopped[0])
         return
     yield from troubled_workers(evidence, with_details=True)
@@ -93,7 +93,7 @@ def overdue_results(evidence: ScalingEvidence, plans: Sequence[WorkerPlan]) -> P
     """Yield why the results of the workers of `plans` are overdue, and how the pool keeps up."""
     worker = min(plans, key=_urgency).id
     manager = next(one for one in cluster.managers(evidence.sim) if worker in one.records)
-    if not evidence.sim.lifecycle.is_up(manager.id):
+    if not evidence.sim.is_up(manager.id):
         yield from stopped_manager(evidence, manager)
         return
     yield from islice(tasks.overdue_result(evidence, manager, manager.records[worker]), 2)
@@ -146,7 +146,7 @@ def watched_records(evidence: ScalingEvidence) -> list[tuple[Manager, WorkerReco
     """Return the records that the running managers have of workers and team leads."""
     sim = evidence.sim
     managers = dict.fromkeys([cluster.coordinator(sim), *cluster.managers(sim)])
-    return [(one, record) for one in managers if sim.lifecycle.is_up(one.id) for record in one.records.values()]
+    return [(one, record) for one in managers if sim.is_up(one.id) for record in one.records.values()]
 
 
 def trouble_of(evidence: ScalingEvidence, manager: Manager, record: WorkerRecord) -> WorkerReason | None:

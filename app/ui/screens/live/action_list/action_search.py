@@ -89,7 +89,7 @@ class ActionSearch:
         """A search that works in this run. A run may refuse faults, or have no agent that is up."""
         sim = self._reader.sim
         agents = [self._reader.selected, *sim.present()]
-        if (agent := next(filter(sim.lifecycle.is_up, agents), None)) is not None:
+        if (agent := next(filter(sim.is_up, agents), None)) is not None:
             text = f"crash {quote(sim.names[agent])} for 5s"
             if any(entry.has_effect and not entry.ignores for entry in self.find(text)[:1]):
                 return text
