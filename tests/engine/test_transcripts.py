@@ -6,6 +6,10 @@ A transcript begins with `scenario NAME parameter=value… seed=N`. Lines that s
 `run TIME` or `step N` to advance, or `show` with `agents`, `clocks`, `commands`, `cuts`, `inspect AGENT`, `invariants`,
 `links`, `messages`, `metrics`, `timers` or `trace N` to print state. The indented lines below each input are its
 expected output. Comments start with `#`.
+
+A scenario's stories.txt has the wording of its stories, so that no other test needs to. Each case in it begins with
+`demo NAME parameter=value… seed=N`, and its output is the stops. Its input is a command, `run TIME`, `explain [AGENT]`
+for "How it works", or `suggested [TITLE]`, which presses `N` through all suggested faults or through one.
 """
 
 from collections.abc import Iterator
@@ -16,23 +20,27 @@ import pytest
 
 from engine.base.commands.grammar import parse
 from engine.base.commands.reference import BUILTIN
-from engine.base.duration import format_duration, parse_duration
+from engine.base.duration import SECOND, format_duration, parse_duration
 from engine.base.errors import CommandError
 from engine.base.viewdata.formatting import format_metric
 from engine.declarations.describe import summary_of
 from engine.declarations.scenario import Scenario
+from engine.runtime.stories.log import ToldStop
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.gossip.scenario import Gossip
-from scenarios.launch import launch
+from scenarios.launch import launch, read_script
 from scenarios.registry import find, names
 from tests.support.crash_points import Payments
 from tests.support.engine import BusyScenario, PuppetScenario
+from tests.support.normal_case import tell
 from tests.support.paths import SCENARIO_TESTS
+from tests.support.told_stories import Arrival, play_through, press_through, stage_of, start_demo
 
 ENGINE_FILES = {path.stem: path for path in Path(__file__).with_name("transcripts").glob("*.txt")}
 SCENARIO_FILES = {path.parent.name: path for path in SCENARIO_TESTS.glob("*/transcript.txt")}
 FILES = dict(sorted((ENGINE_FILES | SCENARIO_FILES).items()))
+STORY_FILES = {f"{path.parent.name}-stories": path for path in sorted(SCENARIO_TESTS.glob("*/stories.txt"))}
 KINDS: dict[str, type[Scenario]] = {
     kind.name: kind for kind in (PuppetScenario, BusyScenario, Payments, *map(find, names()))
 }
@@ -42,11 +50,7 @@ TOLD = 12  # lines of narration that one command shows
 class Player:
     """Plays one transcript."""
 
-    def __init__(self, header: str) -> None:
-        word, name, *settings = header.split()
-        assert word == "scenario"
-        given = dict(setting.split("=", 1) for setting in settings)
-        seed = int(given.pop("seed", "0"))
+    def __init__(self, name: str, given: dict[str, str], seed: int) -> None:
         self.sim = launch(KINDS[name], given, seed)
         self.framer = Framer(self.sim)
         self.told = self.framer.event_lines()
@@ -152,23 +156,81 @@ class Player:
             yield f"{event.index:4} {format_duration(event.time):>8}  {'note ' if event.note else ''}{what}{cause}"
 
 
+class StoryPlayer:
+    """Plays one case of a transcript of stories."""
+
+    def __init__(self, name: str, given: dict[str, str], seed: int) -> None:
+        self.driver = start_demo(name, seed, **given)
+        self.sim = self.driver.sim
+
+    def play(self, line: str) -> Iterator[str]:
+        """Yield the lines of each stop that `line` leads to."""
+        verb, _, rest = line.partition(" ")
+        if verb == "explain":
+            for told in tell(self.sim, rest or None):
+                yield from stop_lines(told, "How it works")
+            return
+        for told, story, offer in self.arrivals(verb, rest):
+            yield from stop_lines(told, f"{type(story).__name__}.{stage_of(story)}", offer)
+
+    def arrivals(self, verb: str, rest: str) -> Iterator[Arrival]:
+        sim, log = self.sim, self.sim.fault_log.stories
+        if verb == "suggested":
+            yield from press_through(self.driver, rest or None)
+        elif verb == "run":
+            yield from play_through(self.driver, (sim.now + parse_duration(rest)) / SECOND)
+        else:
+            count = log.count
+            self.driver.apply(*read_script(f"{verb} {rest}", type(sim.scenario)))
+            if log.count > count:
+                yield Arrival(log.stops[-1], log.latest, "")
+
+
+def stop_lines(told: ToldStop, source: str, offer: str = "") -> Iterator[str]:
+    stop = told.stop
+    facts = (format_duration(told.time), told.label, source, stop.tone != "plain" and stop.tone, offer and f"[{offer}]")
+    yield "  ".join(filter(None, facts))
+    yield f"  {stop.text}"
+    if stop.brief not in ("", stop.text):
+        yield f"  brief: {stop.brief}"
+
+
+PLAYERS = {"scenario": Player, "demo": StoryPlayer}
+
+
+def start_player(header: str) -> Player | StoryPlayer:
+    word, name, *settings = header.split()
+    given = dict(setting.split("=", 1) for setting in settings)
+    seed = int(given.pop("seed", "0"))
+    return PLAYERS[word](name, given, seed)
+
+
 def played(text: str) -> str:
     """A transcript as it would be written today."""
-    player: Player | None = None
+    player: Player | StoryPlayer | None = None
     written = []
     for line in text.splitlines():
         if line.startswith("  "):
             continue  # what came out then
         written.append(line)
-        if line.startswith("scenario "):
-            player = Player(line)
+        if line.partition(" ")[0] in PLAYERS:
+            player = start_player(line)
         elif line.startswith("> "):
             assert player is not None, "a transcript begins with its scenario"
             written += [f"  {one}" for one in player.play(line[2:])]
     return "\n".join(written) + "\n"
 
 
-@pytest.mark.parametrize("path", FILES.values(), ids=FILES)
+@pytest.mark.parametrize(
+    "path",
+    [
+        *[pytest.param(path, id=name) for name, path in FILES.items()],
+        *[
+            pytest.param(path, id=f"{name}-stories", marks=pytest.mark.integration)
+            for name, path in STORY_FILES.items()
+        ],
+    ],
+)
 def test_transcript(path: Path, request: pytest.FixtureRequest) -> None:
     text = path.read_text(encoding="utf-8")
     now = played(text)

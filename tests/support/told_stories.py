@@ -47,6 +47,11 @@ def _arrival(sim, offer):
     return Arrival(told, log.latest, offer)
 
 
+def stage_of(story):
+    """Return the name of the method that gave the latest stop of `story`: `open`, or that of a stage."""
+    return "open" if story.stops == 1 else story.stages()[story.stops - 2].find.__name__
+
+
 def press_through(driver, title=None, start_s=10):
     """Press `N` from `start_s` seconds on the screen on, and yield each stop while the run stands there.
 
