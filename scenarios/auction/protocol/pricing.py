@@ -31,6 +31,11 @@ class RankedBids(NamedTuple):
         """Return the amount that the bid of `bidder` counts as."""
         return self.ranking.weighted(self.amounts[bidder], self.trust.get(bidder, 1.0))
 
+    @property
+    def is_tie(self) -> bool:
+        """Whether the two best bids count the same."""
+        return len(self.bidders) > 1 and self.weighted(self.bidders[0]) == self.weighted(self.bidders[1])
+
     def describe_limit(self) -> str:
         """Name the limit as the source of a price."""
         return f"{self.ranking.limit_name} {self.limit:.2f}"

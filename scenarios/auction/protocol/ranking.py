@@ -1,6 +1,6 @@
 """The ranking of bids: which of two is better, how trust weights them and who wins a tie, with the words for it."""
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 
 from msgspec import Struct
 
@@ -24,10 +24,6 @@ class Ranking(Struct, frozen=True):
     def best_amount(self, amounts: Iterable[float]) -> float:
         """Return the amount that a manager prefers to all others."""
         return max(amounts) if self.rising else min(amounts)
-
-    def by_amount(self, bidders: Iterable[int], amount_of: Callable[[int], float]) -> list[int]:
-        """Return the `bidders` with the best amount first. Those with equal amounts keep their order."""
-        return sorted(bidders, key=amount_of, reverse=self.rising)
 
     @property
     def best(self) -> str:
@@ -91,10 +87,10 @@ class Ranking(Struct, frozen=True):
         """State how trust weights a bid."""
         return f"A manager {self.weight_verb} each bid by its trust in the bidder. A failed award lowers that trust."
 
-    # Ties
+    # Ties. Managers, traders, the board and the stories all follow these two methods.
 
     def break_ties(self, bidders: Iterable[int]) -> list[int]:
-        """Return the `bidders` in the order in which they win with equal bids."""
+        """Return the `bidders` in the order in which they win with equal bids. Pass them in order of arrival."""
         return sorted(bidders)
 
     def describe_tie(self) -> str:
@@ -104,10 +100,13 @@ class Ranking(Struct, frozen=True):
     # All of it
 
     def rank(self, amounts: Mapping[int, float], trust: Mapping[int, float]) -> list[int]:
-        """Return the bidders by their weighted bids, best first. One that `trust` omits has full trust."""
+        """Return the bidders by their weighted bids, best first.
+
+        `amounts` has the bids in order of arrival. A bidder that `trust` omits has full trust.
+        """
         if trust:
             amounts = {bidder: self.weighted(amount, trust.get(bidder, 1.0)) for bidder, amount in amounts.items()}
-        return self.by_amount(self.break_ties(amounts), amounts.__getitem__)
+        return sorted(self.break_ties(amounts), key=amounts.__getitem__, reverse=self.rising)
 
 
 SALE = Ranking(rising=True)

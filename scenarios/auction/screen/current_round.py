@@ -8,10 +8,10 @@ from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.declarations.agent import Agent
 from engine.runtime.trace.trace import Noted
+from scenarios.auction.commentary.awards import RoundReasons
 from scenarios.auction.commentary.stories.followed_task import TaskStory
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.records import TaskRecord
 from scenarios.auction.protocol.messages import Refusal
 from scenarios.auction.protocol.participant import Worker
@@ -81,7 +81,7 @@ def round_notes(sim: AuctionRun, round: Round, works: Mapping[int, list[str]]) -
         notes[contractor] = RowNote(f"bid {_amount_text(sim, amount)} came too late", "warn")
     for contractor, refusal in record.refusals.items():
         notes[contractor] = RowNote(_refusal_text(sim, refusal, works.get(contractor)))
-    reasons = RoundReasons(record, sim.params, sim.name_of)
+    reasons = RoundReasons(sim, record)
     decisive = [*reasons.ranking[:2], *reasons.passed_over()] if reasons.has_winner else []
     for contractor in record.bids:
         notes[contractor] = RowNote(_bid_text(sim, record, reasons, contractor), "plain", contractor in decisive)
@@ -97,7 +97,7 @@ def round_notes(sim: AuctionRun, round: Round, works: Mapping[int, list[str]]) -
 
 def with_bid_bars(sim: AuctionRun, round: Round, notes: dict[int, RowNote]) -> dict[int, RowNote]:
     """Return `notes` with a bar before each bid, whose length is its amount."""
-    reasons, drawn = RoundReasons(round.record, sim.params, sim.name_of), dict(notes)
+    reasons, drawn = RoundReasons(sim, round.record), dict(notes)
     highest = max(map(reasons.amount, round.record.bids), default=0) or 1
     for bidder in round.record.bids:
         whole, half = divmod(max(1, int(2 * BAR_CELLS * reasons.amount(bidder) / highest)), 2)

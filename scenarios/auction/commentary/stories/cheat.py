@@ -7,13 +7,13 @@ from engine.declarations.stories import Effect, Story, StoryStop, screen_time, s
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
 from scenarios.auction.checks.faults import FAKES_WORK, UNDERCUT_RATIO
+from scenarios.auction.commentary.awards import RoundReasons
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import TaskStory, unfinished_award
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.leases import OVERDUE_FACTOR
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.reputation import MIN_TRUST
 from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster, waiting
@@ -133,7 +133,7 @@ class Cheat(TaskStory):
         """
         manager = one_of(Manager, sim, award.agent)
         record = manager.tasks[award.data.task]
-        bid, reasons = record.bids.get(self.cheat), RoundReasons(record, sim.params, sim.name_of)
+        bid, reasons = record.bids.get(self.cheat), RoundReasons(sim, record)
         ranking = sim.params.ranking
         if award.data.to == self.cheat and manager.market != self.subject.market and not record.trust.get(self.cheat):
             win = f"{self.name} won {record.task.id} from {manager.name}"

@@ -7,13 +7,13 @@ from engine.declarations.notes import Note
 from engine.declarations.stories import Story, StoryStop, fitting_brief, stage, violation_stop
 from engine.runtime.stories.change import FaultOrRepair
 from engine.runtime.trace.trace import Noted
+from scenarios.auction.commentary.awards import RoundReasons
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask, TaskStory, unfinished_award
 from scenarios.auction.commentary.stories.late_bids import LateBids
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.reputation import MIN_TRUST
 from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.queries import cluster, waiting
@@ -91,7 +91,7 @@ class LostTask(TaskStory):
             return self._early_ending(sim, "late, but before a new award") or self._tell_wait(sim)
         if record.state not in ("awarded", "done") or self.subject.is_award_pending(sim):
             return sentences.failed_task(sim, self.subject)
-        win, reasons = sentences.describe_win(sim, record), RoundReasons(record, sim.params, sim.name_of)
+        win, reasons = sentences.describe_win(sim, record), RoundReasons(sim, record)
         source = reasons.price_source() if reasons.has_winner else f"{record.price:.2f}"
         article = "the " if source.startswith(sim.params.ranking.limit_name) else ""
         return StoryStop(sentences.extended(win, after=f"The price was {article}{source}."), win, award)

@@ -8,11 +8,11 @@ from engine.declarations.decorators import one_of
 from engine.declarations.normal_case import NormalCase
 from engine.declarations.stories import StoryStop, stage
 from engine.runtime.trace.trace import Noted
+from scenarios.auction.commentary.awards import RoundReasons
 from scenarios.auction.commentary.stories import sentences
 from scenarios.auction.commentary.stories.followed_task import FollowedTask
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.records import TaskRecord
 from scenarios.auction.queries import cluster, counters
 from scenarios.auction.queries.run import AuctionRun
@@ -111,7 +111,7 @@ class OneTask(PacedStory):
         if not sim.params.is_sale and self.followed.is_award_pending(sim):
             return None
         self.expect(sim, self._round_trip if sim.params.is_sale else self.followed.promised / 2)
-        reasons = RoundReasons(self._record(sim), sim.params, sim.name_of)
+        reasons = RoundReasons(sim, self._record(sim))
         return self._tell_failure(sim) or _tell_price(sim, reasons, self._facts[notes.Awarded].data)
 
     @stage("See the work", "The work did not begin")
@@ -134,7 +134,9 @@ class OneTask(PacedStory):
         if trade is None:
             return self.pass_on(sim) if notes.Began in self._facts else self._tell_failure(sim)
         self.expect(sim, self._round_trip + sim.params.gap * SECOND)
-        event = f"{sim.names[trade.data.by]} traded {self.task} to {sim.names[trade.data.to]}, whose quote was lowest."
+        tie_rule = sim.params.ranking.describe_tie()
+        why = f" in a tie, because {tie_rule}" if trade.data.is_tie else ", whose quote was lowest"
+        event = f"{sim.names[trade.data.by]} traded {self.task} to {sim.names[trade.data.to]}{why}."
         return StoryStop(f"{event} The price, {trade.data.price:.2f}, splits the saving, so both gain.", event, trade)
 
     @stage("See the work", "Nobody started the task")
@@ -174,7 +176,8 @@ def _describe_absentees(record: TaskRecord) -> str:
 def _tell_win(sim: AuctionRun, record: TaskRecord, award: Noted[notes.Awarded]) -> StoryStop:
     """Return the stop on who has won the latest round of `record`, and why."""
     event, weight = sentences.describe_win(sim, record), " after weighting by trust" if record.trust else ""
-    if len(record.bids) < award.data.bids:  # the task has ended, and the manager has kept only the best bids
+    is_pruned = len(record.bids) < award.data.bids  # the task has ended, and the manager has kept only the best bids
+    if is_pruned and not record.ranked_bids(sim.params).is_tie:
         event = f"{sim.names[record.winner]} won {record.task.id} with the best of {award.data.bids:,} bids."
     rule = "" if record.step else f"{sim.names[award.agent]} picks the {sim.params.ranking.best} bid{weight}. "
     outcome = f"{event} {_describe_absentees(record)}".rstrip()

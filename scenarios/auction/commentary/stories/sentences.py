@@ -4,11 +4,11 @@ from engine.base.commands.values import format_percent
 from engine.base.duration import format_span
 from engine.base.plural import plural
 from engine.declarations.stories import StoryStop
+from scenarios.auction.commentary.awards import RoundReasons
 from scenarios.auction.commentary.stories.followed_task import FollowedTask
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.contractor import CANCEL_REASON, EXPIRED_LEASE_REASON
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.records import TaskRecord
 from scenarios.auction.protocol.manager.reputation import MIN_TRUST
 from scenarios.auction.protocol.pricing import PRICE_RULES
@@ -52,14 +52,14 @@ def loss_between(sim: AuctionRun, agent: int, other: int) -> str:
 
 def describe_win(sim: AuctionRun, record: TaskRecord) -> str:
     """Return a sentence of at most 62 cells on who won the latest round of `record`, and why."""
-    reasons = RoundReasons(record, sim.params, sim.name_of)
+    reasons = RoundReasons(sim, record)
     win = f"{sim.names[record.winner]} won {record.task.id}"
     if not reasons.has_winner:
         return f"{win}."
     bid = f"{reasons.amount(record.winner):.2f}"
     if len(reasons.ranking) == 1 and not record.step:
         return f"{win}, because its {bid} was the only valid bid."
-    if cluster.is_tie(sim, record):
+    if record.ranked_bids(sim.params).is_tie:
         return f"{win} in a tie at {bid}, because {sim.params.ranking.describe_tie()}."
     if record.rule == "english":
         return f"{win}, because it was the last bidder left."

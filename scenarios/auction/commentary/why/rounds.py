@@ -12,9 +12,9 @@ from engine.runtime.events import MESSAGE, SENT, TARGET, TIME
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED, MISSED
 from engine.tools.explanation.reasons.statements import Statement, by_rule
+from scenarios.auction.commentary.awards import RoundReasons, describe_failure
 from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.manager.agent import Manager
-from scenarios.auction.protocol.manager.award_text import RoundReasons
 from scenarios.auction.protocol.manager.contract_net import KEPT_BIDS
 from scenarios.auction.protocol.pricing import ENGLISH, PRICE_RULES, SECOND_PRICE
 from scenarios.common.reason_facts import (
@@ -209,7 +209,7 @@ def award(evidence: AuctionEvidence, note: Noted[notes.Awarded]) -> Points:
     """Give the pricing rule, the weighting of bids, and the wait for missing replies."""
     manager = one_of(Manager, evidence.sim, note.agent)
     record = manager.tasks[note.data.task]
-    reasons = RoundReasons(record, manager.params, evidence.sim.name_of)
+    reasons = RoundReasons(evidence.sim, record)
     yield _price(manager, record, reasons)
     for bidder in [one for one in (*reasons.ranking[1::-1], *reasons.passed_over()) if one in record.trust][:1]:
         yield by_rule(
@@ -243,7 +243,7 @@ def repeated_announcement(evidence: AuctionEvidence, note: Noted[notes.Announced
     else:
         record = manager.tasks[name]
         rule = "A manager repeats a round that has no winner."
-        yield by_rule(rule, f"The round for {name} at {time} had none: {record.why}.")
+        yield by_rule(rule, f"The round for {name} at {time} had none: {describe_failure(evidence.sim, record)}.")
         yield from missing_replies(evidence, manager, record, record.round - 1, earlier.time)
 
 

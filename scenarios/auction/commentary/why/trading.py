@@ -133,6 +133,8 @@ def trade(evidence: AuctionEvidence, note: Noted[notes.Traded]) -> Points:
     """Give the rule of a trade, and the attack that may have won it."""
     fault = own_fault(evidence, note.data.to, note.time, FaultKind.BYZANTINE)
     yield by_rule(TRADE_RULE, fault and f"{fault}.")
+    if note.data.is_tie:
+        yield by_rule(f"Of two equal quotes, {evidence.sim.params.ranking.describe_tie()}.")
 
 
 def distrust(evidence: AuctionEvidence, note: Noted[notes.Distrusts]) -> Points:

@@ -7,7 +7,7 @@ from engine.base.duration import SECOND
 from engine.declarations.misbehaviour import world_of
 from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.manager.leadership import BEAT_TIMER, WATCH_TIMER
-from scenarios.auction.protocol.manager.records import TaskRecord
+from scenarios.auction.protocol.manager.records import NoValidBid, TaskRecord
 from scenarios.auction.protocol.messages import ROUNDS_PER_TERM
 from tests.scenarios.auction.support import TASK, announced_task, idle_agent
 from tests.support.handlers import expire, notes_of, receive, sent_during, set_time, timer_delay, types_of
@@ -78,7 +78,8 @@ def test_a_round_without_bids_is_repeated_after_the_pause_and_reported_once() ->
     set_time(manager, 10 + manager.params.reply_timeout)
     assert [call.round for call in expire(manager, ("announce", "x"))] == [ROUNDS_PER_TERM + 2] * 2
     expire(manager, ("close", "x"))
-    assert notes_of(manager, notes.Nobody) == [notes.Nobody("x", record.why)]
+    assert notes_of(manager, notes.Nobody) == [notes.Nobody("x", "no bid arrived")]
+    assert record.why == NoValidBid(ignored={}, busy=0, called=2)
 
 
 def test_the_pause_between_rounds_is_at_most_one_lease() -> None:
