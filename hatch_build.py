@@ -3,6 +3,7 @@
 engine/base/module_names.py explains how the source changes. An editable installation uses the checkout as it is.
 """
 
+import ast
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -17,8 +18,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 from app.runs.recordings.source import STORED_HASH, built_in_source_hash
 from engine.base.module_names import API_FILE, PACKAGES, ROOT, as_in_checkout, as_in_wheel
 
-# `swarmscope.protocols` is made at run time, so a type checker needs a stub to find it.
-PROTOCOLS_STUB = b"from engine.protocols.toolbox import *\n"
+TOOLBOX = ROOT / "engine" / "protocols" / "toolbox.py"
 
 
 class SinglePackageHook(BuildHookInterface):
@@ -46,9 +46,19 @@ class SinglePackageHook(BuildHookInterface):
                     yield name, file.read_bytes()
         yield "__init__.py", API_FILE.read_bytes()
         yield "__main__.py", (ROOT / "app" / "__main__.py").read_bytes()
-        yield "protocols.pyi", PROTOCOLS_STUB
+        yield from _toolbox_stubs()
         yield "py.typed", b""
         yield STORED_HASH.relative_to(ROOT).as_posix(), built_in_source_hash().encode()
+
+
+def _toolbox_stubs() -> Iterator[tuple[str, bytes]]:
+    """Yield the stubs that type checkers need, because `swarmscope.protocols` and its modules are made at run time."""
+    yield "protocols/__init__.pyi", b"from engine.protocols.toolbox import *\n"
+    for statement in ast.parse(TOOLBOX.read_bytes()).body:
+        if isinstance(statement, ast.ImportFrom):
+            for name in [alias.name for alias in statement.names]:
+                if ROOT.joinpath(*statement.module.split("."), f"{name}.py").is_file():
+                    yield f"protocols/{name}.pyi", f"from {statement.module}.{name} import *\n".encode()
 
 
 def _with_prefix(name: str, source: bytes) -> bytes:

@@ -1,7 +1,7 @@
 """Building blocks for protocols, exported as `swarmscope.protocols`. docs/reference/toolbox.md describes them.
 
 The main classes are available directly (`protocols.Log`), and everything else through its module
-(`protocols.signing.sign`).
+(`from swarmscope.protocols.signing import sign`).
 """
 
 from engine.base import bounded

@@ -3,6 +3,7 @@
 import re
 import subprocess
 import sys
+from importlib import import_module
 
 import pytest
 
@@ -18,6 +19,17 @@ def test_it_exports_the_toolbox_and_nothing_else():
         protocols.Raft  # noqa: B018
 
 
+def test_a_module_of_the_toolbox_is_the_engines_module():
+    assert import_module("swarmscope.protocols.store") is toolbox.store
+    assert toolbox.store.__spec__.name == "engine.protocols.store"
+
+
+@pytest.mark.parametrize("name", ["raft", "Store", "primitives"], ids=["unknown", "class", "private"])
+def test_no_other_module_can_be_imported(name):
+    with pytest.raises(ModuleNotFoundError, match=f"No module named 'swarmscope.protocols.{name}'"):
+        import_module(f"swarmscope.protocols.{name}")
+
+
 def test_the_manual_lists_every_name():
     page = (ROOT / "docs" / "reference" / "toolbox.md").read_text("utf-8")
     assert set(toolbox.__all__) <= set(re.findall(r"^#+ (?:protocols\.)?(\w+)$", page, re.MULTILINE))
@@ -31,6 +43,8 @@ def test_the_manual_lists_every_name():
         "import swarmscope.protocols; swarmscope.protocols.Log",
         "from swarmscope.protocols import Votes, merkle",
         "from swarmscope.protocols import *; Store, ledger",
+        "from swarmscope.protocols.store import Command",
+        "import swarmscope.protocols.bounded; swarmscope.protocols.bounded.Recent",
     ],
 )
 def test_every_form_of_import_works_in_a_new_process(program):
