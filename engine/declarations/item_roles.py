@@ -1,4 +1,4 @@
-"""Mixins for the built-in scenarios, which tell the history of an item what an `about` template cannot."""
+"""Mixins for messages and notes, which tell the history of an item what an `about` template cannot."""
 
 from typing import Any
 
@@ -6,7 +6,10 @@ from engine.declarations.notes import Note, Repeated
 
 
 class CreatesItem:
-    """A note that is recorded before any message about its item is sent. If it is `Repeated`, only the first is."""
+    """A mixin for the note that begins the history of an item, such as a request: `class Asked(Note, CreatesItem)`.
+
+    Record the note before any message about the item is sent. If it is `Repeated`, only the first begins the history.
+    """
 
     __slots__ = ()
 
@@ -17,7 +20,10 @@ def creates_item(payload: Any) -> bool:
 
 
 class ImpliesNote:
-    """A message whose item depends on its receiver, or on the event in which it was sent, as that of a reply does."""
+    """A mixin for a message whose fields do not name its item, such as the request to which a reply belongs.
+
+    Declare it as `class Answer(Message, ImpliesNote)`, and define `implied_note`.
+    """
 
     __slots__ = ()
 

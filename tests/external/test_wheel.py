@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import sys
 from contextlib import contextmanager
+from inspect import ismodule
 
 import pytest
 
@@ -46,6 +47,12 @@ def run(wheel_programs, folder):
         return process
 
     return run
+
+
+def type_check(programs, folder, target):
+    """Return what mypy prints for `target` in `folder`, with the packages of the Python in `programs`."""
+    mypy = [sys.executable, "-m", "mypy", "--strict", "--python-executable", programs / "python", target]
+    return subprocess.run(mypy, cwd=folder, capture_output=True, text=True).stdout
 
 
 def top_level_names(environment):
@@ -116,15 +123,37 @@ def test_every_import_that_the_manual_shows_works_and_has_types(run, folder, whe
     imports = {line for page in pages for line in statement.findall(page.read_text(encoding="utf-8"))}
     assert len(imports) > 10
     exports = f"from swarmscope import {', '.join(dir(swarmscope))}"
+    modules = [name for name in dir(swarmscope.protocols) if ismodule(getattr(swarmscope.protocols, name))]
+    imports |= {f"import swarmscope.protocols.{name}" for name in modules}
     (folder / "mine.py").write_text("\n".join([*sorted(imports), exports, ""]), encoding="utf-8")
     run("python", "mine.py")
 
     with (folder / "mine.py").open("a", encoding="utf-8") as file:
         file.write("from swarmscope import Agnet\nfrom swarmscope.protocols import ledger\n")
         file.write("count: int = simulate('gossip').digest\nname: str = ledger.MAX_AMOUNT\n")
-    mypy = [sys.executable, "-m", "mypy", "--strict", "--python-executable", wheel_programs / "python", "mine.py"]
-    output = subprocess.run(mypy, cwd=folder, capture_output=True, text=True).stdout
+    output = type_check(wheel_programs, folder, "mine.py")
     assert re.findall(r"error: .*\[([\w-]+)\]", output) == ["attr-defined", "assignment", "assignment"], output
+
+
+def test_a_copy_of_raft_needs_only_public_names_and_has_the_same_digest(run, run_cli, folder, wheel_programs):
+    """Follows "Start from this Raft" in the manual."""
+    page = (ROOT / "docs" / "scenarios" / "raft.md").read_text(encoding="utf-8")
+    copy, scenario = re.findall(r"(?ms)^```python\n(.*?)^```$", page)
+    run("python", "-c", copy)
+
+    originals, copies = (sorted(one.glob("*.py")) for one in (ROOT / "scenarios/raft/protocol", folder / "myraft"))
+    source = re.compile(r"(?m)^ *from (\S+) import ")
+    for original, copied in zip(originals, copies, strict=True):
+        code = copied.read_text(encoding="utf-8")
+        assert source.sub("", code) == source.sub("", original.read_text(encoding="utf-8"))
+        assert [name for name in source.findall(code) if set(name.split(".")) & set(PACKAGES)] == []
+
+    (folder / "myraft" / "scenario.py").write_text(scenario, encoding="utf-8")
+    (folder / "faults.txt").write_text("at 1s crash s1,s2\nat 2s loss 20%\nat 3s restart s1,s2\nat 4s crash s3,s4\n")
+    options = f"--seed 7 --until 6 -p snapshot_every=5 -p reads=read-index --script {folder}/faults.txt --json"
+    result = json.loads(run("swarmscope", "run", "myraft/scenario.py", *options.split()).stdout)
+    assert result["digest"] == json.loads(run_cli(f"run raft {options}").out)["digest"]
+    assert type_check(wheel_programs, folder, "myraft").startswith("Success")
 
 
 def test_check_starts_its_processes(run):

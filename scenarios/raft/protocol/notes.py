@@ -4,8 +4,8 @@ from engine.base.plural import abbreviate_list, plural
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet
 from engine.protocols.store import Command
-from scenarios.common.note_fields import REASON
 
+REASON = Field("reason", "why it happened", "why")
 REQUEST_NAMES = "request {commands.serial} of {commands.client}"
 
 
