@@ -1,9 +1,4 @@
-"""Names from earlier releases, which conditions, selectors and programs may still use."""
+"""Former names of attributes, which stored conditions and selectors may use."""
 
-PAYING_MINER = {
-    "last_payment": "wallet.last_payment",
-    "planned": "wallet.last_payment",
-    "transfer_ids": "wallet.transfer_ids",
-    "signed_as": "wallet.transfer_ids",
-}
-CLIENT = {"planned": "last_payment", "asked_as": "request_timestamps"}
+PAYING_MINER = {"last_payment": "wallet.last_payment", "planned": "wallet.last_payment"}
+CLIENT = {"planned": "last_payment"}

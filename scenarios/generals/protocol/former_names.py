@@ -1,4 +1,3 @@
-"""Names from earlier releases, which conditions, selectors and programs may still use."""
+"""Former names of states, which stored conditions and selectors may use."""
 
-GENERAL = {"given": "params"}
 STATES = {"listens": "undecided", "looks on": "observer"}

@@ -16,7 +16,6 @@ from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.signing import is_signed, public_key, secret_key, sign
 from engine.protocols.wellformed import is_well_formed
 from scenarios.common.periodic import PERIOD_TIMER, on_period_timer, start_period_timer
-from scenarios.generals.protocol import former_names
 from scenarios.generals.protocol.messages import MESSAGE_TYPES, Order, OrderMessage, Path
 from scenarios.generals.protocol.notes import Decides, Orders, Rejects, Relays
 from scenarios.generals.protocol.params import GeneralsParams
@@ -203,5 +202,3 @@ class General(Agent):
                 if len(path) == ended and message.order not in known:
                     known.append(message.order)
                     yield message
-
-    renamed_attributes = former_names.GENERAL

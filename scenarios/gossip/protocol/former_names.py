@@ -1,12 +1,6 @@
-"""Names from earlier releases, which conditions, selectors and programs may still use."""
+"""Former names of attributes and states, which stored conditions and selectors may use."""
 
-GOSSIPER = {"arriving": "deferred", "telling": "outgoing"}
-MEMBER = {
-    "fresh": "adverts_to_forward",
-    "parole": "distrusted_until",
-    "silences": "missed_replies",
-    "turns": "ticks",
-}
+MEMBER = {"turns": "ticks"}
 STATES = {
     "knows": "informed",
     "not heard": "susceptible",

@@ -11,7 +11,7 @@ from engine.base.duration import SECOND
 from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.wellformed import is_well_formed
 from scenarios.common.periodic import PERIOD_TIMER, on_period_timer, start_period_timer
-from scenarios.gossip.protocol import anti_entropy, former_names, notes, rumour
+from scenarios.gossip.protocol import anti_entropy, notes, rumour
 from scenarios.gossip.protocol.epidemic import Epidemic
 from scenarios.gossip.protocol.membership import MAX_REPUTATION, Member
 from scenarios.gossip.protocol.messages import Answer, AnswerV2, DeathCertificate, Entry, Pull, Push
@@ -270,7 +270,7 @@ class Gossiper(Member):
             return round(self.rng.exponential(self._interval))
         return self._interval if self._has_started_timer else self.rng.below(self._interval)
 
-    # Labels and former names
+    # Labels
 
     display = AgentDisplay(
         Field(
@@ -297,4 +297,3 @@ class Gossiper(Member):
         ),
         timers={"call": "gossip round", PERIOD_TIMER: "next update", EXPIRY_TIMER: "death certificate expiry"},
     )
-    renamed_attributes = former_names.GOSSIPER

@@ -15,7 +15,7 @@ from engine.protocols.embedding import GuestTimer, Hosted, copy_durable_state, h
 from engine.protocols.ledger import Ledger, Transfer
 from engine.protocols.replicated import Batch, Request, digest_of, short_digest
 from engine.protocols.wellformed import Number
-from scenarios.hybrid.protocol import former_names, notes
+from scenarios.hybrid.protocol import notes
 from scenarios.hybrid.protocol.node import Node
 from scenarios.hybrid.protocol.params import HybridParams
 from scenarios.hybrid.protocol.statements import Statement
@@ -266,5 +266,3 @@ class CommitteeNode(Node[Entry]):
 
     def on_transfer(self, sender: int, transfer: Transfer) -> None:
         """Ignore relayed transactions, because the committee orders payments and blocks carry none."""
-
-    renamed_attributes = former_names.COMMITTEE_NODE

@@ -5,7 +5,7 @@ from typing import Any, ClassVar
 
 from engine.declarations.display import AgentDisplay
 from engine.protocols.authentication import is_proven, make_authenticator
-from scenarios.hybrid.protocol import former_names, notes
+from scenarios.hybrid.protocol import notes
 from scenarios.hybrid.protocol.fork_choice import OVERRULED
 from scenarios.hybrid.protocol.params import HybridParams
 from scenarios.hybrid.protocol.statements import GetStatements, Statement, Statements
@@ -110,5 +110,3 @@ class Node[S: Statement](Miner):
         """Send the statements that the peer may be missing."""
         for statement in self.statements.answer_sync_request(request):
             self.ctx.send(sender, statement)
-
-    renamed_attributes = former_names.NODE

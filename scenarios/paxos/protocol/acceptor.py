@@ -4,7 +4,7 @@ from typing import Any
 
 from engine.declarations.display import AgentDisplay, Field, Formatter
 from engine.runtime.events import NOBODY
-from scenarios.paxos.protocol import former_names, notes
+from scenarios.paxos.protocol import notes
 from scenarios.paxos.protocol.messages import (
     FAST_BALLOT,
     NO_BALLOT,
@@ -118,5 +118,3 @@ class Acceptor(Participant):
         self.first_slot = max(self.first_slot, truncated.slot)
         self.promised = entries_from_slot(self.promised, self.first_slot)
         self.accepted = entries_from_slot(self.accepted, self.first_slot)
-
-    renamed_attributes = former_names.ACCEPTOR

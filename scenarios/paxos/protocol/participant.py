@@ -5,7 +5,6 @@ from collections.abc import Iterable
 from engine.declarations.agent import Agent
 from engine.declarations.display import AgentDisplay
 from engine.declarations.messages import Message
-from scenarios.paxos.protocol import former_names
 from scenarios.paxos.protocol.messages import Truncated
 from scenarios.paxos.protocol.params import PaxosParams
 
@@ -40,8 +39,6 @@ class Participant(Agent):
             return False
         self.ctx.send(sender, Truncated(self.first_slot))
         return True
-
-    renamed_attributes = former_names.PARTICIPANT
 
 
 def entries_from_slot[T](by_slot: dict[int, T], first: int) -> dict[int, T]:

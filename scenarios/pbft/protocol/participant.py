@@ -8,7 +8,7 @@ from engine.declarations.display import AgentDisplay
 from engine.protocols.authentication import Authenticated, is_proven, make_authenticator
 from engine.protocols.replicated import Request
 from engine.protocols.wellformed import is_well_formed
-from scenarios.pbft.protocol import former_names, notes, rules
+from scenarios.pbft.protocol import notes, rules
 from scenarios.pbft.protocol.params import PbftParams
 
 
@@ -63,5 +63,3 @@ class Participant(Agent):
     def record_rejection(self, message: Authenticated) -> None:
         """Record that an invalid message was discarded."""
         self.ctx.note(notes.Rejects(kind_of(message), message.author))
-
-    renamed_attributes = former_names.PARTICIPANT

@@ -20,7 +20,7 @@ from engine.base.duration import MILLISECOND, SECOND
 from engine.base.streams import Stream
 from engine.declarations.display import AgentDisplay, Field
 from engine.protocols.workload import Load, Task, service_time
-from scenarios.scaling.protocol import former_names, messages, notes
+from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.messages import HIGH, LOW, NORMAL
 from scenarios.scaling.protocol.params import ScalingParams
 
@@ -204,5 +204,3 @@ class Client(messages.PoolAgent):
             self.submit(task.but(waited=now - task.arrived))
         if self.pending:
             self.ctx.set_timer("resend", self._resend_timeout)
-
-    renamed_attributes = former_names.CLIENT

@@ -1,13 +1,9 @@
-"""Names from earlier releases, which conditions, selectors and programs may still use."""
+"""Former names of attributes and states, which stored conditions and selectors may use."""
 
-CLIENT = {"given": "params"}
 MANAGER = {
-    "given": "params",
     "leads": "has_leads",
     "turn": "round_robin_index",
-    "first": "initial_workers",
     "paid": "cost_offset",
-    "refused": "retired_sessions",
     "low": "sizer.min_size",
     "high": "sizer.max_size",
     "wanted": "sizer.desired",
@@ -18,9 +14,6 @@ MANAGER = {
     "held": "sizer.held_size",
     "policy": "sizer.policy",
     "desired": "sizer.desired",
-    "scaler": "sizer.scaler",
-    "forecast": "sizer.forecast",
-    "forecasts": "sizer.forecasts",
     "is_capped": "sizer.is_capped",
     "arrivals": "sizer.arrivals",
     "arrived_work": "sizer.arrived_work",
@@ -40,7 +33,6 @@ STATES = {
 }
 WORKER = {
     "boss": "manager",
-    "order": "resequencer",
     "came": "received_at",
     "began": "started_at",
     "beat_at": "heartbeat_at",

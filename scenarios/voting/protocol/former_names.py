@@ -1,4 +1,4 @@
-"""Names from earlier releases, which conditions, selectors and programs may still use."""
+"""Former names of states, which stored conditions and selectors may use."""
 
 STATES = {
     "has closed": "closed",

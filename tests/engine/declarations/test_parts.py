@@ -79,10 +79,15 @@ def test_an_attribute_of_a_part_is_durable_although_the_agent_forwards_it(monkey
     assert simulate(Keepers, script="at 2.5s crash k1\nat 3s restart k1", until=3.5).agents[0].entries == [1, 2]
 
 
-def test_a_former_name_can_be_assigned():
-    keeper = simulate(Keepers, until=1).agents[0]
-    keeper.beats, keeper.uptime = 7, 8
-    assert vars(keeper.clock) == {"ticks": 7, "since_start": 8}
+def test_a_subclass_adds_former_names_to_those_of_its_base():
+    class Heir(Keeper):
+        renamed_attributes = {"pieces": "parts"}  # noqa: RUF012
+
+    class Heirs(Keepers):
+        roles = (Role("k{}", Heir, 2),)
+
+    sim = simulate(Heirs, until=1.5)
+    assert (matching_agents(sim, "pieces:its"), matching_agents(sim, "beats:1")) == ([0, 1], [0])
 
 
 def test_the_parts_still_refer_to_each_other_after_a_rewind():

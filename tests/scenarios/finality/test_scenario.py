@@ -299,7 +299,7 @@ def test_both_sides_have_the_same_payments(seed: int) -> None:
     left, right = ledgers(mining, 50), ledgers(voting, 50)
     assert left.times == right.times
     assert 3 < len(left.times) < 25
-    paid = [number for node in mining.agents for number in node.transfer_ids]  # type: ignore[attr-defined]
+    paid = [number for node in mining.agents for number in node.wallet.transfer_ids]  # type: ignore[attr-defined]
     assert sorted(paid) == list(range(len(left.times))) == list(voting.agents[7].request_timestamps)  # type: ignore[attr-defined]
 
 

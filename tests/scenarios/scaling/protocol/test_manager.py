@@ -116,7 +116,8 @@ def test_the_desired_size_survives_a_crash_but_the_cap_does_not() -> None:
     sim = simulate("scaling", params, script="at 1s submit 20", until=3)
     sim.apply("crash is_capped:yes")
     sim.apply("restart desired:4")
-    assert (sim.agents[0].desired, sim.agents[0].is_capped) == (4, False)
+    sizer = sim.agents[0].sizing.sizer
+    assert (sizer.desired, sizer.is_capped) == (4, False)
 
 
 @pytest.mark.parametrize("message", [messages.Heartbeat(0), messages.Hello(0, 1000, 1)])
