@@ -41,9 +41,7 @@ class AgentsPane(Pane):
             super().__init__()
             self.agent_id = agent_id
 
-    def __init__(
-        self, *, number: int | None = 1, name: str | None = None, id: str | None = None, classes: str | None = None
-    ) -> None:
+    def __init__(self, *, number: int | None = 1, id: str | None = None) -> None:
         self._table = AgentsTable()
         self._grid = AgentGrid()
         self._grid.display = False
@@ -52,7 +50,7 @@ class AgentsPane(Pane):
         self._filter = ""
         self._drawn_height = 0
         self.throttle = self._table.throttle
-        super().__init__(self._table, self._grid, number=number, name=name, id=id, classes=classes)
+        super().__init__(self._table, self._grid, number=number, id=id)
 
     @property
     def selected_agent(self) -> int | None:

@@ -82,8 +82,8 @@ class Inspector(LineList):
         Binding("right", "expand", "Expand", show=False, id="inspector.open", tooltip="Expand the node"),
     ]
 
-    def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
-        super().__init__(header=2, name=name, id=id, classes=classes)
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(header=2, id=id)
         self._inspection: Inspection | None = None
         self._beside: Inspection | None = None
         self._rows: list[_Row] = []

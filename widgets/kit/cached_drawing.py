@@ -10,8 +10,8 @@ from widgets.kit.text import Line
 class CachedDrawing(Drawing):
     """A drawing whose subclass implements `lay_out`, and calls `redraw_changed` when its result may have changed."""
 
-    def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
-        super().__init__(name=name, id=id, classes=classes)
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(id=id)
         self._lines: list[Line] | None = None
         self._strips: dict[int, LeanStrip] = {}
 

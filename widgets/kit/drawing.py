@@ -68,10 +68,8 @@ class Drawing(Widget):
     shows_keys = True
     """Whether key hints are drawn. A picture of a single pane has none."""
 
-    def __init__(
-        self, *children: Widget, name: str | None = None, id: str | None = None, classes: str | None = None
-    ) -> None:
-        super().__init__(*children, name=name, id=id, classes=classes)
+    def __init__(self, *children: Widget, id: str | None = None, classes: str | None = None) -> None:
+        super().__init__(*children, id=id, classes=classes)
         self._inks: Inks | None = None
         self._ink_numbers: dict[str, int] = {}
         self._error = ""

@@ -58,17 +58,9 @@ class LineList(Drawing, can_focus=True):
             self.index = index
 
     def __init__(
-        self,
-        *,
-        header: int = 0,
-        footer: int = 0,
-        has_cursor: bool = True,
-        follows: bool = False,
-        name: str | None = None,
-        id: str | None = None,
-        classes: str | None = None,
+        self, *, header: int = 0, footer: int = 0, has_cursor: bool = True, follows: bool = False, id: str | None = None
     ) -> None:
-        super().__init__(name=name, id=id, classes=classes)
+        super().__init__(id=id)
         self.rows = 0
         self.top = 0
         self.cursor: int | None = None

@@ -265,9 +265,7 @@ class MainViewPane(Pane):
 
     PANE_TITLE: ClassVar[str] = "Main view"
 
-    def __init__(
-        self, *, number: int | None = 1, name: str | None = None, id: str | None = None, classes: str | None = None
-    ) -> None:
+    def __init__(self, *, number: int | None = 1, id: str | None = None) -> None:
         self.body = MainViewBody()
         self._title = self.PANE_TITLE
         self._warning: tuple[str, ...] = ()
@@ -277,7 +275,7 @@ class MainViewPane(Pane):
         """Whether the zoomed pane has other parts to show."""
         self.follows_selection = False
         """Whether the view is about the user's selection, in any pane."""
-        super().__init__(self.body, number=number, name=name, id=id, classes=classes)
+        super().__init__(self.body, number=number, id=id)
 
     @property
     def selected(self) -> str:

@@ -45,8 +45,8 @@ class ExchangesPane(Drawing, can_focus=True):
         Binding("enter", "inspect", "Inspect", show=False, id="calls.inspect", tooltip="Inspect the selected agent"),
     ]
 
-    def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
-        super().__init__(name=name, id=id, classes=classes)
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(id=id)
         self._view = _EMPTY
         self._selected: int | None = None
         self._lines: list[Line] | None = None

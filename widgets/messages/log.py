@@ -48,8 +48,8 @@ class LogPane(LineList):
             super().__init__()
             self.index = index
 
-    def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
-        super().__init__(follows=True, name=name, id=id, classes=classes)
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(follows=True, id=id)
         self._view = _EMPTY
         self._filter = ""
         self._matches: deque[LogLine] = deque()

@@ -90,8 +90,8 @@ class NetworkPane(CachedDrawing, can_focus=True):
     colours_kinds: reactive[bool] = reactive(False, repaint=False, init=False)
     """Whether the labels are the key to a diagram in the main view."""
 
-    def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
-        super().__init__(name=name, id=id, classes=classes)
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(id=id)
         self.is_playing = False
         self.is_zoomed = False
         self.speed: float | None = 1.0

@@ -55,9 +55,7 @@ class MessagesPane(Pane):
     view_name: reactive[str] = reactive(VIEWS[0], repaint=False, init=False)
     """The active view: one of `VIEWS`."""
 
-    def __init__(
-        self, *, number: int | None = 2, name: str | None = None, id: str | None = None, classes: str | None = None
-    ) -> None:
+    def __init__(self, *, number: int | None = 2, id: str | None = None) -> None:
         self.network = NetworkPane()
         self.exchanges = ExchangesPane()
         self.sequence = SequencePane()
@@ -74,7 +72,7 @@ class MessagesPane(Pane):
         self._bodies = dict(zip(VIEWS, bodies, strict=True))
         self._views_layout = _ViewsLayout()
         self._visible_count = 1
-        super().__init__(*self._bodies.values(), number=number, views=VIEWS, name=name, id=id, classes=classes)
+        super().__init__(*self._bodies.values(), number=number, views=VIEWS, id=id)
 
     @property
     def selected_event(self) -> int:

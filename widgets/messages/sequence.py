@@ -75,12 +75,8 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
     class LanesChanged(Message):
         """Posted when the number of lanes or of agents changes."""
 
-    def __init__(
-        self, *, detail: bool = True, name: str | None = None, id: str | None = None, classes: str | None = None
-    ) -> None:
-        super().__init__(
-            header=1, footer=int(detail), has_cursor=False, follows=True, name=name, id=id, classes=classes
-        )
+    def __init__(self, *, detail: bool = True, id: str | None = None) -> None:
+        super().__init__(header=1, footer=int(detail), has_cursor=False, follows=True, id=id)
         self._view = _EMPTY
         self._diagram = SequenceLayout(_EMPTY, (), 1)
         self._selected_item: SequenceItem | None = None

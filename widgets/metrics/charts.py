@@ -100,8 +100,8 @@ class MetricCharts(CachedDrawing, can_focus=True):
     class Selected(Message):
         """Posted when the user selects a chart."""
 
-    def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
-        super().__init__(name=name, id=id, classes=classes)
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(id=id)
         self.selected_metric = ""
         """The name of the selected metric. While it is empty, the first chart is described."""
         self.pinned: tuple[str, ...] = ()

@@ -29,8 +29,8 @@ class MetricDetail(CachedDrawing, can_focus=True):
     class Selected(Message):
         """Posted when the user selects a metric or moves the time cursor by key."""
 
-    def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
-        super().__init__(name=name, id=id, classes=classes)
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(id=id)
         self.selected_metric = ""
         """The name of the metric that is shown."""
         self.cursor_time: int | None = None

@@ -65,8 +65,8 @@ class Timeline(CachedDrawing, can_focus=True):
     class Dismissed(Message):
         """A request to move the focus away from the timeline."""
 
-    def __init__(self, *, name: str | None = None, id: str | None = None, classes: str | None = None) -> None:
-        super().__init__(name=name, id=id, classes=classes)
+    def __init__(self, *, id: str | None = None) -> None:
+        super().__init__(id=id)
         self._view = TimelineView(0, 0, ())
         self._renderer = TimelineRenderer(self.key_of)
         self._picture: TimelinePicture | None = None

@@ -82,9 +82,9 @@ def live_values(versions: Versions) -> list[str]:
     return [version.value for version in reversed(versions) if version.value is not None]
 
 
-def format_versions(versions: Versions, tombstone: str = "tombstone", separator: str = " and ") -> str:
+def format_versions(versions: Versions, tombstone: str = "tombstone") -> str:
     """List the values of `versions`, the newest first."""
-    return separator.join([tombstone if version.value is None else version.value for version in reversed(versions)])
+    return " and ".join([tombstone if version.value is None else version.value for version in reversed(versions)])
 
 
 class CausalContext(Struct):

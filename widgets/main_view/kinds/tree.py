@@ -21,6 +21,7 @@ from widgets.main_view.shared.renderer import (
     Primary,
     Renderer,
     Width,
+    agent_of_item,
 )
 
 if TYPE_CHECKING:
@@ -161,12 +162,6 @@ def _with_expanded(viewport: Viewport, nodes: Iterable[TreeNode], *, is_open: bo
 # Drawing
 
 
-def owner_of(part: Tree, key: str) -> int | None:
-    """Return the id of the agent that owns the node `key`, or None."""
-    node = part.find(key)
-    return None if node is None else node.agent
-
-
 def draw(tree: Tree, width: int, height: int, viewport: Viewport) -> Picture:
     """Draw the rows around the selected one, and count those above and below."""
     rows = visible_rows(tree, viewport)
@@ -268,5 +263,5 @@ RENDERER = Renderer(
     primary=Primary(
         adapt=lambda tree, height, _: expand_to_fit(tree, height), navigator=_TreeNavigator(), arrange=_arrange
     ),
-    owner_of=owner_of,
+    owner_of=agent_of_item,
 )

@@ -11,6 +11,10 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, NamedTuple
 
 from engine.base.viewdata.main_view import MainViewPart
+from engine.base.viewdata.main_view.blackboard import Blackboard
+from engine.base.viewdata.main_view.calls import CallList
+from engine.base.viewdata.main_view.facts import FactGraph
+from engine.base.viewdata.main_view.tree import Tree
 from widgets.kit.viewport import Picture, Viewport
 from widgets.main_view.shared.navigation import Navigator
 
@@ -73,6 +77,12 @@ def leave_a_share[P: MainViewPart](part: P, room: Room) -> int:
 def leave_spare_lines[P: MainViewPart](part: P, room: Room) -> int:
     """Leave all spare lines to the other parts."""
     return room.spare
+
+
+def agent_of_item(part: Blackboard | CallList | FactGraph | Tree, key: str) -> int | None:
+    """Return the id of the agent that the item `key` of `part` belongs to, or None."""
+    item = part.find(key)
+    return None if item is None else item.agent
 
 
 @dataclass(frozen=True, slots=True)

@@ -28,7 +28,7 @@ from widgets.kit.text import (
 from widgets.kit.viewport import CAUSE_INK, Hotspot, Picture, Viewport
 from widgets.main_view.kinds.calls.axis import CallAxis
 from widgets.main_view.kinds.calls.navigation import CallNavigator, CallWindow
-from widgets.main_view.shared.renderer import Parts, Primary, Renderer, Room, Width
+from widgets.main_view.shared.renderer import Parts, Primary, Renderer, Room, Width, agent_of_item
 
 if TYPE_CHECKING:
     from widgets.main_view.layout import MainViewLayout
@@ -195,12 +195,6 @@ def _footer(calls: CallList, window: CallWindow, rows: Sequence[CallRow], axis: 
     return append_fitting([(plural(len(calls.rows), clean(calls.noun)), "dim")], parts, width)
 
 
-def owner_of(calls: CallList, key: str) -> int | None:
-    """Return the id of the agent that owns the call `key`, or None."""
-    row = calls.find(key)
-    return None if row is None else row.agent
-
-
 def _arrange(layout: MainViewLayout, calls: CallList, others: Parts, height: int) -> Picture:
     """Leave out the details of the selection, because its row and the footer have them."""
     shown = others[:-1] if layout.shows_details else others
@@ -217,5 +211,5 @@ RENDERER = Renderer(
     draw,
     Width(MIN_WIDTH),
     primary=Primary(navigator=CallNavigator(), arrange=_arrange, room_below=_room_below, takes_focus=True),
-    owner_of=owner_of,
+    owner_of=agent_of_item,
 )
