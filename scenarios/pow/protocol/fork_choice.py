@@ -110,12 +110,6 @@ class ForkChoice(Struct, frozen=True):
     # Sentences that follow from the words
 
     @property
-    def winning(self) -> str:
-        """The phrase for the advantage of a branch that `beats` another."""
-        words, advantage = self.words, self.tie_advantage
-        return f"{words.more}, or {words.as_much} and {advantage}" if advantage else words.more
-
-    @property
     def losing(self) -> str:
         """The phrase for the disadvantage of a branch that another `beats`."""
         words, advantage = self.words, self.tie_advantage

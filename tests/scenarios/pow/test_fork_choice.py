@@ -228,7 +228,7 @@ def texts_of_a_run(name, setting):
     """Return the rule of a run, and its sentences in the inspector, the help and the suggested faults."""
     sim = launch(name, setting, 1)
     rule, kinds = sim.params.fork_choice, sim.scenario.protocol_spec.routes
-    texts = [rule.describe(), rule.describe_tie(), rule.describe_end_of_tie(), f"has {rule.winning}, {rule.losing}"]
+    texts = [rule.describe(), rule.describe_tie(), rule.describe_end_of_tie(), f"has {rule.losing}"]
     texts += [receiver_rule(display_of(kind), sim.params) for kind in kinds]
     for fault in declared_faults(find(name), [sim]):
         while fault:
