@@ -2,16 +2,18 @@
 
 import pytest
 
-from engine.base.errors import ParameterError, ScenarioError
+from engine.base.errors import CommandError, ParameterError, ScenarioError
 from engine.declarations.ignored_params import ignored_warnings
 from engine.declarations.params import read_params, specs
 from scenarios.launch import launch_sides
 from scenarios.registry import find
-from tests.support.cases import cases
+from tests.support.cases import Condition, cases
 from tests.support.scenarios import NAMES
 
 TEXT_VALUES = {"weights": "9,1,1", "profile": "A>B>C:3; B>C>A:2"}
 TEXT_VALUES |= {"capacity": "cpu:2,gpu:1", "discounts": "0.5,0.6"}
+NO_CONDITION = Condition("")
+MISSING_WARNINGS = {"messaging": [({"delivery": "at-most-once"}, "timeout")]}
 
 
 def other_value(spec, value):
@@ -36,12 +38,31 @@ def other_value(spec, value):
     return 2 * value or 0.4
 
 
-def outcome(name, values):
-    """Return the digests, and the metrics and message counts, of a short run with some loss."""
-    _, *runs = launch_sides(find(name), values, 1)
+def outcome(name, values, condition=NO_CONDITION):
+    """Return the digests, the metrics and message counts, and the notes of a short run."""
+    _, *runs = launch_sides(find(name), values, condition.seed, condition.script.replace(";", "\n"))
     for sim in runs:
-        sim.run(until=22, events=1200)
-    return [sim.digest for sim in runs], [(sim.metrics(), sim.messages) for sim in runs]
+        if condition.until is None:
+            sim.finish()
+        else:
+            sim.run(until=condition.until, events=condition.events)
+    notes = [note.data for sim in runs for note in sim.trace.notes]  # a digest omits the content of a message
+    return [sim.digest for sim in runs], [(sim.metrics(), sim.messages) for sim in runs], notes
+
+
+def matters_under(condition, name, variant, parameter):
+    """Return whether `parameter` changes the run of `condition` in the mode `variant`."""
+    [spec] = [spec for spec in specs(find(name).Params) if spec.name == parameter]
+    before = {**cases()[name].small, **condition.params, **variant}
+    value = condition.changed.get(parameter, other_value(spec, before.get(parameter, spec.default)))
+    try:
+        changed = outcome(name, {**before, parameter: value}, condition)
+    except ParameterError, ScenarioError, CommandError:  # the condition is meant for another mode
+        return False
+    try:
+        return outcome(name, before, condition) != changed
+    except ParameterError:  # the parameter permits the run
+        return True
 
 
 def variants(name):
@@ -67,36 +88,43 @@ def changes(name, variant):
             yield spec.name, any(text.startswith(f"{spec.name}=") for text in warnings), before, after
 
 
-def check_variant(name, variant):
+def ignored_without_warning(name, variant):
+    """Yield each parameter that changes no run of `variant`, and gives no warning. Check that each warning is true."""
     baseline = None
     for parameter, warns, before, after in changes(name, variant):
-        if not warns and parameter in cases()[name].conditional.split():
-            continue
         baseline = baseline or outcome(name, before)
         try:
             changed = outcome(name, after)
         except ParameterError, ScenarioError:  # an invalid combination
             continue
         if not warns:
-            assert changed != baseline, f"{parameter} has no effect with {variant}, and there is no warning"
+            conditions = [one for one in cases()[name].conditional if parameter in one.names.split()]
+            if changed == baseline and not any(matters_under(one, name, variant, parameter) for one in conditions):
+                yield parameter
         elif name == "messaging" and parameter in ("brokers", "steps"):
             # Idle agents change the digest, and extra brokers shift the ids, and so the delays, of the pipeline.
             assert variant == {"steps": True} or changed[1] == baseline[1]
         else:
-            assert changed == baseline, f"{parameter} has an effect with {variant}, despite the warning"
+            assert changed[:2] == baseline[:2], f"{parameter} has an effect with {variant}, despite the warning"
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize("name", NAMES)
 def test_a_parameter_changes_the_default_run_or_gives_a_warning(name):
-    check_variant(name, {})
+    assert not list(ignored_without_warning(name, {}))
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_parameter_changes_every_variant_or_gives_a_warning(name):
-    for variant in variants(name)[1:]:
-        check_variant(name, variant)
+    found = [(variant, one) for variant in variants(name)[1:] for one in ignored_without_warning(name, variant)]
+    assert found == MISSING_WARNINGS.get(name, [])
+
+
+@pytest.mark.integration
+def test_a_condition_does_not_hide_a_parameter_that_a_mode_ignores(monkeypatch):
+    monkeypatch.setattr("engine.declarations.ignored_params._applicable_rules", lambda params: [])
+    assert "share_reputation" in ignored_without_warning("gossip", {"protocol": "rumour"})
 
 
 @pytest.mark.parametrize("name", NAMES)

@@ -36,7 +36,7 @@ class Case:
     bounded_state: tuple[float, str] | None = None  # seconds after which the demo's state is steady, despite a fault
     slow_network: tuple[Mapping[str, Any], str] | None = None  # parameters, and a metric that rises at a latency of 1 s
     small: Mapping[str, Any] = field(default_factory=dict)  # parameters of a quick run, which every parameter changes
-    conditional: str = ""  # parameters that change that run only under faults, under load or with some seeds
+    conditional: Sequence[Condition] = ()  # runs for the parameters that leave that run unchanged in some mode
     excess_work: tuple[Mapping[str, Any], str] | None = None  # parameters that overload a role, and that role
     speed: tuple[float, Mapping[str, Any]] | None = None  # target event rate relative to gossip, and parameters
     digest_runs: Sequence[str] = ("",)  # options of runs that must have the same digest on every Python
@@ -54,6 +54,19 @@ class CrashRun:
     symptoms: dict[str, str]
     seed: int = 1
     side: type[Scenario] | None = None  # where the scenario is one side of a pair, and has no name
+
+
+@dataclass(frozen=True)
+class Condition:
+    """A run in which the parameters in `names` matter. Each must change one of its runs in every mode, or warn."""
+
+    names: str
+    script: str = ""  # semicolons separate the lines
+    params: Mapping[str, Any] = field(default_factory=dict)
+    changed: Mapping[str, Any] = field(default_factory=dict)  # the other value of a parameter, if the usual one fails
+    seed: int = 1
+    until: float | None = 22  # None runs to the end
+    events: int = 1200
 
 
 def crashes(who: str, start: float, every: float, down: float, times: int) -> str:

@@ -1,6 +1,6 @@
 """The `blackboard` data for the tests that run on every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, three_faults
 
 CRASH_RUNS = (
     CrashRun(
@@ -26,7 +26,7 @@ CASE = Case(
     faults=three_faults("controller", "naked,rows", "loss 30%", at=(3, 6, 7, 11, 12)),
     crash_runs=CRASH_RUNS,
     progress=lambda sim: sim.metrics()["entries"],
-    conditional="strikes",
+    conditional=[Condition("strikes", "at 0s byzantine 1 of source flood", changed={"strikes": 1})],
     speed=(0.5, {"problems": 0}),
     digest_runs=("-p problem=identification",),
 )

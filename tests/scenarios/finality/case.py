@@ -16,6 +16,5 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     faults=three_faults("node-1", "node-[1-4]", "loss 30%"),
     small={"f": 1, "interval": 1},
-    conditional="confirmations retain",
     digest_runs=("--until 60",),
 )

@@ -21,7 +21,6 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     progress=counters.JUDGED.value,
     bounded_state=(600, "crash g1"),
-    conditional="traitors order commander strategy",
     digest_runs=("-p algorithm=sm -p traitors=2 -p commander=traitor",),
     picture=("seven", 0.33),
 )

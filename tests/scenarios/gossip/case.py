@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     CrashRun(
@@ -48,7 +48,9 @@ CASE = Case(
     bounded_state=(1800, "crash a-01"),
     slow_network=({"agents": 5}, "time_to_all"),
     small={"agents": 10},
-    conditional="trust share_reputation",
+    conditional=[
+        Condition("trust", "at 0s byzantine a-02 liar; at 0s byzantine a-03 silent", {"update_interval": 2.0})
+    ],
     digest_runs=("-p agents=1000 --until 30",),
     picture=("partition", 13.2),
 )

@@ -32,7 +32,6 @@ CASE = Case(
     progress=lambda sim: sim.metrics()["jobs_done"],
     bounded_state=(200, "crash lead-1"),
     slow_network=({"span": 2}, "jobs_done"),
-    conditional="jobs",
     speed=(0.5, {"jobs": 0}),
     digest_runs=("-p loss=0.05",),
 )

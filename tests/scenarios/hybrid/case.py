@@ -1,7 +1,7 @@
 """The `hybrid` data for the tests that run on every scenario."""
 
 from tests.scenarios.pow.case import CHAIN
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     CrashRun(
@@ -39,7 +39,7 @@ CASE = Case(
     progress=lambda sim: sim.metrics()["finalised_height"],
     slow_network=({"bits": 4, "interval": 5}, "finalised_height"),
     small={"bits": 4, "interval": 1},
-    conditional="confirmations retain",
+    conditional=[Condition("confirmations", params={"transactions": 5.0}, changed={"confirmations": 1})],
     digest_runs=("-p loss=0.1 --until 200", "-p mode=committee -p window=6 --until 200"),
     picture=("", 190.0),
 )

@@ -1,6 +1,6 @@
 """Data about `interop` for the tests that run on every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, three_faults
 
 CRASH_RUNS = (
     # Agents crash in turn while replies are lost.
@@ -26,7 +26,7 @@ CASE = Case(
     progress=lambda sim: sim.metrics()["completed"],
     bounded_state=(1800, "loss 2%"),
     slow_network=({"tasks": 3}, "completed"),
-    conditional="deduplicate",
+    conditional=[Condition("deduplicate", "at 0s byzantine tools drops-results")],
     speed=(0.5, {"tasks": 0}),
     digest_runs=("-p loss=0.2",),
 )

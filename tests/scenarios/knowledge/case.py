@@ -1,6 +1,6 @@
 """The `knowledge` data for the tests that run on every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     CrashRun(
@@ -24,7 +24,7 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     progress=lambda sim: min(sum(peer.replica.versions.values()) for peer in sim.alive()),
     bounded_state=(1800, "crash a2"),
-    conditional="joins",
+    conditional=[Condition("joins", params={"dataset": "chain"})],
     speed=(0.5, {"duration": 0}),
     digest_runs=("-p loss=0.1 -p rate=2",),
 )

@@ -1,6 +1,6 @@
 """The `membership` data for the tests that run on every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     CrashRun(
@@ -24,7 +24,12 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     progress=lambda sim: sim.metrics()["served"],
     bounded_state=(300, "crash m1"),
-    conditional="split_brain suspicion timeout phi drain periods",
+    conditional=[
+        Condition("suspicion timeout phi", "at 1s crash m3"),
+        Condition("split_brain", "at 1s partition m1,m2,client-1 | *", {"suspicion": 0, "rate": 0.2}, events=3000),
+        Condition("drain", "at 0s byzantine m3 degrading", changed={"drain": 0.0}, events=3000),
+        Condition("periods", params={"periods": 3}, until=None),
+    ],
     speed=(0.5, {}),
     digest_runs=("-p detector=lifeguard -p loss=0.2",),
 )

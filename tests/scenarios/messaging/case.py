@@ -1,6 +1,6 @@
 """Data about `messaging` for the tests that run on every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 LOSSY_RUN = {"agents": 4, "delivery": "exactly-once", "loss": 0.2, "retries": 20, "backoff": 1.0}
 
@@ -54,7 +54,7 @@ CASE = Case(
     progress=lambda sim: sim.metrics()["delivered"],
     slow_network=({"agents": 2, "rate": 0.2, "pattern": "queue"}, "delivered"),
     small={"agents": 4},
-    conditional="delivery retries backoff timeout ttl visibility_timeout",
+    conditional=[Condition("retries backoff", "at 0s loss 40%"), Condition("timeout ttl", "at 0s latency 1s")],
     excess_work=({"pattern": "queue", "rate": 3.0, "loss": 0.0}, "endpoint"),
     digest_runs=("-p pattern=queue -p loss=0.1",),
     picture=("at-least-once", 6.0),

@@ -1,6 +1,6 @@
 """Data about `negotiation` for the tests that run on every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     # Processes crash in turn in the middle of their jobs.
@@ -41,7 +41,11 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     progress=lambda sim: sim.metrics()["done"],
     bounded_state=(300, "crash p1"),
-    conditional="jobs min_share queue_limit loss",
+    conditional=[
+        Condition("loss", changed={"loss": 0.5}),
+        Condition("jobs", params={"think": 10.0, "hold": 0.2}, changed={"jobs": 1}, until=60),
+        Condition("min_share", seed=2, changed={"min_share": 1.0}),
+    ],
     speed=(0.5, {"jobs": 0}),
     digest_runs=("-p policy=fair-share",),
 )

@@ -1,6 +1,6 @@
 """Data about `paxos` for the tests that run for every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     # Acceptors crash, then proposers, then all roles in turn, then leaders whose messages are duplicated.
@@ -72,6 +72,9 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     progress=lambda sim: sim.metrics()["decided"],
     bounded_state=(600, "partition p-1,a-1,l-1 | *"),
-    conditional="unsafe backlog retain backoff",
+    conditional=[
+        Condition("unsafe", params={"q1": 2, "q2": 2}),
+        Condition("backoff", "at 2s partition p-1 | *; at 8s heal", {"loss": 0.3, "rate": 3.0}),
+    ],
     picture=("", 3.45),
 )

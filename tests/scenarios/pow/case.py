@@ -65,7 +65,6 @@ CASE = Case(
     progress=lambda sim: min(miner.tree.tip.height for miner in sim.alive()),
     slow_network=({"miners": 3, "bits": 4}, "height"),
     small={"miners": 4, "bits": 4, "interval": 1},
-    conditional="confirmations retain",
     digest_runs=("-p miners=8 -p retarget=5 --until 120", "-p mining=sampled -p attacker=selfish -p blocks=300"),
     picture=("partition", 263.0),
 )

@@ -1,6 +1,6 @@
 """Data about `quorum` for the tests that run on every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     CrashRun(
@@ -56,7 +56,10 @@ CASE = Case(
     crash_runs=CRASH_RUNS,
     progress=lambda sim: sim.metrics()["reads"],
     bounded_state=(300, "crash n1"),
-    conditional="grace read_repair",
+    conditional=[
+        Condition("read_repair", params={"loss": 0.3, "anti_entropy": 0.0}),
+        Condition("grace", params={"delete_share": 0.5}, changed={"grace": 1.0}),
+    ],
     speed=(0.5, {"operations": 0}),
     digest_runs=("-p loss=0.1",),
 )

@@ -1,7 +1,7 @@
 """Data about `raft` for the tests that run for every scenario."""
 
 from scenarios.registry import find
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     # Servers crash in turn, then all at once. Clients crash with random requests, then with queued ones.
@@ -53,6 +53,13 @@ CASE = Case(
     },
     progress=lambda sim: sim.meters.value("answered"),
     bounded_state=(300, "crash s1"),
-    conditional="check_quorum snapshot_every pipeline batch membership keys prevote",
+    conditional=[
+        Condition("check_quorum", "at 0.5s partition * > leader"),
+        Condition(
+            "snapshot_every pipeline batch keys",
+            params={"rate": 200.0, "clients": 8, "pipeline": 2},
+            changed={"snapshot_every": 4, "batch": 1},
+        ),
+    ],
     speed=(0.7, {}),
 )

@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 POOL = {"horizon": 40.0, "retries": 10, "startup": 1.0}
 
@@ -133,8 +133,41 @@ CASE = Case(
     progress=lambda sim: sim.metrics()["done"],
     slow_network=({"horizon": 5}, "done"),
     small={"horizon": 20},
-    conditional="min_workers max_workers stabilisation scale_period startup continuous detector phi timeout lease "
-    "retries backoff shed eject budget",
+    conditional=[
+        Condition(
+            "min_workers stabilisation",
+            params={"workers": 8, "arrivals": "steady", "arrival_rate": 0.5},
+            changed={"min_workers": 7, "stabilisation": 0.0},
+        ),
+        Condition(
+            "max_workers startup",
+            params={"arrival_rate": 15.0, "users": 60, "interval": 0.5},
+            changed={"max_workers": 4},
+        ),
+        Condition("continuous", params={"horizon": 3}),
+        Condition(
+            "detector timeout phi lease retries backoff startup",
+            "at 2s crash w-1,w-2",
+            {"lease": 3.0},
+            changed={"retries": 0, "timeout": 1.5, "lease": 6.0},
+        ),
+        Condition(
+            "shed", params={"max_workers": 3, "arrival_rate": 8.0, "users": 60, "interval": 0.5}, changed={"shed": 0.0}
+        ),
+        Condition(
+            "eject",
+            "at 0s byzantine w-1 slow",
+            {"service_rate": 5.0, "arrival_rate": 6.0},
+            changed={"eject": 0.0},
+            events=3000,
+        ),
+        Condition("budget", changed={"budget": 20.0}),
+        Condition(
+            "scale_period",
+            params={"arrival_rate": 15.0, "users": 60, "interval": 0.5, "startup": 0.2, "heartbeat": 0.5},
+            changed={"scale_period": 0.5},
+        ),
+    ],
     excess_work=({"policy": "fixed", "workers": 3, "arrival_rate": 6.0}, "worker"),
     digest_runs=("-p arrivals=diurnal -p policy=predictive -p horizon=120",),
     picture=("startup", 58.0),

@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     CrashRun(
@@ -36,7 +36,11 @@ CASE = Case(
     progress=lambda sim: sim.metrics()["done"],
     bounded_state=(600, "loss 2%"),
     slow_network=({"count": 4}, "done"),
-    conditional="policy objective continuous workers",
+    conditional=[
+        Condition("workers", params={"workers": 2}, changed={"workers": 3}),
+        Condition("continuous", params={"count": 3}, until=60),
+        Condition("policy", changed={"policy": "optimal"}),
+    ],
     excess_work=({"load": 2.0}, "worker"),
     speed=(0.5, {"continuous": True}),
     digest_runs=("-p workload=dag -p policy=heft",),

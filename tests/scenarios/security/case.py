@@ -1,6 +1,6 @@
 """The `security` data for the tests that run on every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     CrashRun(
@@ -60,7 +60,12 @@ CASE = Case(
     faults=three_faults("w-1", "c-1,w-2", "loss 30%"),
     crash_runs=CRASH_RUNS,
     progress=lambda sim: sim.metrics()["answered"],
-    conditional="signatures replay_protection access_control retention revoke_after",
+    conditional=[
+        Condition("signatures", "at 0s attack alter"),
+        Condition("replay_protection", "at 1s attack replay"),
+        Condition("access_control", "at 0s byzantine c-1 escalate"),
+        Condition("retention", "at 0s byzantine w-1 keep-data"),
+    ],
     speed=(0.5, {"tasks": 0}),
     digest_runs=("-p attack=stolen-key", "-p mode=mpc"),
 )

@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 SMALL = {"partitions": 3, "consumers": 2}
 
@@ -77,7 +77,23 @@ CASE = Case(
     progress=lambda sim: sim.metrics()["consumed"],
     bounded_state=(150, "crash b-1,c-01"),
     slow_network=({"rate": 1}, "results"),
-    conditional="idempotent unclean_election compatibility records retention session_timeout max_poll_interval",
+    conditional=[
+        Condition("idempotent", "at 0s loss 20%"),
+        Condition(
+            "unclean_election",
+            "at 1s crash b-2; at 6s crash b-1; at 6s restart b-2",
+            {"brokers": 2, "partitions": 2, "consumers": 1, "rate": 1.0},
+            events=3000,
+        ),
+        Condition("records", changed={"records": 3}),
+        Condition(
+            "session_timeout max_poll_interval",
+            "at 0s byzantine c-02 stalls",
+            changed={"max_poll_interval": 0.5},
+            events=3000,
+        ),
+        Condition("retention", "at 0s crash consumer; at 4s restart *", {"partitions": 1}, {"retention": 10}),
+    ],
     excess_work=({"rate": 30.0}, "consumer"),
     speed=(0.5, {}),
     digest_runs=("-p assignor=cooperative-sticky -p loss=0.1 -p records=100",),

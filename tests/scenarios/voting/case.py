@@ -1,6 +1,6 @@
 """The `voting` data for the tests that run on every scenario."""
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     # The voters crash before the proposal, while deciding and after the result. The chair crashes in between.
@@ -33,6 +33,10 @@ CASE = Case(
     progress=lambda sim: min(voter.informed for voter in sim.alive()[1:]),
     bounded_state=(1800, "crash v-1"),
     small={"voters": 9},
-    conditional="loss quorum strategic delegation weights",
+    conditional=[
+        Condition("quorum", params={"availability": 0.5}, changed={"quorum": 1.0}),
+        Condition("loss", changed={"loss": 0.5}),
+        Condition("strategic", seed=2, changed={"strategic": 1.0}),
+    ],
     digest_runs=("-p culture=spatial -p rule=borda -p delegation=0.3 -p strategic=0.4",),
 )

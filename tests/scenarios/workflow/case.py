@@ -2,7 +2,7 @@
 
 from hypothesis import strategies as st
 
-from tests.support.cases import Case, CrashRun, crashes, script, three_faults
+from tests.support.cases import Case, Condition, CrashRun, crashes, script, three_faults
 
 CRASH_RUNS = (
     CrashRun(
@@ -42,7 +42,7 @@ CASE = Case(
     parameters="definition input mocks test_case workers executions rate task_time failure_rate",
     metrics="started succeeded failed retries compensated recoveries makespan",
     smallest={"workers": 1},
-    conditional="data",
+    conditional=[Condition("data", params={"definition": "map-reduce"})],
     short={"executions": 3},
     checkpointed={"executions": 0, "failure_rate": 0.2},
     walk_params=st.fixed_dictionaries(
