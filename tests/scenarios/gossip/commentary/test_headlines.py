@@ -1,29 +1,28 @@
 """The status line of a gossip run with warnings about a peer."""
 
-import re
 from itertools import groupby
 
 import pytest
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.status_text import RoutineHeadline
+from scenarios.gossip.commentary.headlines import WARNINGS_RANK
 from scenarios.gossip.commentary.why.hooks import REASONS
 from swarmscope import simulate
+from tests.support.stop_facts import names_in, numbers_in
 from tests.support.told_stories import start_demo
 
 
 @pytest.mark.integration
 @pytest.mark.parametrize(
     ("command", "until", "expected"),
-    [("crash a-0[6-9],a-1*", 21, ["4"]), ("freeze a-0[6-9],a-1*", 21, ["4"]), ("leave a-05", 90, [])],
+    [("crash a-0[6-9],a-1*", 21, [4]), ("freeze a-0[6-9],a-1*", 21, [4]), ("leave a-05", 90, [])],
 )
 def test_only_running_agents_whose_distrust_has_not_expired_avoid_a_peer(command, until, expected) -> None:
     params = {"agents": 12, "fanout": 2, "update_interval": 6, "share_reputation": True}
     sim = simulate("gossip", params, 1, until, script=f"at 1s byzantine a-05 silent\nat 20s {command}")
-    assert (
-        re.findall(r"a-05 is avoided by (\d+)", " ".join([line.texts[0] for line in REASONS.plain_headlines(sim)]))
-        == expected
-    )
+    texts = [line.texts[-1] for line in REASONS.plain_headlines(sim) if line.rank == WARNINGS_RANK]
+    assert [count for text in texts if names_in(text) == ["a-05"] for count in numbers_in(text)] == expected
 
 
 @pytest.mark.integration

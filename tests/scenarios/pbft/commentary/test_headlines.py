@@ -4,6 +4,7 @@ from engine.declarations.stories import obstacle_of
 from scenarios.pbft.commentary.why.hooks import REASONS
 from tests.support.demos import recorded_demo
 from tests.support.handlers import expire, started_run
+from tests.support.stop_facts import names_in
 
 
 def test_a_silent_next_primary_is_named() -> None:
@@ -11,7 +12,7 @@ def test_a_silent_next_primary_is_named() -> None:
     sim.apply("byzantine r1 silent")
     for backup in sim.agents[2:4]:
         expire(backup, "progress")
-    assert obstacle_of(sim).texts()[0].startswith("Next primary r1 is silent")
+    assert names_in(obstacle_of(sim).texts()[0]) == ["r1"]
 
 
 def test_a_client_with_one_of_two_replies_has_too_few() -> None:

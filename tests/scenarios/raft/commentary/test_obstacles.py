@@ -7,6 +7,7 @@ from engine.declarations.obstacles import Reach
 from engine.declarations.stories import obstacle_of
 from scenarios.raft.commentary.obstacles import PATTERNS
 from scenarios.raft.queries.counters import ANSWERED, leaders_by_term
+from tests.support.stop_facts import numbers_in
 from tests.support.told_stories import start_demo
 
 pytestmark = pytest.mark.integration
@@ -102,4 +103,4 @@ def test_failed_elections_are_counted_and_replace_a_leader_that_cannot_commit():
     assert set(reaches(driver, 0.61, 1.5)) == {Reach.ALL}
     new_leaders, elections = [pattern.count(driver.sim) for pattern in PATTERNS]
     assert new_leaders == 0 and elections == len(leaders_by_term(driver.sim)) > 3
-    assert obstacle_of(driver.sim).texts()[-1] == f"{elections - 2} elections have failed"
+    assert numbers_in(obstacle_of(driver.sim).texts()[-1]) == [elections - 2]
