@@ -22,6 +22,7 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from engine.declarations.describe import kind_of_type
+from engine.declarations.intent import will
 from engine.declarations.labels import field_named, is_named
 from engine.declarations.misbehaviour import Dictated, Misbehaviour, world_of
 
@@ -91,9 +92,8 @@ def misbehaviour_of(mode: str, declared: Sequence[Misbehaviour]) -> Misbehaviour
     return Mutator(mode, mutations=mutations) if mutations else None
 
 
+@will("alter the messages that it sends")
 class Mutator(Misbehaviour):
-    """will alter the messages that it sends"""
-
     mutations: tuple[Mutation, ...] = ()
     rounds: dict[str, tuple[int, int]] = field(default_factory=dict)
     """Message kind → the event index of its latest round, and the number of rounds so far."""

@@ -3,6 +3,7 @@
 from typing import Any
 
 from engine.declarations.agent import handler_of
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
 from scenarios.auction.protocol import messages
 from scenarios.auction.protocol.contractor import Job
@@ -28,9 +29,8 @@ class Deceiver(Misbehaviour):
         return message
 
 
+@will("ignore an award", when="it wins one", detail="it still bids, and a trader ignores all offers")
 class Silent(Deceiver):
-    """will ignore an award when it wins one; it still bids, and a trader ignores all offers"""
-
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         if (
             isinstance(message, messages.Award)
@@ -61,18 +61,16 @@ class Undercutter(Deceiver):
         return message if bid.is_english else message.but(amount=bid.limit)
 
 
+@will("bid cheaply for more than it can do", detail="it ignores its skills and capacity")
 class Overbidder(Undercutter):
-    """will bid cheaply for more than it can do; it ignores its skills and capacity"""
-
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         agent.skills = CAPABILITIES
         agent.slots = agent.params.capacity if isinstance(message, messages.Award) else UNLIMITED_SLOTS
         return super().intercept(agent, sender, message)
 
 
+@will("underbid and never deliver", detail="it still reports progress")
 class Defaulter(Undercutter):
-    """will underbid and never deliver; it still reports progress"""
-
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         buys = isinstance(message, messages.Award) and agent.params.is_sale
         return None if buys else super().intercept(agent, sender, message)
@@ -84,9 +82,8 @@ class Defaulter(Undercutter):
         return not is_work_timer
 
 
+@will("report a fake result", when="it wins a task", detail="it does none of the work")
 class Pretender(Deceiver):
-    """will report a fake result when it wins a task; it does none of the work"""
-
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         bid = agent.open_bids.get(message.task) if isinstance(message, messages.Award) else None
         if bid is None or bid.round != message.round or agent.ctx.steady >= bid.until:
@@ -96,9 +93,8 @@ class Pretender(Deceiver):
         return None
 
 
+@will("bid beyond its capacity", when="it is full", detail="it also accepts those tasks")
 class Greedy(Deceiver):
-    """will bid beyond its capacity when it is full; it also accepts those tasks"""
-
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         agent.slots = UNLIMITED_SLOTS
         return message
@@ -113,9 +109,8 @@ class Greedy(Deceiver):
         return message
 
 
+@will("bid after the bid window has closed")
 class Latecomer(Deceiver):
-    """will bid after the bid window has closed"""
-
     def intercept(self, agent: Any, sender: int, message: Any) -> Any:
         if not isinstance(message, messages.Call):
             return message
@@ -133,9 +128,8 @@ class Latecomer(Deceiver):
         return bool(name[0] != "late")
 
 
+@will("send each bid again at half the price")
 class Doubler(Misbehaviour):
-    """will send each bid again at half the price"""
-
     def outgoing(self, agent: Any, to: int, message: Any) -> Any:
         if not isinstance(message, messages.Bid) or message.step:
             return message
@@ -143,9 +137,8 @@ class Doubler(Misbehaviour):
         return [message, message.but(amount=message.amount * UNDERCUT_RATIO)]
 
 
+@will("fake a bid", when="it runs a second-price auction", detail="the winner then gets only the amount of its own bid")
 class Shill(Misbehaviour):
-    """will fake a bid when it runs a second-price auction; the winner then gets only the amount of its own bid"""
-
     def outgoing(self, agent: Any, to: int, message: Any) -> Any:
         if not isinstance(message, messages.Award):
             return message

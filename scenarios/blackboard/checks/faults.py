@@ -5,6 +5,7 @@ from typing import Any
 from msgspec.structs import replace
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.blackboard.protocol.entries import Claim, Proposal
 from scenarios.blackboard.protocol.source import MAX_RATING, Source
@@ -14,9 +15,8 @@ from scenarios.blackboard.queries.run import BlackboardRun
 FLOOD_ENTRIES = 25  # per activation
 
 
+@will("falsify its contributions", detail="it changes the first digit or observation of each")
 class Wrong(Misbehaviour):
-    """will falsify its contributions; it changes the first digit or observation of each"""
-
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         if question != "proposal" or usual is None or not usual.claims or not isinstance(agent, Source):
             return usual
@@ -36,9 +36,8 @@ class Wrong(Misbehaviour):
         return next((digit for digit in candidates if digit != claim.value), fallback)
 
 
+@will("flood the board with useless entries", detail="it claims the highest rating, and adds 25 to each contribution")
 class Flood(Misbehaviour):
-    """will flood the board with useless entries; it claims the highest rating, and adds 25 to each contribution"""
-
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         if question == "rating":
             return MAX_RATING

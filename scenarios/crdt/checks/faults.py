@@ -4,6 +4,7 @@ from typing import Any
 
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.crdt.protocol.messages import Ack
 from scenarios.crdt.protocol.replica import Replica
@@ -12,9 +13,8 @@ from scenarios.crdt.protocol.workload import random_request
 TAMPER_INTERVAL = SECOND
 
 
+@will("secretly change its state every second", detail="its vector clock does not count the changes")
 class Tamper(Misbehaviour):
-    """will secretly change its state every second; its vector clock does not count the changes"""
-
     def begins(self, agent: Agent) -> None:
         self.wake(agent, TAMPER_INTERVAL)
 
@@ -27,9 +27,8 @@ class Tamper(Misbehaviour):
         self.wake(agent, TAMPER_INTERVAL)
 
 
+@will("keep updates to itself", detail="it still receives and acknowledges them")
 class Silent(Misbehaviour):
-    """will keep updates to itself; it still receives and acknowledges them"""
-
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return message if isinstance(message, Ack) else None
 

@@ -6,6 +6,7 @@ from typing import Any
 
 from engine.base.errors import CommandError
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Dictated, Misbehaviour, report_forgery, world_of
 from engine.protocols.signing import secret_key, sign
 from scenarios.generals.protocol.general import COMMANDER, General
@@ -30,37 +31,34 @@ def forge(traitor: Agent, message: OrderMessage, order: Order) -> OrderMessage:
     return forgery.but(signatures=tuple(signatures))
 
 
+@will("send a random order in each message")
 class Random(Misbehaviour):
-    """will send a random order in each message"""
-
     def outgoing(self, agent: Agent, to: int, message: OrderMessage) -> OrderMessage:
         return forge(agent, message, agent.rng.choice(list(MESSAGE_TYPES)))
 
 
+@will("send the opposite order to every general")
 class Flip(Misbehaviour):
-    """will send the opposite order to every general"""
-
     def outgoing(self, agent: Agent, to: int, message: OrderMessage) -> OrderMessage:
         return forge(agent, message, "retreat" if message.order == "attack" else "attack")
 
 
+@will("send attack to some and retreat to others", detail="g1, g3 … get attack, and g2, g4 … retreat")
 class Split(Misbehaviour):
-    """will send attack to some and retreat to others; g1, g3 … get attack, and g2, g4 … retreat"""
-
     def outgoing(self, agent: Agent, to: int, message: OrderMessage) -> OrderMessage:
         return forge(agent, message, "attack" if to % 2 else "retreat")
 
 
+@will("send nothing")
 class Silent(Misbehaviour):
-    """will send nothing"""
-
     def outgoing(self, agent: Agent, to: int, message: OrderMessage) -> None:
         return None
 
 
+@will(
+    "send a late retreat", when="the last round comes", detail="it goes to one loyal lieutenant, signed by the traitors"
+)
 class Ambush(Misbehaviour):
-    """will send a late retreat when the last round comes; it goes to one loyal lieutenant, signed by the traitors"""
-
     def on_timer(self, agent: Agent, name: Any) -> bool:
         assert isinstance(agent, General)
         m = agent.params.m
@@ -76,11 +74,12 @@ class Ambush(Misbehaviour):
         return True
 
 
+@will(
+    "send the orders that its rules give",
+    detail="a rule is attack, retreat or nothing, optionally “to g1 g2” and “about g0 g3” (g3's report of g0's "
+    "order); the first matching rule applies, and other messages are unchanged",
+)
 class Says(Dictated):
-    """will send the orders that its rules give; a rule is attack, retreat or nothing, optionally “to g1 g2”
-    and “about g0 g3” (g3's report of g0's order); the first matching rule applies, and other messages are
-    unchanged"""
-
     def clauses(self) -> Iterator[tuple[Any, list[str], list[str]]]:
         """Yield the order, the recipients and the path of each rule. Raises CommandError for an invalid rule."""
         for clause in self.words.split(","):

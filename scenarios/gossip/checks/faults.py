@@ -3,6 +3,7 @@
 from typing import Any
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.messages import (
@@ -24,9 +25,8 @@ LIE_SEPARATOR = ", says "  # A Byzantine agent appends this and its own name to 
 INVENTED_KEY = "lie of "  # followed by the name of the Byzantine agent
 
 
+@will("keep updates to itself", detail="it still receives and requests them, but sends no replies")
 class Silent(Misbehaviour):
-    """will keep updates to itself; it still receives and requests them, but sends no replies"""
-
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         """Keep the updates and the advertisement in a request, but remove the request for a reply."""
         if isinstance(message, (Pull, Hello, Checksum)):
@@ -41,9 +41,8 @@ class Silent(Misbehaviour):
         return None if isinstance(message, Feedback) else message
 
 
+@will("alter the text of updates that it forwards", detail="it keeps their versions")
 class Falsifier(Misbehaviour):
-    """will alter the text of updates that it forwards; it keeps their versions"""
-
     name: str = "liar"
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
@@ -53,9 +52,8 @@ class Falsifier(Misbehaviour):
         return message.but(entries=tuple([_falsify(entry, lie) for entry in message.entries]))
 
 
+@will("invent an update and spread it")
 class Fabricator(Misbehaviour):
-    """will invent an update and spread it"""
-
     def begins(self, agent: Agent) -> None:
         assert isinstance(agent, Gossiper)
         report_action(agent)

@@ -4,6 +4,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour
 from engine.protocols.embedding import Hosted
 from scenarios.hybrid.protocol.casper import Vote
@@ -24,10 +25,12 @@ class VotingFault(Misbehaviour):
         return super().suits(agent) and (not isinstance(agent, GadgetNode) or agent.id in agent.weights)
 
 
+@will(
+    "withhold its votes",
+    when="any are due",
+    detail="more than a third of the validators or members stall finality while the chain grows",
+)
 class Silent(VotingFault):
-    """will withhold its votes when any are due; more than a third of the validators or members stall finality while the
-    chain grows"""
-
     def choose(self, agent: Any, question: str, usual: Any) -> Any:
         return [] if question == "votes" else usual
 
@@ -35,10 +38,12 @@ class Silent(VotingFault):
         return None if isinstance(message, (Statement, Hosted)) else message
 
 
+@will(
+    "vote twice",
+    when="it votes",
+    detail="a validator votes on every branch and for a fake block, and a member signs conflicting batches",
+)
 class VotesTwice(VotingFault):
-    """will vote twice when it votes; a validator votes on every branch and for a fake block, and a member signs
-    conflicting batches"""
-
     def choose(self, agent: Any, question: str, usual: Any) -> Any:
         return _vote_on_any_branch(agent) if question == "votes" else usual
 
@@ -52,9 +57,8 @@ class VotesTwice(VotingFault):
         return None if is_announcement and not agent.power else message
 
 
+@will("cast a surround vote every fourth epoch", detail="it starts from genesis, and the validator votes on any branch")
 class Surrounds(VotingFault):
-    """will cast a surround vote every fourth epoch; it starts from genesis, and the validator votes on any branch"""
-
     def choose(self, agent: Any, question: str, usual: Any) -> Any:
         if question != "votes":
             return usual
@@ -90,10 +94,12 @@ class RewriteStrategy(PrivateMining):
             self.follow_public_chain(miner)
 
 
+@will(
+    "mine in private",
+    when="it finds a block",
+    detail="with 51% of the hash power (`hashpower AGENT 0.51`), it tries to revert finalized blocks",
+)
 class Rewriter(Misbehaviour):
-    """will mine in private when it finds a block; with 51% of the hash power (`hashpower AGENT 0.51`), it tries to
-    revert finalized blocks"""
-
     def begins(self, agent: Any) -> None:
         agent.apply_mode()
         if agent.power and not isinstance(agent.strategy, RewriteStrategy):

@@ -4,6 +4,7 @@ from typing import Any
 
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.knowledge.protocol.facts import FUNCTIONAL, TYPE
 from scenarios.knowledge.protocol.messages import Deltas
@@ -12,9 +13,10 @@ from scenarios.knowledge.protocol.peer import Peer
 FALSE_OBJECT = "bogus"
 
 
+@will(
+    "assert false facts with full confidence", detail="it gives every subject of a functional relation a false object"
+)
 class Contradict(Misbehaviour):
-    """will assert false facts with full confidence; it gives every subject of a functional relation a false object"""
-
     def begins(self, agent: Agent) -> None:
         self.on_wake(agent)
 
@@ -28,9 +30,8 @@ class Contradict(Misbehaviour):
         self.wake(agent, SECOND)
 
 
+@will("keep statements to itself", detail="it still receives them")
 class Withhold(Misbehaviour):
-    """will keep statements to itself; it still receives them"""
-
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return None if isinstance(message, Deltas) else message
 

@@ -2,6 +2,7 @@
 
 from engine.base.duration import MILLISECOND
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
 from scenarios.market.protocol.messages import OPPOSITE
 from scenarios.market.protocol.trader import Trader
@@ -12,9 +13,8 @@ SPOOF_QUANTITY = 10
 SPOOF_PHASE_US = 250 * MILLISECOND  # a fake order stands for this long, and the next follows after as long again
 
 
+@will("place fake orders to move the price", detail="they are large, on the other side, and cancelled a moment later")
 class Spoof(Misbehaviour):
-    """will place fake orders to move the price; they are large, on the other side, and cancelled a moment later"""
-
     is_showing: bool = False
 
     def begins(self, agent: Agent) -> None:

@@ -5,6 +5,7 @@ from typing import Any
 from msgspec import field
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import QUEUED, Misbehaviour, world_of
 from scenarios.membership.queries.run import MembershipRun
 
@@ -12,9 +13,8 @@ PERIODS_TO_FAILURE = 15
 SLOWDOWN_PER_PERIOD = 0.5
 
 
+@will("read its messages late and accuse everyone", detail="they wait `backlog` periods, while its timers fire on time")
 class Overloaded(Misbehaviour):
-    """will read its messages late and accuse everyone; they wait `backlog` periods, while its timers fire on time"""
-
     queue: list[tuple[int, int, Any]] = field(default_factory=list)  # due time, sender and message
 
     def begins(self, agent: Agent) -> None:
@@ -40,9 +40,8 @@ class Overloaded(Misbehaviour):
             agent.on_message(sender, message)
 
 
+@will("reply ever more slowly, and then crash", detail="that takes 15 periods")
 class Degrading(Misbehaviour):
-    """will reply ever more slowly, and then crash; that takes 15 periods"""
-
     since: int = 0
 
     def begins(self, agent: Agent) -> None:

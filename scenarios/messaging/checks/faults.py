@@ -4,6 +4,7 @@ from typing import Any
 
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.messaging.protocol import messages
 from scenarios.messaging.protocol.endpoint import Endpoint
@@ -12,27 +13,24 @@ BURST_SIZE = 20
 BURST_INTERVAL_US = SECOND // 5
 
 
+@will("process messages but send no acks")
 class DropsAcks(Misbehaviour):
-    """will process messages but send no acks"""
-
     name: str = "ungrateful"
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return None if isinstance(message, (messages.Receipt, messages.Done, messages.Idle)) else message
 
 
+@will("send every message twice")
 class SendsTwice(Misbehaviour):
-    """will send every message twice"""
-
     name: str = "stammerer"
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return [message, message]
 
 
+@will("send 100 new messages per second")
 class Flooder(Misbehaviour):
-    """will send 100 new messages per second"""
-
     def begins(self, agent: Agent) -> None:
         self.wake(agent, BURST_INTERVAL_US)
 

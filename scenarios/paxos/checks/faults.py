@@ -3,15 +3,15 @@
 from typing import Any
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.paxos.protocol.acceptor import Acceptor
 from scenarios.paxos.protocol.messages import NO_BALLOT, Promise
 from scenarios.paxos.protocol.proposer import Proposer
 
 
+@will("forget each promise that it makes")
 class Forgetful(Misbehaviour):
-    """will forget each promise that it makes"""
-
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if isinstance(agent, Acceptor):
             if agent.promised or agent.promised_all_slots != NO_BALLOT:
@@ -21,27 +21,24 @@ class Forgetful(Misbehaviour):
         return message
 
 
+@will("break its promise", when="a lower ballot comes", detail="it accepts that ballot")
 class IgnoresPromises(Misbehaviour):
-    """will break its promise when a lower ballot comes; it accepts that ballot"""
-
     name: str = "lax"
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return question == "may accept" or usual
 
 
+@will("hide accepted values", when="it promises")
 class HidesAccepted(Misbehaviour):
-    """will hide accepted values when it promises"""
-
     name: str = "secretive"
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return message.but(accepted=()) if isinstance(message, Promise) else message
 
 
+@will("push its own value", when="another was accepted", detail="it ignores what the promises report")
 class InsistsOnOwnValue(Misbehaviour):
-    """will push its own value when another was accepted; it ignores what the promises report"""
-
     name: str = "stubborn"
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:

@@ -10,6 +10,7 @@ from msgspec import field
 from msgspec.structs import replace
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_forgery, world_of
 from engine.protocols.authentication import Authenticated
 from engine.protocols.ledger import transfer_error
@@ -52,16 +53,14 @@ def is_current_pre_prepare(replica: Replica, message: Any) -> bool:
     )
 
 
+@will("withhold all its messages", detail="as primary it stalls its view")
 class Silent(Misbehaviour):
-    """will withhold all its messages; as primary it stalls its view"""
-
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return None
 
 
+@will("censor the first client", when="it is primary", detail="it serves the others")
 class Unfair(Misbehaviour):
-    """will censor the first client when it is primary; it serves the others"""
-
     told: bool = False  # the Events pane has reported it
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
@@ -75,9 +74,8 @@ class Unfair(Misbehaviour):
         return served
 
 
+@will("delay view changes and, as primary, requests", detail="a request waits until just before the timeout")
 class Slow(Misbehaviour):
-    """will delay view changes and, as primary, requests; a request waits until just before the timeout"""
-
     due: int = -1  # the client whose request has been delayed long enough
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
@@ -100,10 +98,11 @@ class Slow(Misbehaviour):
         return False
 
 
+@will(
+    "send conflicting messages to different replicas",
+    detail="as primary, each half of the backups gets its own pre-prepare",
+)
 class Equivocator(Misbehaviour):
-    """will send conflicting messages to different replicas; as primary, each half of the backups gets its own
-    pre-prepare"""
-
     seen: int = -1  # the last view in which it equivocated
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
@@ -164,10 +163,12 @@ def conflicting_batch(replica: Replica, batch: Batch) -> Batch | None:
     return batch[::-1] if len(batch) > 1 else None
 
 
+@will(
+    "back two versions",
+    when="a colluder is primary",
+    detail="it equivocates and votes for both, and f+1 colluders break agreement",
+)
 class Colluder(Equivocator):
-    """will back two versions when a colluder is primary; it equivocates and votes for both, and f+1 colluders break
-    agreement"""
-
     def vote_for_receiver(self, agent: Replica, to: int, message: m.Prepare | m.Commit) -> Any:
         return message
 
@@ -202,9 +203,8 @@ class Colluder(Equivocator):
         self.send(agent, agent.with_authentication(m.Commit(*vote)))
 
 
+@will("send wrong digests and wrong results", detail="the digests go to replicas, and the results to clients")
 class Corrupter(Misbehaviour):
-    """will send wrong digests and wrong results; the digests go to replicas, and the results to clients"""
-
     name: str = "liar"
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
@@ -233,9 +233,8 @@ def corrupt_message(replica: Replica, message: Any) -> Any:
     return replica.with_authentication(message.but(auth=b""), readers)
 
 
+@will("replay old messages to random replicas")
 class Replayer(Misbehaviour):
-    """will replay old messages to random replicas"""
-
     replay_buffer: list[Any] = field(default_factory=list)
 
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
@@ -249,10 +248,12 @@ class Replayer(Misbehaviour):
         return message
 
 
+@will(
+    "impersonate others",
+    when="it is a backup",
+    detail="it forges requests, votes and replies, which succeeds only with authentication=none",
+)
 class Forger(Misbehaviour):
-    """will impersonate others when it is a backup; it forges requests, votes and replies, which succeeds only with
-    authentication=none"""
-
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if isinstance(agent, Replica) and is_current_pre_prepare(agent, message):
             for to, forgery in self.forgeries(agent, message):
@@ -279,9 +280,10 @@ class Forger(Misbehaviour):
         return forgeries
 
 
+@will(
+    "send two different requests as one", detail="they have the same timestamp, and each goes to half of the replicas"
+)
 class TwoFaced(Misbehaviour):
-    """will send two different requests as one; they have the same timestamp, and each goes to half of the replicas"""
-
     last: int = 0  # requests up to this timestamp are sent unchanged
     told: bool = False  # the Events pane has reported it
 

@@ -11,12 +11,13 @@ A double-spender gives up when its chance of success falls below one in a millio
 """
 
 import math
-from typing import cast
+from typing import ClassVar, cast
 
 from msgspec.structs import replace
 
 from engine.base.portable_math import ln
-from engine.declarations.describe import help_of, kind_of_type
+from engine.declarations.describe import kind_of_type
+from engine.declarations.intent import Intent, will
 from engine.declarations.misbehaviour import Misbehaviour, report_action, world_of
 from engine.protocols.ledger import Transfer, account_of
 from scenarios.pow.protocol import notes
@@ -65,9 +66,8 @@ class GammaTieBreaker(Strategy):
             super().consider_block(miner, record, sender)
 
 
+@will("withhold its blocks", when="it finds any")
 class Withholder(Strategy):
-    """will withhold its blocks when it finds any"""
-
     def block_found(self, miner: Miner, block: Block) -> None:
         report_action(miner)
         record = miner.store_mined(block)
@@ -133,9 +133,12 @@ class PrivateMining(Strategy):
             )
 
 
+@will(
+    "mine in private",
+    when="it finds a block",
+    detail="it publishes its branch as the others catch up (Eyal & Sirer 2014)",
+)
 class Selfish(PrivateMining):
-    """will mine in private when it finds a block; it publishes its branch as the others catch up (Eyal & Sirer 2014)"""
-
     branch_length: int = 0  # the paper's privateBranchLen
     start_height: int = 0  # of its tip when the attack began
 
@@ -163,10 +166,12 @@ class Selfish(PrivateMining):
         miner.mine()
 
 
+@will(
+    "double-spend",
+    when="it finds a block",
+    detail="it pays a merchant and tries to revert the payment with a private branch, repeatedly",
+)
 class DoubleSpender(PrivateMining):
-    """will double-spend when it finds a block; it pays a merchant and tries to revert the payment with a private
-    branch, repeatedly"""
-
     merchant: int = -1  # the victim's agent id
     confirmations: int = 0  # that the victim waits for
     once: bool = False
@@ -322,9 +327,10 @@ def give_up_deficit(share: float, confirmations: int) -> int:
     return max(bound, confirmations)
 
 
+@will(
+    "send invalid blocks", when="it finds any", detail="they have a bad proof of work, an overdraft or altered contents"
+)
 class InvalidBlocks(Strategy):
-    """will send invalid blocks when it finds any; they have a bad proof of work, an overdraft or altered contents"""
-
     turn: int = 0
 
     def select_transfers(self, miner: Miner) -> tuple[Transfer, ...]:
@@ -345,9 +351,10 @@ class InvalidBlocks(Strategy):
         miner.send_to_peers(block)
 
 
+@will(
+    "send invalid transactions", when="it pays", detail="they have bad signatures, insufficient funds or reused nonces"
+)
 class InvalidTransactions(Strategy):
-    """will send invalid transactions when it pays; they have bad signatures, insufficient funds or reused nonces"""
-
     def activate(self, miner: Miner) -> None:
         """Schedule payments even if the run has no transaction load."""
         miner.wallet.payment_interval = miner.wallet.payment_interval or float(miner.rules.interval)
@@ -378,13 +385,27 @@ def default_victim(miner: Miner) -> int:
     return next(iter(miner.ctx.peers()), miner.id)
 
 
-ATTACKS: tuple[type[Strategy], ...] = (Selfish, DoubleSpender, Withholder, InvalidBlocks, InvalidTransactions)
-MISBEHAVIOURS = tuple([Misbehaviour(kind_of_type(attack), help_of(attack)) for attack in ATTACKS])
+ATTACKS: dict[str, type[Strategy]] = {
+    kind_of_type(kind): kind for kind in (Selfish, DoubleSpender, Withholder, InvalidBlocks, InvalidTransactions)
+}
+
+
+class Attack(Misbehaviour):
+    """A mode that a miner implements itself, with the strategy of that name."""
+
+    is_at_border: ClassVar[bool] = False
+
+    @property
+    def intent(self) -> Intent:
+        """What the strategy declares."""
+        return cast("Intent", vars(ATTACKS[self.name])["intent"])
+
+
+MISBEHAVIOURS = tuple(map(Attack, ATTACKS))
 
 
 def strategy_for(mode: str, params: PowParams) -> Strategy:
     """Create the strategy for a Byzantine mode. Any mode that is not in `ATTACKS` mines honestly."""
-    for attack in ATTACKS:
-        if kind_of_type(attack) == mode:
-            return attack()
+    if mode in ATTACKS:
+        return ATTACKS[mode]()
     return GammaTieBreaker(gamma=params.gamma) if params.gamma else Strategy()

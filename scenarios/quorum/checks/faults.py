@@ -4,6 +4,7 @@ from typing import Any
 
 from engine.base.streams import Stream
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour
 from scenarios.quorum.protocol.messages import Read, ReadRepair, Write
 from scenarios.quorum.protocol.node import Node
@@ -20,9 +21,8 @@ class IntermittentNode(Node):
         super().on_message(sender, message)
 
 
+@will("acknowledge writes without storing them", detail="it does the same with read repairs")
 class DropWrites(Misbehaviour):
-    """will acknowledge writes without storing them; it does the same with read repairs"""
-
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         return message.but(versions=()) if isinstance(message, (Write, ReadRepair)) else message
 

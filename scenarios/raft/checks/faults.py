@@ -4,6 +4,7 @@ Byzantine servers or faulty disks."""
 from typing import Any
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour
 from engine.protocols.log import Log
 from scenarios.raft.protocol.client import NOBODY, Answer, Ask
@@ -12,9 +13,8 @@ from scenarios.raft.protocol.server import Server
 LOG_INVARIANTS = ("leader-completeness", "state-machine-safety", "linearizable")
 
 
+@will("forget its term and vote", when="it restarts", detail="it can then vote twice in one term")
 class ForgetsVote(Misbehaviour):
-    """will forget its term and vote when it restarts; it can then vote twice in one term"""
-
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         if question != "persistent state":
             return usual
@@ -22,9 +22,8 @@ class ForgetsVote(Misbehaviour):
         return 0, NOBODY, log
 
 
+@will("forget its log", when="it restarts", detail="it keeps its snapshot")
 class ForgetsLog(Misbehaviour):
-    """will forget its log when it restarts; it keeps its snapshot"""
-
     lost: int = 1 << 60  # entries
 
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
@@ -35,22 +34,19 @@ class ForgetsLog(Misbehaviour):
         return term, voted_for, Log(log.start, log.start_term, log.entries[: last - log.start], last)
 
 
+@will("lose its last 3 entries", when="it restarts", detail="it acknowledges entries before they reach the disk")
 class LosesWrites(ForgetsLog):
-    """will lose its last 3 entries when it restarts; it acknowledges entries before they reach the disk"""
-
     lost: int = 3
 
 
+@will("commit old terms' entries", when="newly elected", detail="it counts their replicas (Figure 8)")
 class CountsOldTerms(Misbehaviour):
-    """will commit old terms' entries when newly elected; it counts their replicas (Figure 8)"""
-
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return question == "is committed" or usual
 
 
+@will("answer a read alone", when="a client asks it", detail="it uses its local state, even as a follower")
 class AnswersAlone(Misbehaviour):
-    """will answer a read alone when a client asks it; it uses its local state, even as a follower"""
-
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if not (isinstance(agent, Server) and isinstance(message, Ask) and message.command.call == "read"):
             return message
@@ -58,10 +54,12 @@ class AnswersAlone(Misbehaviour):
         return None
 
 
+@will(
+    "stay leader",
+    when="it should step down",
+    detail="it ignores higher terms and never lets its lease expire, so with reads=lease it serves stale reads",
+)
 class ClingsToPower(Misbehaviour):
-    """will stay leader when it should step down; it ignores higher terms and never lets its lease expire, so with
-    reads=lease it serves stale reads"""
-
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if isinstance(agent, Server) and agent.raft_state == "leader" and message.term > agent.term:
             return None
@@ -71,10 +69,12 @@ class ClingsToPower(Misbehaviour):
         return question == "has lease" or (question != "step down" and usual)
 
 
+@will(
+    "overlap membership changes",
+    when="it leads",
+    detail="it starts one before the previous one is committed, which allows disjoint majorities",
+)
 class ChangesAtOnce(Misbehaviour):
-    """will overlap membership changes when it leads; it starts one before the previous one is committed, which allows
-    disjoint majorities"""
-
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return question == "may change" or usual
 

@@ -3,6 +3,7 @@
 from typing import Any
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.scaling.protocol.messages import Heartbeat, Result
 from scenarios.scaling.protocol.worker import Worker
@@ -11,16 +12,14 @@ SLOWDOWN = 8
 RESULT_COPIES = 3
 
 
+@will("take 8 times as long for its tasks", detail="it still sends heartbeats, which makes this a gray failure")
 class Slow(Misbehaviour):
-    """will take 8 times as long for its tasks; it still sends heartbeats, which makes this a gray failure"""
-
     def working(self, agent: Agent, name: Any, delay: int) -> int:
         return SLOWDOWN * delay if name == "done" else delay
 
 
+@will("leave a task unfinished", when="it has one", detail="it still sends heartbeats")
 class Hoarder(Misbehaviour):
-    """will leave a task unfinished when it has one; it still sends heartbeats"""
-
     def begins(self, agent: Agent) -> None:
         if "done" in agent.ctx.timers:
             report_action(agent)
@@ -34,18 +33,16 @@ class Hoarder(Misbehaviour):
             agent.ctx.work("done", agent.task_duration(agent.task))
 
 
+@will("report 100% utilization", when="it is less busy", detail="the pool then scales up needlessly")
 class InflatesUtilization(Misbehaviour):
-    """will report 100% utilization when it is less busy; the pool then scales up needlessly"""
-
     name: str = "liar"
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return message.but(busy=1000) if isinstance(message, Heartbeat) else message
 
 
+@will("send each result three times")
 class Duplicator(Misbehaviour):
-    """will send each result three times"""
-
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return [message] * RESULT_COPIES if isinstance(message, Result) else message
 

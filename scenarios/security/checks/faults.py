@@ -6,6 +6,7 @@ from msgspec import msgpack
 from msgspec.structs import replace
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action
 from scenarios.security.protocol import messages as m
 from scenarios.security.protocol import notes
@@ -26,16 +27,14 @@ def rewrite_entry(agent: Principal, index: int) -> bool:
     return True
 
 
+@will("ask to delete records, whatever its role")
 class Escalate(Misbehaviour):
-    """will ask to delete records, whatever its role"""
-
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return "delete" if question == "operation" else usual
 
 
+@will("rewrite its log", when="it is audited", detail="it erases the newest audited entry")
 class RewriteLog(Misbehaviour):
-    """will rewrite its log when it is audited; it erases the newest audited entry"""
-
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         is_audit = isinstance(message, m.AuditRequest)
         if is_audit and isinstance(agent, Principal) and agent.log.first < message.size <= agent.log.size:
@@ -44,9 +43,8 @@ class RewriteLog(Misbehaviour):
         return message
 
 
+@will("keep data", when="its retention period ends")
 class KeepData(Misbehaviour):
-    """will keep data when its retention period ends"""
-
     def on_timer(self, agent: Agent, name: Any) -> bool:
         return not (isinstance(name, tuple) and name[0] == "dispose")
 
@@ -55,9 +53,8 @@ class KeepData(Misbehaviour):
             agent.schedule_disposals()
 
 
+@will("reveal a false share of the totals")
 class FalseShare(Misbehaviour):
-    """will reveal a false share of the totals"""
-
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         if question != "total":
             return usual

@@ -3,6 +3,7 @@
 from typing import Any
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.streams.protocol.consumer import Consumer
 from scenarios.streams.protocol.messages import Heartbeat, Produce
@@ -11,25 +12,22 @@ from scenarios.streams.queries.cluster import config_of
 STALL_POLL_INTERVALS = 3
 
 
+@will("stall on each record", detail="it needs three times max_poll_interval, and keeps sending heartbeats")
 class Stalls(Misbehaviour):
-    """will stall on each record; it needs three times max_poll_interval, and keeps sending heartbeats"""
-
     def working(self, agent: Agent, name: Any, delay: int) -> int:
         return STALL_POLL_INTERVALS * config_of(world_of(agent)).max_poll_interval
 
 
+@will("commit unprocessed records", when="it lags", detail="it commits the offsets that it has fetched")
 class CommitsEarly(Misbehaviour):
-    """will commit unprocessed records when it lags; it commits the offsets that it has fetched"""
-
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         if not (isinstance(agent, Consumer) and isinstance(message, Heartbeat)):
             return message
         return message.but(offsets={name: owned.fetch_position for name, owned in agent.partitions.items()})
 
 
+@will("ack before replication", when="it leads", detail="it treats acks=all as acks=1")
 class AcksEarly(Misbehaviour):
-    """will ack before replication when it leads; it treats acks=all as acks=1"""
-
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         return message.but(acks="1") if isinstance(message, Produce) and message.acks == "all" else message
 

@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, world_of
 from scenarios.voting.checks.manipulation import Manipulation, find_manipulation
 from scenarios.voting.protocol import notes
@@ -15,10 +16,12 @@ from scenarios.voting.protocol.roles import CHAIR, Chair, Voter
 from scenarios.voting.queries import VotingRun, chair_of
 
 
+@will(
+    "vote insincerely",
+    when="that helps it",
+    detail="it knows all preferences, and agrees on the ballot with other strategic voters",
+)
 class Strategic(Misbehaviour):
-    """will vote insincerely when that helps it; it knows all preferences, and agrees on the ballot with other strategic
-    voters"""
-
     poll: int = 0
     plot: Manipulation | None = None  # the agreed ballot; `describe --json` prints this name
 
@@ -47,9 +50,8 @@ class Strategic(Misbehaviour):
             ally.plot = plan
 
 
+@will("send a second ballot", when="it votes", detail="that one is for its next choice")
 class VotesTwice(Misbehaviour):
-    """will send a second ballot when it votes; that one is for its next choice"""
-
     name: str = "twice"
 
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
@@ -62,9 +64,8 @@ class VotesTwice(Misbehaviour):
             self.say(agent, CHAIR, agent.ballot.but(ranking=agent.ballot.ranking[1:], delegate=agent.id))
 
 
+@will("vote after the deadline")
 class Late(Misbehaviour):
-    """will vote after the deadline"""
-
     def begins(self, agent: Agent) -> None:
         if remaining := agent.ctx.remaining_work("think"):
             agent.ctx.work("think", remaining)
@@ -74,25 +75,22 @@ class Late(Misbehaviour):
         return delay + int(sim.params.deadline * SECOND)
 
 
+@will("cast an empty ballot", when="it votes", detail="that only counts towards the quorum")
 class Abstains(Misbehaviour):
-    """will cast an empty ballot when it votes; that only counts towards the quorum"""
-
     def choose(self, agent: Agent, question: str, default: Any) -> Any:
         return default.but(ranking=(), delegate=agent.id) if question == "ballot" else default
 
 
+@will("count a vote twice", when="it tallies", detail="it is the first vote")
 class StuffsBallots(Misbehaviour):
-    """will count a vote twice when it tallies; it is the first vote"""
-
     name: str = "stuffs"
 
     def choose(self, agent: Agent, question: str, default: Any) -> Any:
         return replace(default, votes=default.votes[:1] + default.votes) if question == "tally" else default
 
 
+@will("decide anyway", when="a poll lacks a quorum", detail="it also counts ballots after the deadline")
 class IgnoresQuorumAndDeadline(Misbehaviour):
-    """will decide anyway when a poll lacks a quorum; it also counts ballots after the deadline"""
-
     name: str = "lax"
 
     def choose(self, agent: Agent, question: str, default: Any) -> Any:
@@ -101,9 +99,8 @@ class IgnoresQuorumAndDeadline(Misbehaviour):
         return False if question == "is late" else default
 
 
+@will("name a loser as winner", when="a poll ends")
 class RigsResult(Misbehaviour):
-    """will name a loser as winner when a poll ends"""
-
     name: str = "rigs"
 
     def choose(self, agent: Agent, question: str, default: Any) -> Any:

@@ -3,15 +3,15 @@
 from typing import Any
 
 from engine.declarations.agent import Agent
+from engine.declarations.intent import will
 from engine.declarations.misbehaviour import Misbehaviour, report_action, report_forgery
 from scenarios.workflow.protocol import messages
 from scenarios.workflow.protocol.outcome import EMPTY_RESULT
 from scenarios.workflow.protocol.worker import WORK, Worker
 
 
+@will("hang", when="it has a task", detail="it sends heartbeats, so only TimeoutSeconds ends the task")
 class Hangs(Misbehaviour):
-    """will hang when it has a task; it sends heartbeats, so only TimeoutSeconds ends the task"""
-
     def begins(self, agent: Agent) -> None:
         if WORK in agent.ctx.timers:
             report_action(agent)
@@ -25,16 +25,14 @@ class Hangs(Misbehaviour):
             agent.ctx.set_timer(WORK, agent.task_time)
 
 
+@will("use a new idempotency key in each call", detail="a retried task then has its effect again")
 class NewKeys(Misbehaviour):
-    """will use a new idempotency key in each call; a retried task then has its effect again"""
-
     def outgoing(self, agent: Agent, to: int, message: Any) -> Any:
         return message.but(key=f"{agent.name} {agent.ctx.now}") if isinstance(message, messages.Call) else message
 
 
+@will("fake success", when="it gets a task", detail="it does not call the service")
 class Fabricates(Misbehaviour):
-    """will fake success when it gets a task; it does not call the service"""
-
     def incoming(self, agent: Agent, sender: int, message: Any) -> Any:
         if not isinstance(message, messages.Assign):
             return message
@@ -44,9 +42,8 @@ class Fabricates(Misbehaviour):
         return None
 
 
+@will("vote no", when="an approval is due")
 class Rejects(Misbehaviour):
-    """will vote no when an approval is due"""
-
     def choose(self, agent: Agent, question: str, usual: Any) -> Any:
         return False if question == "approve" else usual
 
