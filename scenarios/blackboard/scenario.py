@@ -170,8 +170,7 @@ class BlackboardSystem(BlackboardMetrics, BlackboardInvariants):
 
     def _running_board(self, sim: BlackboardRun) -> Board:
         """Return the board for a command, with the first problem on it even if the run has not started."""
-        if not sim.is_up(BOARD):
-            raise CommandError("the board is not running; restart or thaw it first")
+        sim.lifecycle.require_up(BOARD)
         board = board_of(sim)
         if board.contents.problem is None:
             board.pose()

@@ -153,9 +153,7 @@ class Crdt(CrdtMetrics, CrdtInvariants):
         if verb not in verbs:
             types = " or ".join(name for name, payload in PAYLOADS.items() if verb in payload.verbs)
             raise CommandError(f"type={self.params.type} has no {verb}; use {' or '.join(verbs)}, or type={types}")
-        if not sim.is_up(agent):
-            remedy = "thaw" if sim.lifecycle.is_frozen(agent) else "restart"
-            raise CommandError(f"{sim.names[agent]} is not running; {remedy} it first")
+        sim.lifecycle.require_up(agent)
         return replica_of(sim, agent)
 
     def _element_request(self, verb: Verb, text: str) -> Request:

@@ -145,6 +145,5 @@ def _running_client(sim: InteropRun) -> Client:
     client = client_of(sim)
     if client.id in sim.lifecycle.left:
         raise CommandError("the client has left the run; rewind to a time before it left")
-    if not sim.is_up(client.id):
-        raise CommandError("the client is not running; restart or thaw it first")
+    sim.lifecycle.require_up(client.id)
     return client

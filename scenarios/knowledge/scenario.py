@@ -168,8 +168,7 @@ def _last_event_seconds(sim: KnowledgeRun) -> float:
 
 
 def _running_peer(sim: KnowledgeRun, agent: int) -> Peer:
-    if not sim.is_up(agent):
-        raise CommandError(f"{sim.names[agent]} is not running; restart or thaw it first")
+    sim.lifecycle.require_up(agent)
     return one_of(Peer, sim, agent)
 
 

@@ -180,8 +180,7 @@ class Market(MarketMetrics, MarketInvariants):
         if not self.params.is_trading:
             raise CommandError("there are no traders with mode=solvers; use mode=double-auction or mode=call")
         trader = one_of(Trader, sim, agent)
-        if not sim.is_up(agent):
-            raise CommandError(f"{trader.name} is not running; restart or thaw it first")
+        sim.lifecycle.require_up(agent)
         if maker_of(sim).is_finished:
             raise CommandError("the last period has closed; rewind, or start a run with more periods")
         return trader

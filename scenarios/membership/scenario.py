@@ -122,6 +122,5 @@ class Membership(MembershipMetrics, MembershipInvariants, MembershipHistory):
 def _running_member(sim: MembershipRun, agent: int) -> Member:
     """Return the member with the id `agent`. Raise CommandError if it is a client, or is not running."""
     member = one_of(Member, sim, agent)
-    if not sim.is_up(agent):
-        raise CommandError(f"{member.name} is not running; restart or thaw it first")
+    sim.lifecycle.require_up(agent)
     return member

@@ -189,6 +189,5 @@ def _submit(sim: QuorumRun, agent: int, call: Call) -> None:
     """Pass `call` to the client that a command names. Raise CommandError if it is not a running client."""
     _check_text("key", call.key, MAX_KEY_LENGTH)
     client = one_of(Client, sim, agent)
-    if not sim.is_up(agent):
-        raise CommandError(f"{client.name} is not running; restart or thaw it first")
+    sim.lifecycle.require_up(agent)
     sim.guarded(agent, lambda: client.submit(call))

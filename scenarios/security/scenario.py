@@ -159,7 +159,7 @@ class Security(SecurityMetrics, SecurityInvariants):
         """Change the adversary's attack. stolen-key steals the current keys of the first client."""
         if self.params.mode == "mpc" and kind not in MPC_ATTACKS:
             raise CommandError(f"attack {kind} needs mode=tasks; with mode=mpc, use {', '.join(MPC_ATTACKS)}")
-        _require_running(sim, m.BROKER)
+        sim.lifecycle.require_up(m.BROKER)
         adversary = adversary_of(sim)
         if kind != adversary.attack:
             evidence_of(sim).score = Score(start_event=sim.events)
@@ -186,7 +186,7 @@ class Security(SecurityMetrics, SecurityInvariants):
         match = re.fullmatch("r?([0-9]{1,9})", record)
         if match is None or not 1 <= int(match[1]) <= records:
             raise CommandError(f"there is no record {abbreviate(record)!r}; choose one from r1 to r{records}")
-        _require_running(sim, client)
+        sim.lifecycle.require_up(client)
         sender.submit(operation, int(match[1]))
 
     @command("revoke c-1", agent=arg("agent", "a client, a worker or a party"))
@@ -196,7 +196,7 @@ class Security(SecurityMetrics, SecurityInvariants):
             raise CommandError("revoke needs signatures=yes, because otherwise no agent checks certificates")
         if agent < m.FIRST_MEMBER:
             raise CommandError(f"cannot revoke {sim.names[agent]}; name a client, a worker or a party")
-        _require_running(sim, m.AUTHORITY)
+        sim.lifecycle.require_up(m.AUTHORITY)
         authority = authority_of(sim)
         authority.revoke(agent)
         authority.publish()
@@ -217,8 +217,3 @@ class Security(SecurityMetrics, SecurityInvariants):
         if not rewrite_entry(owner, index):
             raise CommandError(f"entry {index} of {owner.name} is already rewritten; give the number of another one")
         sim.start_fault("tamper", 0)
-
-
-def _require_running(sim: SecurityRun, agent: int) -> None:
-    if not sim.is_up(agent):
-        raise CommandError(f"{sim.names[agent]} is not running; restart or thaw it first")

@@ -244,8 +244,7 @@ class Streams(StreamsMetrics, StreamsInvariants):
 
 def _require_running[A: Agent](sim: StreamsRun, agent: A) -> A:
     """Return `agent`. Raise CommandError if it cannot act on a command."""
-    if not sim.is_up(agent.id):
-        raise CommandError(f"the {agent.name} is not running; restart or thaw it first")
+    sim.lifecycle.require_up(agent.id)
     return agent
 
 

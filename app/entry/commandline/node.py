@@ -17,6 +17,8 @@ from app.base.storage.files import STDOUT
 from app.base.system.platforms import program_command
 from app.entry.commandline import screen
 from app.entry.commandline.options import (
+    RECORDING_NEEDS_FILE,
+    SCRIPT_NEEDS_FILE,
     check_outputs,
     force_option,
     print_warnings,
@@ -346,6 +348,6 @@ def _mistyped_options(arguments: Sequence[str]) -> list[str]:
 def _check_files(program: Sequence[str], script: str | None, record: str | None, *, headless: bool) -> None:
     check_outputs((record,), (script, *program))
     if record == STDOUT:
-        raise click.UsageError("the results go to standard output, so the recording cannot; name a file")
+        raise click.UsageError(RECORDING_NEEDS_FILE)
     if script == "-" and not headless:
-        raise click.UsageError("the screen needs the keyboard, so --script cannot be -; put the commands into a file")
+        raise click.UsageError(SCRIPT_NEEDS_FILE)

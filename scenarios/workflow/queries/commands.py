@@ -16,10 +16,7 @@ def available_orchestrator(sim: WorkflowRun) -> Orchestrator:
     lifecycle = sim.lifecycle
     if ORCHESTRATOR in lifecycle.left:
         raise CommandError("the orchestrator has left the run")
-    if lifecycle.is_frozen(ORCHESTRATOR):
-        raise CommandError("the orchestrator is frozen; thaw it first")
-    if not lifecycle.is_alive(ORCHESTRATOR):
-        raise CommandError("the orchestrator is down; restart it first")
+    lifecycle.require_up(ORCHESTRATOR)
     return orchestrator_of(sim)
 
 

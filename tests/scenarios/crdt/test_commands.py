@@ -36,8 +36,8 @@ def test_positions_count_characters():
         ("rga", "delete r1 0 0", "at least 1"),
         ("mv-register", 'set r1 ""', "the text is empty"),
         pytest.param("2p-set", f"add r1 {'a' * 1001}", "the limit is 1,000", id="too long"),
-        ("or-set", "add r2 a", "r2 is not running; restart it first"),
-        ("or-set", "add r3 a", "r3 is not running; thaw it first"),
+        ("or-set", "add r2 a", "r2 is down; restart it first"),
+        ("or-set", "add r3 a", "r3 is frozen; thaw it first"),
     ],
 )
 def test_an_invalid_update_is_refused(type_name, command, error):

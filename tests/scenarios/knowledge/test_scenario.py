@@ -103,7 +103,7 @@ def test_a_restarted_agent_learns_of_a_retraction_despite_loss(topology):
         ("assert a1 ?x type A", "cannot contain the variable"),
         ("assert a1 x type A 1.5", "at most 1"),
         ('assert a1 "\\u001b[2J" type A', "control character"),
-        ("assert a2 x type A", "a2 is not running"),
+        ("assert a2 x type A", "a2 is down"),
         ("retract a1 x type c3", "it is inferred; retract a premise"),
         ("retract a1 c1 subclas c2", "no agent asserts it; did you mean"),
         ("query a1 x type", "needs a subject, a relation and an object"),

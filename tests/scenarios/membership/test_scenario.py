@@ -202,7 +202,7 @@ def test_a_member_that_recovers_was_a_wrong_prediction():
         ("advertise m1 web", "m1 already advertises web"),
         ("withdraw m1 db", "cannot withdraw db: m1 advertises web"),
         ("advertise client-1 db", "does not have the role member"),
-        ("advertise m2 web", "m2 is not running"),
+        ("advertise m2 web", "m2 is down"),
     ],
 )
 def test_an_impossible_command_is_refused(command, error):

@@ -161,5 +161,5 @@ def test_the_first_periodic_task_has_the_highest_priority(periodic, first_size):
 
 
 def test_commands_need_a_running_scheduler():
-    with pytest.raises(CommandError, match="the scheduler is down"):
+    with pytest.raises(CommandError, match="scheduler is down"):
         run("at 1s crash scheduler\nat 2s submit 1")

@@ -103,11 +103,11 @@ def test_timeouts_that_prevent_progress_give_a_warning(params, advice):
     [
         ("produce a t7", "there is no input topic 't7'"),
         (f"produce {'k' * 201}", "the key is too long"),
-        ("crash orchestrator;poison", "the orchestrator is not running"),
+        ("crash orchestrator;poison", "orchestrator is down"),
         ("seek results 0", "there is no input topic or partition 'results'"),
         ("seek t0 start", "write earliest, latest or a whole number"),
         ("seek t0-1 5", "offset 5 is out of range for t0-1; use one from 0 to 0"),
-        ("crash coordinator;seek t0 0", "the coordinator is not running"),
+        ("crash coordinator;seek t0 0", "coordinator is down"),
         ("register-schema", "no schema is given"),
         ("register-schema v2.avsc", "For a file, set the parameter new_schema"),
         ("register-schema remove price", "its fields are action, amount"),

@@ -21,6 +21,8 @@ from app.base.reports.plaintext import print_error, print_text
 from app.base.storage.files import STDOUT
 from app.entry.commandline import screen
 from app.entry.commandline.options import (
+    RECORDING_NEEDS_FILE,
+    SCRIPT_NEEDS_FILE,
     check_outputs,
     force_option,
     print_warnings,
@@ -177,7 +179,7 @@ def launch_watch(
         source.budget = HistoryBudget(options.history_limit)
     check_outputs((options.record,), (options.script, *inputs))
     if options.record == STDOUT:
-        raise click.UsageError("standard output is in use, so the recording cannot go there; name a file")
+        raise click.UsageError(RECORDING_NEEDS_FILE)
     if not options.is_headless:
         screen.require_terminal("watch without --headless")
     script = read_watch_script(scenario, options, check_script)
@@ -203,7 +205,7 @@ def read_watch_script(
     from scenarios.registry import find
 
     if options.script == "-" and not options.is_headless:
-        raise click.UsageError("the screen needs the keyboard, so --script cannot be -; name a file")
+        raise click.UsageError(SCRIPT_NEEDS_FILE)
     script = read_script(options.script, find(scenario)) or ()
     if check_script is not None:
         check_script(script)

@@ -131,7 +131,7 @@ def test_a_frozen_agent_catches_up_after_a_thaw() -> None:
 
 def test_a_crashed_agent_cannot_publish() -> None:
     sim = play(agents=5, script="crash a-02", until=1)
-    with pytest.raises(CommandError, match=r"^a-02 is down and cannot publish an update; restart it first$"):
+    with pytest.raises(CommandError, match=r"^a-02 is down; restart it first$"):
         sim.apply("rumour a-02 news")
 
 

@@ -129,7 +129,7 @@ def test_multibase_keeps_leading_zeros_and_rejects_other_text():
     [
         ("", "submit pay-invoice", "no agent has the skill 'pay-invoice'; use one of book-flight, translate"),
         ("", "submit translate 0", "give a number from 1"),
-        ("at 0s crash client", "rediscover", "restart or thaw it first"),
+        ("at 0s crash client", "rediscover", "client is down; restart it first"),
         ("at 0s leave client", "submit translate", "has left"),
     ],
 )

@@ -191,7 +191,7 @@ def test_invalid_limits_are_refused(params, message):
         ({}, "bid b-01 0 100", "the quantity must be 1 to 1,000, not 0"),
         ({}, "ask s-01 1 201", "the price must be 1 to 200"),
         ({}, "withdraw maker", "maker does not have the role trader"),
-        ({}, "bid b-02 1 100", "b-02 is not running"),
+        ({}, "bid b-02 1 100", "b-02 is down"),
         ({"mode": "solvers"}, "withdraw sol-1", "there are no traders with mode=solvers"),
     ],
 )

@@ -212,7 +212,7 @@ def test_an_idle_process_starts_an_extra_job_for_a_request():
         ({}, "request p1 1/x/0", "'x' is not a number"),
         ({}, "request p1 0/0/0", "cannot request nothing"),
         ({}, "request cpu 1/0/0", "cpu is not a process"),
-        ({}, "request p0 1/0/0", "p0 is not running"),
+        ({}, "request p0 1/0/0", "p0 is down"),
         ({}, "release p1", "p1 has no job"),
         (TABLE, "request p1 1", "needs mode=resources"),
     ],

@@ -238,7 +238,7 @@ def test_hashpower_sets_the_share_among_live_miners(before: str, wanted: float, 
 
 def test_a_crashed_node_cannot_pay() -> None:
     sim = play(3, script="at 2s crash miner-1")
-    with pytest.raises(CommandError, match="miner-1 is down or frozen"):
+    with pytest.raises(CommandError, match="miner-1 is down"):
         sim.apply("pay miner-1 miner-2 5")
 
 

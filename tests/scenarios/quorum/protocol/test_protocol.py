@@ -133,7 +133,7 @@ def test_a_reply_after_the_timeout_is_explained():
     ("command", "error"),
     [
         ("put n1 x a", "n1 does not have the role client; name one, such as c1"),
-        ("get c3 x", "c3 is not running"),
+        ("get c3 x", "c3 is down"),
         ('delete c1 ""', "the key has 0 characters; use 1 to 64"),
         ("put c1 x " + "v" * 257, "the value has 257 characters"),
         ('put c1 x "a\\u001b"', "unprintable"),
