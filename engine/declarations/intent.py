@@ -5,7 +5,7 @@ from typing import Any, NamedTuple
 
 
 class Intent(NamedTuple):
-    """What a behaviour will do. The condition and the detail may be empty."""
+    """The action that a behaviour will take. The condition and the detail may be empty."""
 
     action: str
     condition: str

@@ -397,7 +397,7 @@ class Attack(Misbehaviour):
 
     @property
     def intent(self) -> Intent:
-        """What the strategy declares."""
+        """The intent that the strategy declares."""
         return cast("Intent", vars(ATTACKS[self.name])["intent"])
 
 
