@@ -4,10 +4,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from engine.runtime.observers import meters
-from engine.runtime.observers.meters import SERIES_POINTS
 from tests.support.float_sums import forbid_float_sums
-from tests.support.samples import FEW_SAMPLES
+from tests.support.samples import Sampling, use_sampling
 
 
 @pytest.fixture(autouse=True)
@@ -20,10 +18,10 @@ def _no_float_sums() -> Iterator[None]:
 @pytest.fixture
 def few_samples(monkeypatch: pytest.MonkeyPatch) -> None:
     """Keep few samples of each metric, in a test that looks at no chart."""
-    monkeypatch.setattr(meters, "SERIES_POINTS", FEW_SAMPLES)
+    use_sampling(Sampling.FEW, monkeypatch)
 
 
 @pytest.fixture
 def all_samples(few_samples: None, monkeypatch: pytest.MonkeyPatch) -> None:
     """Keep the usual number of samples for a test of a chart, in a module that uses `few_samples`."""
-    monkeypatch.setattr(meters, "SERIES_POINTS", SERIES_POINTS)
+    use_sampling(Sampling.ALL_VALUES, monkeypatch)
