@@ -16,10 +16,11 @@ if sys.platform != "win32":
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_collection(session: pytest.Session) -> Generator[None, object, object]:
-    """Exclude a worker's modules and collected tests from garbage collection, because they live until it exits."""
-    if not _is_worker(session.config):
-        return (yield)
+def pytest_collection() -> Generator[None, object, object]:
+    """Exclude the modules and the collected tests from garbage collection, because they live until the process exits.
+
+    A full collection of them takes seconds, so a test that calls `gc.unfreeze` must call `gc.freeze` afterwards.
+    """
     with gc_paused():
         result = yield
         gc.freeze()

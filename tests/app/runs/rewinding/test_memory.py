@@ -51,11 +51,11 @@ def test_resident_memory_stays_near_the_budget_while_the_state_grows():
 @pytest.fixture
 def count_checkpoints():
     """Return a function that counts the test's checkpoints. No garbage is collected, as is usual in the application."""
+    gc.collect()
     gc.freeze()
     gc.disable()
     yield lambda: sum(isinstance(one, Checkpoint) for one in gc.get_objects())
     gc.enable()
-    gc.unfreeze()
 
 
 def run_with_checkpoints():

@@ -454,13 +454,14 @@ def test_size_is_the_length_of_the_data() -> None:
 
 
 @pytest.mark.integration
-def test_frequently_restored_runs_are_garbage_collected() -> None:
+def test_frequently_restored_runs_are_garbage_collected(request: pytest.FixtureRequest) -> None:
     def run() -> weakref.ref[Simulation]:
         sim = launch("gossip", {"agents": 6}, 0)
         sim.restore(sim.checkpoint())
         return weakref.ref(sim)
 
-    gc.unfreeze()  # `gc_paused` ages no objects while some are frozen, as they are in a worker of pytest-xdist.
+    gc.unfreeze()  # `gc_paused` ages no objects while some are frozen, as they are during the tests.
+    request.addfinalizer(gc.freeze)
     gc.collect()
     first = run()
     assert any(run() and first() is None for _ in range(3_000))
