@@ -58,8 +58,9 @@ pytestmark = pytest.mark.posix
 
 @pytest.fixture(autouse=True)
 def _no_full_collections(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Skip the garbage collection before each measurement, which would scan all of pytest's objects."""
-    monkeypatch.setattr(gc, "collect", lambda: 0)
+    """Skip the garbage collection before each measurement, and keep pytest's objects frozen."""
+    for name in ("collect", "freeze", "unfreeze"):
+        monkeypatch.setattr(gc, name, lambda: 0)
 
 
 def assert_sound(figures: list[Figure]) -> None:
