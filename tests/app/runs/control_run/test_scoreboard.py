@@ -1,5 +1,7 @@
 """The rows and the chart of the summary in particular runs."""
 
+from functools import cache
+
 import pytest
 
 from app.runs.control_run.controls import ControlRuns
@@ -20,6 +22,7 @@ pytestmark = pytest.mark.integration
 POW_PARTITION = "at 20s partition miner-[1-4] | *; at 60s heal"
 
 
+@cache
 def summary_at(name, seed, script, seconds):
     return summarize(history_of(name, seed, script, 0), seconds)[0]
 
