@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from app.runs.links.reader import read_link
+from app.runs.links.reader import read_link, scenario_in_link
 from tests.support.paths import RELEASES
 
 LINKS = {
@@ -21,14 +21,19 @@ CORRECTED = [
 TYPED = [item for path in sorted(RELEASES.glob("*/typed-links.json")) for item in json.loads(path.read_bytes()).items()]
 
 
+def with_scenario(name):
+    """Return the id of a link's case. It names the scenario, so that `make test-scenario` skips the other links."""
+    return f"{name}-{scenario_in_link(LINKS[name])}"
+
+
 @pytest.mark.integration
-@pytest.mark.parametrize("name", [name for name in LINKS if name not in CORRECTED])
+@pytest.mark.parametrize("name", [name for name in LINKS if name not in CORRECTED], ids=with_scenario)
 def test_a_link_verifies(name, run_cli):
     assert "the replay matches" in run_cli(f"replay {LINKS[name]} --verify").out
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize("name", CORRECTED)
+@pytest.mark.parametrize("name", CORRECTED, ids=with_scenario)
 def test_a_link_of_a_corrected_protocol_opens_with_a_notice(name, run_cli):
     assert "differs from the recorded run" in run_cli(f"replay {LINKS[name]} --verify", 1).err
 

@@ -26,6 +26,7 @@ pytestmark = pytest.mark.usefixtures("few_samples")
 SEED = 1
 SMALL_SIZE = 3
 STEP_PAUSE_S = 5  # on the screen
+DEPEND_ON_LUCK = ("pow",)  # even a majority can lose a race, but rarely with two of three seeds
 
 
 def params_of(kind, change):
@@ -132,7 +133,7 @@ def test_every_offered_fault_and_its_repair_are_accepted(name, change):
 def test_every_offered_fault_of_a_featured_scenario_has_its_effect_and_is_repaired(name, change):
     assert declared_faults(find(name), launch_changed(find(name), change))
     unseen = unseen_effects(name, change, SEED)
-    if unseen and name == "pow":  # even a majority can lose a race, but rarely with two of three seeds
+    if unseen and name in DEPEND_ON_LUCK:
         unseen = unseen_effects(name, change, SEED + 1) + unseen_effects(name, change, SEED + 2)
     assert unseen == []
 

@@ -9,6 +9,7 @@ from types import CodeType, FunctionType, ModuleType
 
 from scenarios.catalog import FEATURED
 from scenarios.registry import names
+from tests.support.exercises import EXAMPLES
 from tests.support.paths import RELEASES, ROOT
 
 WORDS = {
@@ -23,6 +24,7 @@ PACKAGE = re.compile(rf"\bscenarios[./]({'|'.join(names())})\b")
 TEST_MODULES = "tests.", "test_"
 CACHED_FUNCTION = type(cache(len))
 FILE_NAME = re.compile(r"[\w./-]+\.(?:swarm|exercise|py)")
+EXERCISES = {path.stem: path for path in EXAMPLES.glob("*.exercise")}
 
 
 def mentioned_scenarios(values: Iterable[object], *, follows_helpers: bool = True) -> set[str]:
@@ -55,16 +57,17 @@ def named_in(text: str) -> set[str]:
 
 @cache
 def _in_text(text: str) -> frozenset[str]:
+    if text in EXERCISES:
+        return _in_file(EXERCISES[text])
     stored = _in_file(RELEASES / text) if len(text) < 100 and FILE_NAME.fullmatch(text) else ()
     return frozenset([*named_in(text), *stored])
 
 
 @cache
 def _in_file(path: Path) -> frozenset[str]:
-    """Return the scenarios that a file of the project names, such as a page, or the exercises in a folder."""
-    files = [path, *path.glob("*.exercise")] if path.is_relative_to(ROOT) else []
-    texts = [file.read_text(encoding="utf-8", errors="replace") for file in files if file.is_file()]
-    return frozenset(named_in("\n".join(texts)))
+    """Return the scenarios that a file of the project names, such as a page or an exercise."""
+    is_in_project = path.is_relative_to(ROOT) and path.is_file()
+    return frozenset(named_in(path.read_text(encoding="utf-8", errors="replace")) if is_in_project else ())
 
 
 def _module_of(value: object) -> str:
