@@ -63,6 +63,11 @@ NEED_ALL_VALUES = (
     "engine/test_simulation.py",
     "engine/tools/sweep/*",
     "scenarios/*/checks/*",
+    "scenarios/scaling/commentary/test_normal_case.py",
+    "scenarios/scaling/commentary/test_stories.py",
+    "scenarios/scaling/protocol/test_scale_to_zero.py",
+    "scenarios/test_guides.py",
+    "scenarios/test_shown_labels.py",
     "scenarios/test_subclasses_and_global_state.py",
     # The manual's examples, measurements, and other programs
     "benchmarks/*",
