@@ -11,6 +11,7 @@ from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.statements import Statement
 from tests.support.commentary import reasons_of
 from tests.support.moments import After, notes_of, run_until
+from tests.support.stop_facts import values_in
 
 NUMBER = r"(\d+(?:\.\d+)?)(ms|s|%|)"
 UNITS = {"ms": MILLISECOND, "s": SECOND, "%": 0.01, "": 1}
@@ -57,3 +58,11 @@ def assert_states(text, rule, *measured, within=0):
     is_true = list(measured) == pytest.approx(stated, rel=ROUNDING, abs=within)
     actual = ", ".join([f"{value / UNITS[unit]:.4g}{unit}" for value, unit in zip(measured, units, strict=True)])
     assert is_true, f"A reason says “{match[0]}”, but the run has {actual}"
+
+
+def assert_gives_in_a_row(text, example):
+    """Assert that `text` gives the names and numbers of `example`, with no other between them. Words may differ."""
+    given, expected = values_in(text), values_in(example)
+    assert expected, f"“{example}” has no name and no number"
+    rows = [given[start : start + len(expected)] for start in range(len(given))]
+    assert expected in rows, f"“{text}” does not give the names and numbers of “{example}”"

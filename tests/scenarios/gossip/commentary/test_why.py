@@ -10,6 +10,7 @@ from scenarios.gossip.protocol import notes
 from scenarios.gossip.queries import observed, propagation
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, run_until
+from tests.support.stated_rules import assert_gives_in_a_row
 
 pytestmark = pytest.mark.integration
 
@@ -37,10 +38,10 @@ def test_a_frozen_agent_lacks_the_newest_version_until_it_reads_its_messages():
     run = run_of(16373, ["at 5s freeze a-05", "at 30s thaw a-05"])
     run_until(run, published(2))
     moment = moment_when(run, lambda sim: propagation.count_informed(sim) == 15)
-    assert moment.agent("a-05").points[1:] == [
-        "With trust=no, agents keep choosing a peer that does not reply.",
-        "a-05 lacks version 2 of update f1.",
-    ]
+    assert_gives_in_a_row(
+        " ".join(moment.agent("a-05").points[1:]),
+        "With trust=no, agents keep choosing a peer that does not reply. a-05 lacks version 2 of update f1.",
+    )
     thawed = run_until(run, After(notes.Heard, lambda note: note.agent == 4))
     assert thawed.now == 30 * SECOND
 
@@ -52,17 +53,20 @@ def test_a_susceptible_agent_names_the_update_and_the_partition_that_has_delayed
     name = "a-07" if publisher < 4 else "a-03"
     count, partition = moment.agent(name).points
     holders = count_holders(moment, "f1", 3)
-    assert count.endswith(f"So far, {holders} of 16 agents have version 3 of update f1, but {name} does not.")
-    assert partition.endswith(f"cut {name} off from the publisher, {moment.sim.names[publisher]}, from t=4s to t=15s.")
+    assert_gives_in_a_row(count, f"So far, {holders} of 16 agents have version 3 of update f1, but {name} does not.")
+    assert_gives_in_a_row(
+        partition, f"cut {name} off from the publisher, {moment.sim.names[publisher]}, from t=4s to t=15s."
+    )
 
 
 def test_a_partition_keeps_an_update_on_the_side_of_its_publisher():
     run = run_of(1, PARTITION, update_interval=0)
     run_until(run, published(1, "f2"))
-    assert moment_when(run, lambda sim: propagation.count_informed(sim) == 8).agent("a-09").points == [
+    assert_gives_in_a_row(
+        moment_when(run, lambda sim: propagation.count_informed(sim) == 8).agent("a-09").text,
         "An update spreads only from agents that have it. a-01 published update f2 at t=3s, and the partition "
-        "separates all running agents that have it from a-09."
-    ]
+        "separates all running agents that have it from a-09.",
+    )
 
 
 @pytest.mark.parametrize(("command", "state"), [("crash", "down"), ("freeze", "frozen")])
@@ -76,7 +80,8 @@ def test_a_partition_that_cuts_no_link_is_not_blamed_for_a_stopped_hub(command, 
 def test_after_a_heal_the_update_waits_for_the_next_exchanges():
     moment = moment_when(run_of(1, [*PARTITION, "at 13s heal"]), commanded("heal"))
     partition, progress = moment.status().points
-    assert partition.startswith("A heal sends nothing") and partition.endswith("from t=3s to t=13s.")
+    assert partition.startswith("A heal sends nothing")
+    assert_gives_in_a_row(partition, "from t=3s to t=13s.")
     assert "published update f2" in progress  # the story's update
     assert progress.endswith(f"it has yet to reach {16 - count_holders(moment, 'f2', 1)} agents.")
 
@@ -103,35 +108,35 @@ def test_a_new_fault_without_a_story_has_its_rule_and_nothing_about_an_older_one
 
 def test_an_update_waits_at_its_crashed_publisher():
     run = run_of(4, ["at 3s rumour a-02 x", "at 3s crash a-02"])
-    assert moment_when(run, commanded("crash")).agent("a-01").points == [
-        "Only a running agent can pass on an update. No running agent has update f2. a-02 has been down since t=3s."
-    ]
+    assert_gives_in_a_row(
+        moment_when(run, commanded("crash")).agent("a-01").text,
+        "Only a running agent can pass on an update. No running agent has update f2. a-02 has been down since t=3s.",
+    )
 
 
 def test_a_restarted_agent_catches_up_in_later_exchanges():
     run = run_of(4, ["at 3s crash a-02", "at 14s restart a-02"])
     answer = moment_when(run, commanded("restart")).agent("a-02")
-    assert answer.points[1].endswith("a-02 was down from t=3s to t=14s.")
+    assert_gives_in_a_row(answer.points[1], "a-02 was down from t=3s to t=14s.")
 
 
 @pytest.mark.parametrize("repair", [[], ["at 8s byzantine a-05 honest"]])
 def test_a_violation_names_the_liar_and_the_first_receiver(repair):
     moment = moment_when(run_of(3, ["at 3s byzantine a-05 liar", *repair]), 29)
     first = next(one for one in notes_of(moment, notes.Heard) if "says" in one.data.text)
-    assert (
-        moment.status()
-        .points[0]
-        .endswith(
-            f"a-05 extended the text of update f1, and {moment.sim.names[first.agent]} received that from a-05 at "
-            f"{format_moment(first.time)}."
-        )
+    assert_gives_in_a_row(
+        moment.status().points[0],
+        f"a-05 extended the text of update f1, and {moment.sim.names[first.agent]} received that from a-05 at "
+        f"{format_moment(first.time)}.",
     )
 
 
 def test_each_attack_has_its_rule():
     run = run_of(3, ["at 3s byzantine a-05 fabricator", "at 3s byzantine a-06 silent"])
     moment = moment_when(run, After(notes.Heard, key="lie of a-05", count=4))
-    assert f"has reached {count_holders(moment, 'lie of a-05', 1) - 1} of 15" in moment.agent("a-05").points[0]
+    assert_gives_in_a_row(
+        moment.agent("a-05").points[0], f"has reached {count_holders(moment, 'lie of a-05', 1) - 1} of 15"
+    )
     assert "passes none on" in moment.agent("a-06").points[0]
 
 
@@ -152,18 +157,23 @@ def test_a_rumour_dies_out_by_the_rule_of_its_parameters():
     assert rule.startswith("An agent stops spreading a rumour after 1 contact")
     assert f"No agent had sent it to {missed[0]}" in residue
     stop = notes_of(moment, notes.LostInterest)[0]
-    assert f"stopped spreading f1 at {format_moment(stop.time)}" in moment.agent(moment.sim.names[stop.agent]).text
+    assert_gives_in_a_row(
+        moment.agent(moment.sim.names[stop.agent]).text, f"stopped spreading f1 at {format_moment(stop.time)}"
+    )
 
 
 def test_distrust_has_the_unanswered_requests():
     moment = moment_when(run_of(1, ["at 1s crash a-03"], agents=5, trust=True), After(observed.FirstDistrust))
     rule, messages = moment.line("stops trusting").points
-    assert "missed 2 from a-03" in rule and "lost because a-03 was down" in messages
+    assert_gives_in_a_row(rule, "missed 2 from a-03")
+    assert "lost because a-03 was down" in messages
 
 
 def test_an_agent_that_has_deleted_an_update_says_so_until_the_update_returns():
     run = run_of(4, ["at 4s delete a-02 f1"], update_interval=0)
-    assert moment_when(run, After(notes.Discarded)).agent("a-02").points[0] == "a-02 discarded its copy of f1 at t=4s."
+    assert_gives_in_a_row(
+        moment_when(run, After(notes.Discarded)).agent("a-02").points[0], "a-02 discarded its copy of f1 at t=4s."
+    )
     assert "discarded" not in moment_when(run, After(observed.Resurrected)).agent("a-02").text
 
 

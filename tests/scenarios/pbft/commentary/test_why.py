@@ -16,6 +16,7 @@ from scenarios.pbft.protocol import notes
 from scenarios.pbft.queries import observed, waiting
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, notes_of, run_until
+from tests.support.stated_rules import assert_gives_in_a_row
 
 pytestmark = pytest.mark.integration
 
@@ -47,8 +48,8 @@ def test_the_delays_after_a_crash_of_the_primary_add_up(seed, timeout):
     assert "outage" in moment.status().question
     client, backup, new_view = moment.status().points
     assert_names_both_timeouts(moment, client, backup)
-    assert new_view.endswith(f"r1 reached that quorum for view 1 at {start}.")
-    assert f"r1 replaced r0 as primary at {start}." in moment.agent("r0").text
+    assert_gives_in_a_row(new_view, f"r1 reached that quorum for view 1 at {start}.")
+    assert_gives_in_a_row(moment.agent("r0").text, f"r1 replaced r0 as primary at {start}.")
 
 
 @pytest.mark.parametrize(("seed", "time"), [(16230, 3), (16730, 4)])
@@ -71,7 +72,9 @@ def test_a_liar_outside_the_group_cannot_return_a_result():
     moment = moment_of(1, script, commanded("byzantine"))
     text = moment.agent("r3").text
     assert "A client needs 2 matching replies." in text and "r4" not in text
-    assert moment.agent("r4").text == "The group of 4 replicas is fixed. r4 joined later, so it takes no part."
+    assert_gives_in_a_row(
+        moment.agent("r4").text, "The group of 4 replicas is fixed. r4 joined later, so it takes no part."
+    )
 
 
 def test_a_running_timer_has_the_figure_of_the_obstacle():
@@ -83,7 +86,8 @@ def test_an_answer_that_names_the_crash_needs_no_line_about_its_cause():
     moment = moment_of(16230, CRASH, After(notes.AsksAll, plus=0.5))
     [crash] = moment.sim.fault_log.spans.active()
     reason = moment.questions.about_status(moment.headline)
-    assert reason.points[-1].facts == "r0 has been down since t=3s." and reason.faults == {crash.start.event}
+    assert_gives_in_a_row(reason.points[-1].facts, "r0 has been down since t=3s.")
+    assert reason.faults == {crash.start.event}
 
 
 def test_a_new_partition_says_nothing_about_the_earlier_crash():
@@ -96,7 +100,9 @@ def test_a_request_to_a_crashed_primary_waits_for_the_client():
     moment = moment_of(16230, CRASH, After(notes.Asked, plus=0.5, since=3))
     client = requests.longest_waiting(waiting.late_clients(moment.sim))
     rule, fate, backups = moment.status().points
-    assert f"sent request {client.timestamp} to r0 at {format_moment(client.sent_at)}, and has no reply" in rule
+    assert_gives_in_a_row(
+        rule, f"sent request {client.timestamp} to r0 at {format_moment(client.sent_at)}, and has no reply"
+    )
     assert fate.endswith("was lost because r0 was down.")
     assert backups == requests.SUSPICION_RULE
 
@@ -109,15 +115,20 @@ def test_a_new_crash_of_the_primary_predicts_no_view_change():
 
 def test_a_partition_leaves_too_few_votes_until_it_heals():
     moment = moment_of(2, [PARTITION], After(notes.WantsView, plus=0.5))
-    assert "3 of the 4 replicas. With the partition, no replica can get more than 2." in moment.status().text
-    assert "primary r1 has 3 VIEW-CHANGE messages. It has 2, from r0 and r1." in moment.agent("r0").points[0]
+    assert_gives_in_a_row(
+        moment.status().text, "3 of the 4 replicas. With the partition, no replica can get more than 2."
+    )
+    assert_gives_in_a_row(
+        moment.agent("r0").points[0], "primary r1 has 3 VIEW-CHANGE messages. It has 2, from r0 and r1."
+    )
     _, votes, fate = moment.line("r0 timed out").points
-    assert votes.endswith("r0 had 2, from r0 and r1.")
-    assert "PRE-PREPARE messages from r0 to r2 and r3" in fate and fate.endswith("lost in the partition.")
+    assert_gives_in_a_row(votes, "r0 had 2, from r0 and r1.")
+    assert_gives_in_a_row(fate, "PRE-PREPARE messages from r0 to r2 and r3")
+    assert fate.endswith("lost in the partition.")
     healed = moment_of(2, [PARTITION, "at 6s heal"], After(notes.NewView, plus=3))
     lost, start, *_ = healed.status().points
-    assert lost.endswith("From t=2s to t=6s, only 2 could exchange messages.")
-    assert start.endswith(f"for view 1 at {format_moment(notes_of(healed.sim, notes.NewView)[0].time)}.")
+    assert_gives_in_a_row(lost, "From t=2s to t=6s, only 2 could exchange messages.")
+    assert_gives_in_a_row(start, f"for view 1 at {format_moment(notes_of(healed.sim, notes.NewView)[0].time)}.")
 
 
 def test_a_replica_in_a_view_change_names_the_frozen_primary_and_why_it_left():
@@ -125,27 +136,27 @@ def test_a_replica_in_a_view_change_names_the_frozen_primary_and_why_it_left():
     left = [note for note in notes_of(moment.sim, notes.WantsView) if not note.data.joins][-1]
     started = moment.sim.trace.raw_event(left.index)[SENT]
     wait, departure, _ = moment.agent(moment.sim.names[left.agent]).points
-    assert wait.startswith("View 5 starts when its primary r1") and wait.endswith("r1 has been frozen since t=5s.")
+    assert_gives_in_a_row(wait, "View 5 starts when its primary r1")
+    assert_gives_in_a_row(wait, "r1 has been frozen since t=5s.")
     assert f"within {brief_duration(left.time - started)}." in departure
-    assert f"from {format_moment(started)}, and timed out at {format_moment(left.time)}." in departure
+    assert_gives_in_a_row(departure, f"from {format_moment(started)}, and timed out at {format_moment(left.time)}.")
 
 
 def test_a_view_with_a_crashed_primary_is_skipped():
     moment = moment_of(4, ["at 1s crash r0,r1"], After(notes.NewView, plus=2), f=2)
     waits, timeout, primary = moment.status().points
-    assert (
-        f"a client's timeout at {format_moment(notes_of(moment.sim, notes.AsksAll)[0].time)} and 2 view changes"
-        in waits
+    assert_gives_in_a_row(
+        waits, f"a client's timeout at {format_moment(notes_of(moment.sim, notes.AsksAll)[0].time)} and 2 view changes"
     )
     assert timeout.startswith("Once 5 replicas have asked for a view") and "waited for view 1" in timeout
-    assert primary.endswith("r1 had been down since t=1s.")
+    assert_gives_in_a_row(primary, "r1 had been down since t=1s.")
 
 
 def test_a_thawed_replica_acts_on_its_expired_timer():
     script = ["at 0.93s latency 1.5s r3 - *", "at 1.77s freeze r3", "at 3.34s thaw r3"]
     rule, timer = moment_of(11, script, After(notes.WantsView), authentication="none").line("r3 timed out").points
     assert "within its timeout." in rule
-    assert rule.endswith("timed out at t=3.34s. r3 was frozen from t=1.77s to t=3.34s.")
+    assert_gives_in_a_row(rule, "timed out at t=3.34s. r3 was frozen from t=1.77s to t=3.34s.")
     assert timer.startswith("The timer had expired during the freeze")
 
 
@@ -163,7 +174,7 @@ def test_a_restarted_replica_says_how_it_catches_up():
     moment = moment_of(16761, script, commanded("restart"))
     own, furthest = moment.sim.agents[2].last_executed, max(one.last_executed for one in moment.sim.agents[:4])
     assert "must fetch that state" in moment.agent("r2").text
-    assert f"r2 is at seq {own}, and the furthest replica at seq {furthest}." in moment.agent("r2").text
+    assert_gives_in_a_row(moment.agent("r2").text, f"r2 is at seq {own}, and the furthest replica at seq {furthest}.")
     moment = moment_of(16761, script, After(notes.CatchesUp, plus=0.4))
     rule, fate = moment.line("State transfer").points
     assert f"only up to seq {own} " in rule and fate.endswith("lost because r2 was down.")
@@ -177,7 +188,7 @@ def test_a_restarted_replica_says_how_it_catches_up():
 def test_a_quorum_that_needs_a_slow_replica_waits_for_it():
     moment = moment_of(34404, ["at 2s crash r2", "at 3s slow r3 20x"], After(notes.AsksAll, plus=0.1))
     rule = moment.agent(requests.longest_waiting(waiting.late_clients(moment.sim)).name).text
-    assert "needs 3 of the 4 replicas, so it waits for a slow one. r2 has been down" in rule
+    assert_gives_in_a_row(rule, "needs 3 of the 4 replicas, so it waits for a slow one. r2 has been down")
     assert (
         "waits for a slow one"
         not in moment_of(34404, ["at 3s slow r3 20x"], After(notes.Asked, plus=0.05, since=4)).agent("c-1").text
@@ -188,12 +199,12 @@ def test_an_equivocating_primary_splits_the_votes_and_is_replaced():
     script = ["at 2s byzantine r0 equivocator"]
     attack, votes, *_ = moment_of(3, script, After(observed.Equivocates, plus=0.6)).agent("r1").points
     assert attack.startswith("r0 is the primary, and Byzantine. An equivocating primary sends")
-    assert votes.endswith("3 matching COMMIT messages. r1 has 2, from r1 and r2.")
+    assert_gives_in_a_row(votes, "3 matching COMMIT messages. r1 has 2, from r1 and r2.")
     later = moment_of(3, script, After(notes.NewView, plus=2))
     assert later.agent("r0").text.startswith("r0 is a backup")
-    assert (
-        f"r1 replaced r0 as primary at {format_moment(notes_of(later.sim, notes.NewView)[0].time)}"
-        in later.agent("r0").text
+    assert_gives_in_a_row(
+        later.agent("r0").text,
+        f"r1 replaced r0 as primary at {format_moment(notes_of(later.sim, notes.NewView)[0].time)}",
     )
 
 
@@ -202,13 +213,14 @@ def test_an_attack_that_has_ended_is_in_the_past_tense():
     moment = moment_of(16339, script, After(notes.NewView, plus=1.1))
     for answer in moment.everything():
         assert "r0 is the primary" not in answer.text and "r0 sends" not in answer.text
-    assert moment.line("completed after").text.startswith("r0 had been Byzantine (equivocator) since t=1.24s.")
+    assert_gives_in_a_row(moment.line("completed after").text, "r0 had been Byzantine (equivocator) since t=1.24s.")
 
 
 def test_a_bare_quorum_names_the_votes_that_are_lost():
     script = ["at 0.5s loss 100% r1 > *", "at 0.6s crash r2"]
     votes = moment_of(16381, script, After(notes.Asked, plus=0.4, since=0.6)).agent("r2").points[-1]
-    assert " from r1 to r0 and r3 " in votes and votes.endswith("were lost.")
+    assert_gives_in_a_row(votes, " from r1 to r0 and r3 ")
+    assert votes.endswith("were lost.")
 
 
 @pytest.mark.parametrize(

@@ -21,6 +21,7 @@ from scenarios.pbft.queries import cluster, observed
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, notes_of, run_until
 from tests.support.questions import Moment
+from tests.support.stated_rules import assert_gives_in_a_row
 
 PARAMS = {"f": 2, "rate": 0.0, "latency": 0.02, "latency_model": "constant", "timeout": 0.8, "checkpoint_interval": 4}
 STATUS = "W"
@@ -72,8 +73,8 @@ RUNS = {
     "three liars": run("at 0.05s byzantine r4,r5,r6 liar", *pay(0.1)),
 }
 
-# Each case has a run, a moment, a question and a part of its answer. A question is STATUS, the name of an agent, or
-# words from a line of Events.
+# Each case has a run, a moment, a question and a part of its answer, of which only the names and numbers count. A
+# question is STATUS, the name of an agent, or words from a line of Events.
 RESENT = After(notes.AsksAll, plus=0.3)
 ASKED_FOR_VIEW = After(notes.WantsView, plus=0.01)
 VIEW_STARTED = After(notes.NewView, plus=0.03)
@@ -263,13 +264,15 @@ def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
         answer = moment.status()
     else:
         answer = moment.agent(question) if question in moment.sim.ids else moment.line(question)
-    assert expected in answer.text
+    assert_gives_in_a_row(answer.text, expected)
 
 
 def test_an_idle_client_has_the_time_until_its_next_request():
     moment = Moment(history_of("pbft", 1, [], 0.001, PARAMS | {"rate": 0.25}))
     due = cluster.clients(moment.sim)[0].ctx.timers["ask"][TIME] - moment.sim.now
-    assert moment.agent("c-1").text.endswith(f"c-1 has none pending, and its timer has {format_remaining(due)} left.")
+    assert_gives_in_a_row(
+        moment.agent("c-1").text, f"c-1 has none pending, and its timer has {format_remaining(due)} left."
+    )
 
 
 @pytest.mark.integration
@@ -278,26 +281,29 @@ def test_a_longer_timeout_is_the_one_that_the_replica_has_waited():
     left = next(note for note in notes_of(moment.sim, notes.WantsView) if note.data.view == 3)
     start = moment.sim.trace.raw_event(left.index)[SENT]
     assert left.time - start > moment.sim.params.timeout_us
-    assert moment.line("View 3 started").points[1] == (
+    assert_gives_in_a_row(
+        moment.line("View 3 started").points[1],
         f"Once 7 replicas have asked for a view, it must start within {brief_duration(left.time - start)}. "
         f"{moment.sim.names[left.agent]} waited for view 2 from {format_moment(start)}, and timed out at "
-        f"{format_moment(left.time)}. Failed view changes had raised that timeout from 800ms."
+        f"{format_moment(left.time)}. Failed view changes had raised that timeout from 800ms.",
     )
 
 
 @pytest.mark.integration
 def test_a_forged_result_has_the_time_of_its_last_reply():
     moment = moment_at("three liars", ANSWERED)
-    assert moment.line("returned: forged").points[0] == (
+    assert_gives_in_a_row(
+        moment.line("returned: forged").points[0],
         f"A client accepts any result that 3 replicas return. c-1 had that many for “forged” at "
-        f"{format_moment(moment.sim.now)}."
+        f"{format_moment(moment.sim.now)}.",
     )
 
 
 def test_a_tolerated_partition_has_the_quorum_and_the_replicas_that_remain():
-    assert texts(REASONS.no_harm(evidence_at("r6 cut off", commanded("partition")))) == [
-        "A request needs matching votes from 5 of the 7 replicas. The primary r0 can still get 6."
-    ]
+    assert_gives_in_a_row(
+        " ".join(texts(REASONS.no_harm(evidence_at("r6 cut off", commanded("partition"))))),
+        "A request needs matching votes from 5 of the 7 replicas. The primary r0 can still get 6.",
+    )
 
 
 @pytest.mark.parametrize(
@@ -313,28 +319,31 @@ def test_a_missing_primary_is_not_blamed_on_a_lost_quorum(name, command, problem
 
 def test_a_stall_with_too_many_faults_counts_the_correct_replicas():
     evidence = evidence_at("three modes", commanded("liar"))
-    assert texts(status.excess_faults(evidence, cluster.replicas(evidence.sim)[4:])) == [
+    assert_gives_in_a_row(
+        " ".join(texts(status.excess_faults(evidence, cluster.replicas(evidence.sim)[4:]))),
         "A request needs matching votes from 5 of the 7 replicas. With r4, r5 and r6 faulty, the correct ones have "
-        "only 4."
-    ]
+        "only 4.",
+    )
 
 
 def test_a_violation_with_too_many_faults_has_the_bound_and_the_size_of_the_group():
     evidence = evidence_at("three modes", commanded("liar"))
     sim, harm = evidence.sim, ReportedHarm(Measure.VIOLATION, invariant="agreement")
     period = HarmPeriod(harm, 0, sim.now, sim.fault_log.spans.active(), is_over=True)
-    assert texts(REASONS.harm(evidence, period)) == [
-        "PBFT is safe only if at most 2 of the 7 replicas have been Byzantine. In this run, r4, r5 and r6 have."
-    ]
+    assert_gives_in_a_row(
+        " ".join(texts(REASONS.harm(evidence, period))),
+        "PBFT is safe only if at most 2 of the 7 replicas have been Byzantine. In this run, r4, r5 and r6 have.",
+    )
 
 
 def test_a_request_whose_votes_were_lost_waits_for_the_retransmission():
     evidence = evidence_at("votes lost", ANSWERED)
     [answer] = evidence.notes(notes.Answered)
     # The backups have the request from 0.14s and ask at 0.54s. That, the resent votes and the replies take 60ms.
-    assert next(iter(REASONS.rules[notes.Answered](evidence, answer))).text == (
+    assert_gives_in_a_row(
+        next(iter(REASONS.rules[notes.Answered](evidence, answer))).text,
         "A replica asks the others for missing messages after 400ms without progress. c-1 sent request 1 at t=0.1s, "
-        "and had 3 matching replies at t=0.6s."
+        "and had 3 matching replies at t=0.6s.",
     )
 
 

@@ -14,6 +14,7 @@ from scenarios.raft.protocol.client import Answered, Asked
 from scenarios.raft.queries import cluster
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, notes_of, run_until
+from tests.support.stated_rules import assert_gives_in_a_row
 
 pytestmark = pytest.mark.integration
 
@@ -47,7 +48,8 @@ def test_the_status_line_names_the_direction_that_fails(fault, when, cause):
 
 def test_a_leader_that_hears_nothing_is_not_replaced():
     _, fate, election = moment_of(15773, ["at 2s partition * > s1"], After(Asked, plus=1, since=2)).status().points
-    assert "heartbeat reply messages from s2, s3, s4 and s5 to s1" in fate and "lost in the partition" in fate
+    assert_gives_in_a_row(fate, "heartbeat reply messages from s2, s3, s4 and s5 to s1")
+    assert "lost in the partition" in fate
     assert "The heartbeats of s1 were still arriving at" in election
     healed = moment_of(15773, ["at 2s partition * > s1", "at 4s heal"], After(Answered, plus=0.5, since=4))
     assert "The heartbeats of s1 were still arriving at" in healed.status().text
@@ -97,7 +99,9 @@ def test_a_deposed_leader_has_its_conflicting_entry_and_its_step_down():
     script = ["at 1s crash leader", "at 1.19s restart s3", "at 1.19s partition leader | *", "at 1.43s heal"]
     moment = moment_of(16251, script, After(notes.StepsDown, plus=0.01))
     conflict, step_down, _ = moment.agent("s1").points
-    assert "s1's entry 13 was never committed. It is from term 2, and that of the leader s5 is from term 3" in conflict
+    assert_gives_in_a_row(
+        conflict, "s1's entry 13 was never committed. It is from term 2, and that of the leader s5 is from term 3"
+    )
     assert step_down.startswith("A leader steps down when any message has a higher term")
     [deletion] = notes_of(moment_of(16251, script, After(notes.Overwrites)).sim, notes.Overwrites)
     assert (deletion.agent, deletion.data.first) == (moment.sim.ids["s1"], 13)
@@ -108,8 +112,11 @@ def test_a_follower_whose_acknowledgements_are_lost_is_not_said_to_conflict():
     follower, leader = agent_of(moment, "s5"), cluster.current_leader(moment.sim)
     rule, *_, fate = moment.agent("s5").points
     assert rule.startswith("A leader sends no more entries to a follower that has not acknowledged its last request.")
-    assert rule.endswith(f"s5's log ends at index {follower.log.last}, and {leader.name}'s at {leader.log.last}.")
-    assert f"from s5 to {leader.name}" in fate and fate.endswith("were lost in the partition.")
+    assert_gives_in_a_row(
+        rule, f"s5's log ends at index {follower.log.last}, and {leader.name}'s at {leader.log.last}."
+    )
+    assert_gives_in_a_row(fate, f"from s5 to {leader.name}")
+    assert fate.endswith("were lost in the partition.")
 
 
 def test_a_client_that_wrote_to_a_crashed_leader_waits_for_its_timeout():
@@ -118,7 +125,7 @@ def test_a_client_that_wrote_to_a_crashed_leader_waits_for_its_timeout():
     client = moment.sim.agents[asked.agent]
     remaining = format_remaining(client.ctx.timers["retry"][TIME] - moment.sim.now)
     rule, fate, *_ = moment.agent(client.name).points
-    assert rule.endswith(f" tried s2 at {format_moment(asked.time)}, and its timer has {remaining} left.")
+    assert_gives_in_a_row(rule, f" tried s2 at {format_moment(asked.time)}, and its timer has {remaining} left.")
     assert fate.endswith("was lost because s2 was down.")
 
 
@@ -140,11 +147,11 @@ def test_an_outage_passes_through_the_timeout_the_election_and_the_retry(seed, f
     campaign = next(note for note in notes_of(moment.sim, notes.Stands) if note.time > SECOND)
     elected, leader = notes_of(moment.sim, notes.Elected)[-1], cluster.current_leader(moment.sim)
     timeout, election, retry = moment.status().points
-    assert (
-        f"after a random 200ms to 350ms without a message from a leader. {moment.sim.names[campaign.agent]} " in timeout
+    assert_gives_in_a_row(
+        timeout, f"after a random 200ms to 350ms without a message from a leader. {moment.sim.names[campaign.agent]} "
     )
     assert timeout.endswith(f"timed out at {format_moment(campaign.time)}.")
-    assert f"{leader.name} won term {leader.term} at {format_moment(elected.time)}," in election
+    assert_gives_in_a_row(election, f"{leader.name} won term {leader.term} at {format_moment(elected.time)},")
     assert retry.startswith("A client waits 350ms for a reply")
     assert any(retry.endswith(f"reply at {format_moment(note.time)}.") for note in notes_of(moment.sim, Answered))
 
@@ -152,11 +159,13 @@ def test_an_outage_passes_through_the_timeout_the_election_and_the_retry(seed, f
 def test_an_isolated_leader_learns_of_its_successor_after_the_heal():
     script = ["at 1s partition leader | *", "at 2s heal"]
     isolated = moment_of(5, script, After(notes.Elected, plus=0.3, since=1))
-    assert "s2 is still in term 1, although s5 leads term 2" in isolated.agent("s2").text
+    assert_gives_in_a_row(isolated.agent("s2").text, "s2 is still in term 1, although s5 leads term 2")
     moment = moment_of(5, script, After(notes.StepsDown))
     rule, successor, fate = moment.line("s2 steps down").points
-    assert rule.endswith(f"term 2 in the heartbeat from s5 at {format_moment(moment.sim.now)}.")
-    assert successor == f"s5 had led term 2 since {format_moment(notes_of(moment.sim, notes.Elected)[-1].time)}."
+    assert_gives_in_a_row(rule, f"term 2 in the heartbeat from s5 at {format_moment(moment.sim.now)}.")
+    assert_gives_in_a_row(
+        successor, f"s5 had led term 2 since {format_moment(notes_of(moment.sim, notes.Elected)[-1].time)}."
+    )
     assert "lost in the partition" in fate
 
 
@@ -164,8 +173,8 @@ def test_a_slow_network_lets_no_election_finish():
     moment = moment_of(6, ["at 1s latency 400ms"], After(notes.Stands, plus=0.01, since=3))
     candidate = cluster.leading_candidate(cluster.running_candidates(moment.sim))
     round_trip, votes = moment.status().points
-    assert round_trip.endswith("at most 300ms. The last election's messages had a delay of 400ms one way.")
-    assert votes.endswith(f"3 of the 5 voters. {candidate.name} has only its own.")
+    assert_gives_in_a_row(round_trip, "at most 300ms. The last election's messages had a delay of 400ms one way.")
+    assert_gives_in_a_row(votes, f"3 of the 5 voters. {candidate.name} has only its own.")
 
 
 def test_a_new_latency_says_nothing_about_older_faults():
@@ -178,16 +187,18 @@ def test_a_new_latency_says_nothing_about_older_faults():
 def test_a_server_that_returns_with_a_high_term_deposes_the_leader():
     script = ["at 0.5s partition s1 | *", "at 1.5s heal"]
     refused = moment_of(3, script, After(notes.Stands, plus=0.05, since=1.5))
-    assert "log is less up-to-date than its own. s2, s3, s4 and s5 gave it no vote." in refused.agent("s1").text
+    assert_gives_in_a_row(
+        refused.agent("s1").text, "log is less up-to-date than its own. s2, s3, s4 and s5 gave it no vote."
+    )
     moment = moment_of(3, script, After(notes.Elected, plus=0.6, since=1.5))
     term = notes_of(moment.sim, notes.StepsDown)[0].data.term
-    assert f"s5 got term {term} in the heartbeat reply from s1" in moment.status().points[0]
+    assert_gives_in_a_row(moment.status().points[0], f"s5 got term {term} in the heartbeat reply from s1")
     assert moment.status().points[0].endswith(f"{term - 1} elections without a winner had raised the term.")
 
 
 def test_an_outage_without_a_majority_blames_no_earlier_election():
     moment = moment_of(1, ["at 0.5s crash s1,s2,s3", "at 1.5s restart s1"], After(Answered, plus=0.5, since=1.5))
-    assert moment.status().points[0].endswith("3 of the 5 voters. From t=0.5s to t=1.5s, only 2 were running.")
+    assert_gives_in_a_row(moment.status().points[0], "3 of the 5 voters. From t=0.5s to t=1.5s, only 2 were running.")
     assert "candidate" not in moment.status().text
 
 

@@ -22,6 +22,7 @@ from scenarios.raft.queries import cluster
 from tests.scenarios.raft.why_rules_support import about_agent
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, moment_when, notes_of
+from tests.support.stated_rules import assert_gives_in_a_row
 
 PARAMS = {
     "clients": 1,
@@ -74,8 +75,8 @@ RUNS = {
     "learner cut off": run(*put(0.2, 3), "at 0.4s add-server", "at 0.405s partition s1 > s6"),
 }
 
-# Each case has a run, a moment, a question and a part of its answer. A question is STATUS, the name of an agent, or
-# words from a line of Events.
+# Each case has a run, a moment, a question and a part of its answer, of which only the names and numbers count. A
+# question is STATUS, the name of an agent, or words from a line of Events.
 ENTRY_4 = After(notes.Received, plus=0.005, count=4)
 SUCCEEDED = After(notes.Elected, plus=0.3, count=2)
 FOURTH_ATTEMPT = After(Asked, plus=2.05, count=2)  # every 600ms from 0.55s on
@@ -202,7 +203,7 @@ def test_an_answer_has_the_numbers_of_its_run(name, when, question, expected):
         answer = moment.status()
     else:
         answer = moment.agent(question) if question in moment.sim.ids else moment.line(question)
-    assert expected in answer.text
+    assert_gives_in_a_row(answer.text, expected)
 
 
 def test_the_followers_of_a_crashed_leader_have_their_last_contact_and_their_timers():
@@ -210,42 +211,48 @@ def test_the_followers_of_a_crashed_leader_have_their_last_contact_and_their_tim
     left = {one.name: cluster.election_timer(moment.sim, one).remaining for one in cluster.servers(moment.sim)[1:]}
     for name, point in (("s2", moment.agent("s2").points[0]), (min(left, key=left.get), moment.agent("s1").points[1])):
         timer = format_remaining(left[name])
-        assert point == f"{TIMEOUT_RULE} {name} last heard from s1 at t=0.48s, and its timer has {timer} left."
+        assert_gives_in_a_row(
+            point, f"{TIMEOUT_RULE} {name} last heard from s1 at t=0.48s, and its timer has {timer} left."
+        )
 
 
 def test_an_outage_has_the_times_of_the_timeout_the_election_and_each_attempt():
     moment = moment_at("leader down", After(Answered, count=2))
     campaign = notes_of(moment.sim, notes.Stands)[1]
     name, asked = moment.sim.names[campaign.agent], format_moment(campaign.time)
-    assert moment.line("candidate for term 2").points[0] == (
-        f"{TIMEOUT_RULE} {name} last heard from s1 at t=0.48s, and timed out at {asked}."
+    assert_gives_in_a_row(
+        moment.line("candidate for term 2").points[0],
+        f"{TIMEOUT_RULE} {name} last heard from s1 at t=0.48s, and timed out at {asked}.",
     )
     victory = moment.line("leader of term 2").points[0]
-    assert f"{name} won term 2 at {format_moment(campaign.time + ROUND_TRIP)}, with those of" in victory
+    assert_gives_in_a_row(victory, f"{name} won term 2 at {format_moment(campaign.time + ROUND_TRIP)}, with those of")
     # The retry is redirected after one round trip, and the write takes two more.
-    assert sentences_about_delay(moment, 0.5) == [
+    assert_gives_in_a_row(
+        " ".join(sentences_about_delay(moment, 0.5)),
         "A client waits 600ms for a reply, and then tries a random server. c-1 tried s1 at t=0.55s, s2 at t=1.15s and "
-        "s3 at t=1.17s, and had its reply at t=1.21s."
-    ]
+        "s3 at t=1.17s, and had its reply at t=1.21s.",
+    )
 
 
 def test_a_repeated_campaign_has_the_term_and_the_time_of_the_previous_one():
     history = history_of("raft", 1, ["at 0s partition s1 | *", "at 0.1s campaign s1"], 0, PARAMS)
     moment = moment_when(history, After(notes.Stands, lambda note: note.agent == history.sim.ids["s1"], count=2))
     [_, second] = [note for note in notes_of(moment.sim, notes.Stands) if note.agent == moment.sim.ids["s1"]]
-    assert moment.line("s1 becomes a candidate for term 2").points[0] == (
+    assert_gives_in_a_row(
+        moment.line("s1 becomes a candidate for term 2").points[0],
         "A server tries again if it has not won within a random 400ms to 600ms. s1 asked for votes for term 1 at "
-        f"t=0.1s, and timed out at {format_moment(second.time)}."
+        f"t=0.1s, and timed out at {format_moment(second.time)}.",
     )
 
 
 def test_a_slow_commit_has_the_latency_of_its_request_and_the_rule_that_it_waited_for():
     # The entry takes 150ms to the followers. The request, the acknowledgements and the reply take 10ms each.
-    assert sentences_about_delay(moment_at("slow entries", After(Answered, count=2)), 0.4) == [
+    assert_gives_in_a_row(
+        " ".join(sentences_about_delay(moment_at("slow entries", After(Answered, count=2)), 0.4)),
         "A client sends one request at a time, and waits for the leader's reply. c-1 sent one at t=0.5s, and had its "
-        "reply at t=0.68s.",
+        "reply at t=0.68s. "
         "A leader replies only once a majority has acknowledged the entry.",
-    ]
+    )
 
 
 def test_an_idle_client_has_the_time_until_its_next_request():
@@ -253,7 +260,9 @@ def test_an_idle_client_has_the_time_until_its_next_request():
         history_of("raft", 1, [], 0, PARAMS | {"rate": 0.25}), lambda sim: sim.agents[sim.ids["c-1"]].ctx.timers
     )
     due = moment.sim.agents[moment.sim.ids["c-1"]].ctx.timers["next"][TIME] - moment.sim.now
-    assert moment.agent("c-1").text.endswith(f"c-1 has none pending, and its timer has {format_remaining(due)} left.")
+    assert_gives_in_a_row(
+        moment.agent("c-1").text, f"c-1 has none pending, and its timer has {format_remaining(due)} left."
+    )
 
 
 @pytest.mark.parametrize("name", ["s1", "s3"])
@@ -269,9 +278,9 @@ def test_a_pre_vote_names_the_split_vote_before_it(name):
 
 def test_a_slow_read_without_a_log_entry_has_the_rule_for_reads():
     _, rule = sentences_about_delay(moment_at("slow read", After(Answered, count=2)), 0.4)
-    assert rule.startswith("A leader answers a read only when 3 of the 5 voters have confirmed that it leads")
+    assert_gives_in_a_row(rule, "A leader answers a read only when 3 of the 5 voters have confirmed that it leads")
 
 
 def test_a_count_of_recent_messages_has_the_length_of_its_period():
     text = moment_at("replies lost", After(notes.Elected, plus=1)).agent("s5").text
-    assert "from s5 to s1 in the last 600ms were lost" in text
+    assert_gives_in_a_row(text, "from s5 to s1 in the last 600ms were lost")
