@@ -8,7 +8,7 @@ from engine.runtime.stories.log import ToldStop
 from tests.support.stop_rules import check_stop
 from tests.support.told_stories import stage_of
 
-NAME = r"[a-z]+-\d+|\b[a-z]\d+\b|\b(?=\w*\d)(?=\d*[a-f])[\da-f]{4}\b"  # of an agent or a task, or the short id of a block
+NAME = r"[a-z]+-\d+|\b[a-z]\d+\b|\b(?=\w*\d)(?=\d*[a-f])[\da-f]{4}\b"  # of an agent, a task or a block
 NUMBER = r"(?<![\w.])(\d+(?:,\d{3})*(?:\.\d+)?)(?: ?(m?s\b|%|×))?"
 
 

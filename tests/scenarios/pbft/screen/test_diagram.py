@@ -11,6 +11,7 @@ from scenarios.pbft.protocol import notes
 from scenarios.pbft.queries import cluster
 from tests.support.app import open_live_screen, play_to, press, screen_text
 from tests.support.countdowns import drawn_lines, drawn_picture, random_states
+from tests.support.stop_facts import assert_gives, names_in
 from tests.support.told_stories import press_through, start_demo
 from tests.widgets.main_view.support import text_lines
 from widgets.main_view.layout import compose
@@ -73,17 +74,15 @@ def test_the_drawn_votes_and_timers_are_those_of_the_replicas():
 @pytest.mark.parametrize("size", [NARROW, WIDE])
 def test_the_picture_at_each_stop_has_the_request_of_the_sentence(size):
     driver, named = start_demo("pbft", 2), 0
-    for told, _, _ in press_through(driver):
-        lines = drawn_lines(driver.sim, size)
+    sim = driver.sim
+    for told, story, _ in press_through(driver):
+        lines, note, request = drawn_lines(sim, size), told.stop.note, getattr(story, "request", None)
         assert len(lanes(lines)) >= 4
-        if match := re.search(r"equest (\d+) of (c-\d)", told.stop.text):
-            assert f"request {match[1]} of {match[2]}" in lines[0]
+        if request and not told.is_opening and sim.names[request.client] in names_in(told.stop.text):
+            assert_gives(lines[0], request.timestamp, sim.names[request.client])
             named += 1
-        if match := re.search(r"(c-\d) (?:sent|resent|got the result of) request (\d+)", told.stop.text):
-            assert f"request {match[2]} of {match[1]}" in lines[0]
-            named += 1
-        if match := re.search(r"made it (r\d)'s turn", told.stop.text):
-            assert "VIEW-CHANGE" in "".join(lines[:3]) and "♛" in lanes(lines)[match[1]]
+        if note and isinstance(note.data, notes.NewView):
+            assert "VIEW-CHANGE" in "".join(lines[:3]) and "♛" in lanes(lines)[sim.names[note.agent]]
     assert named >= 10
 
 
