@@ -13,7 +13,6 @@ from tests.support.scenarios import NAMES
 TEXT_VALUES = {"weights": "9,1,1", "profile": "A>B>C:3; B>C>A:2"}
 TEXT_VALUES |= {"capacity": "cpu:2,gpu:1", "discounts": "0.5,0.6"}
 NO_CONDITION = Condition("")
-MISSING_WARNINGS = {"messaging": [({"delivery": "at-most-once"}, "timeout")]}
 
 
 def other_value(spec, value):
@@ -118,7 +117,7 @@ def test_a_parameter_changes_the_default_run_or_gives_a_warning(name):
 @pytest.mark.parametrize("name", NAMES)
 def test_a_parameter_changes_every_variant_or_gives_a_warning(name):
     found = [(variant, one) for variant in variants(name)[1:] for one in ignored_without_warning(name, variant)]
-    assert found == MISSING_WARNINGS.get(name, [])
+    assert found == []
 
 
 @pytest.mark.integration

@@ -64,6 +64,11 @@ class MessagingParams(NetworkParams, frozen=True, kw_only=True):
         Ignored("brokers", unless={"pattern": ("pubsub", "queue")}, commands=("publish", "subscribe")),
         Ignored("backoff", when={"delivery": "at-most-once"}),
         Ignored("retries", when={"delivery": "at-most-once", "pool": 0}),
+        Ignored(
+            "timeout",
+            when={"delivery": "at-most-once", "pool": 0, "pattern": "direct"},
+            commands=("publish", "subscribe"),
+        ),
     )
 
     def input_warnings(self) -> tuple[str, ...]:

@@ -13,7 +13,8 @@ from scenarios.launch import launch
 from tests.support.invariants import violated
 
 EXPERIMENTS = {one.name: one for one in Auction.experiments}
-each_seed = pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.slow)])
+SEEDS = range(2)
+each_seed = pytest.mark.parametrize("seed", SEEDS)
 
 
 def start(name: str, seed: int, script: str | None = None, **changes: Any) -> Simulation:

@@ -30,6 +30,7 @@ def test_a_side_without_a_quorum_has_only_lower_bounds(capsys: pytest.CaptureFix
 
 
 @pytest.mark.parametrize(("other", "is_named"), [("pow", True), ("voting", False)])
+@pytest.mark.uses()
 def test_profile_points_to_finality(capsys: pytest.CaptureFixture[str], other: str, is_named: bool) -> None:
     assert main(["profile", other, "pbft"]) == 2
     assert ("run finality" in capsys.readouterr().err) == is_named

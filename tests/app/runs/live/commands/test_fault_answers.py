@@ -253,6 +253,7 @@ def test_the_line_of_a_partition_stays_true_when_other_faults_end():
 @pytest.mark.integration(everywhere=True)
 def test_a_worker_that_has_just_registered_is_not_called_silent():
     demo = Demo("scaling", 1)
+    demo.give("skew w-1 +1ms")  # without a fault, the status line gives no details of a periodic spike
     demo.go_to(11.1)
     assert re.search(r"new w-\d.* as idle", demo.status())
 
