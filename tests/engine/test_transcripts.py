@@ -10,6 +10,7 @@ expected output. Comments start with `#`.
 A scenario's stories.txt has the wording of its stories, so that no other test needs to. Each case in it begins with
 `demo NAME parameter=value… seed=N`, and its output is the stops. Its input is a command, `run TIME`, `explain [AGENT]`
 for "How it works", or `suggested [TITLE]`, which presses `N` through all suggested faults or through one.
+`why` prints the status line and the answer to `W`, and `why AGENT` the answer to `w`.
 """
 
 from collections.abc import Iterator
@@ -35,6 +36,7 @@ from tests.support.crash_points import Payments
 from tests.support.engine import BusyScenario, PuppetScenario
 from tests.support.normal_case import tell
 from tests.support.paths import SCENARIO_TESTS
+from tests.support.questions import Moment
 from tests.support.told_stories import Arrival, play_through, press_through, stage_of, start_demo
 
 ENGINE_FILES = {path.stem: path for path in Path(__file__).with_name("transcripts").glob("*.txt")}
@@ -169,6 +171,11 @@ class StoryPlayer:
         if verb == "explain":
             for told in tell(self.sim, rest or None):
                 yield from stop_lines(told, "How it works")
+            return
+        if verb == "why":
+            moment = Moment(self.driver.history)
+            asked = moment.agent(rest) if rest else moment.status()
+            yield from [asked.question, *[f"  {point}" for point in asked.points]]
             return
         for told, story, offer in self.arrivals(verb, rest):
             yield from stop_lines(told, f"{type(story).__name__}.{stage_of(story)}", offer)

@@ -13,8 +13,7 @@ from scenarios.launch import launch
 from tests.support.invariants import violated
 
 EXPERIMENTS = {one.name: one for one in Auction.experiments}
-SEEDS = range(2)
-each_seed = pytest.mark.parametrize("seed", SEEDS)
+each_seed = pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.slow)])
 
 
 def start(name: str, seed: int, script: str | None = None, **changes: Any) -> Simulation:

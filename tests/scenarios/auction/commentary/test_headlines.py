@@ -5,22 +5,17 @@ import pytest
 from engine.declarations.stories import obstacle_of
 from scenarios.auction.commentary.why.hooks import REASONS
 from swarmscope import simulate
+from tests.support.stop_facts import assert_gives, numbers_in
 from tests.support.told_stories import start_demo
 
 
-@pytest.mark.parametrize(
-    ("command", "start"),
-    [
-        ("byzantine c-01 doubler", "The manager counts the bid that arrives first, and has ignored 1 duplicate bid"),
-        ("byzantine c-01 late", "The manager has rejected 1 late bid so far"),
-    ],
-)
-def test_an_attack_is_shown_with_its_effect(command: str, start: str) -> None:
-    script = f"at 0s latency 20ms\nat 0s {command}"
+@pytest.mark.parametrize("mode", ["doubler", "late"])
+def test_an_attack_is_shown_with_the_count_of_its_rejected_bids(mode: str) -> None:
+    script = f"at 0s latency 20ms\nat 0s byzantine c-01 {mode}"
     [line] = REASONS.plain_headlines(
         simulate("auction", {"contractors": 3, "tasks": 1, "gap": 0, "window": 0.3}, 1, 0.6, script=script)
     )
-    assert line.texts[0].startswith(start)
+    assert numbers_in(line.texts[0]) == [1]
 
 
 def test_a_defaulter_has_no_status_line_before_its_award_fails() -> None:
@@ -51,4 +46,4 @@ def test_a_second_award_has_its_reason() -> None:
     sim = start_demo("auction", 29467, "at 4s crash m-1").sim
     sim.run(until=19)
     [line] = REASONS.plain_headlines(sim)
-    assert "Re-awarded t-02: c-06's lease on it had expired" in line.texts
+    assert_gives(line.texts[0], "t-02", "c-06")

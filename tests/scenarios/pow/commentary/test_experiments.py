@@ -14,8 +14,7 @@ from scenarios.pow.queries.cluster import miners
 from scenarios.pow.scenario import ProofOfWork
 
 EXPERIMENTS = {experiment.name: experiment for experiment in ProofOfWork.experiments}
-SEEDS = range(2)
-each_seed = pytest.mark.parametrize("seed", SEEDS)
+each_seed = pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.slow)])
 
 
 def start(name: str, seed: int, **changes: Any) -> Simulation:

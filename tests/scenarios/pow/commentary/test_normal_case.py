@@ -7,6 +7,7 @@ from engine.declarations.normal_case import MAX_STOP_CELLS, normal_case_of, word
 from scenarios.pow.queries import cluster
 from scenarios.pow.screen.views import main_view
 from tests.support.normal_case import run_to_next_stop, tell
+from tests.support.stop_facts import assert_gives
 from tests.support.stop_rules import check_stop
 from tests.support.told_stories import start_demo
 
@@ -54,4 +55,4 @@ def test_the_story_ends_at_the_block_limit():
 
 def test_the_status_has_the_height_of_the_best_chain():
     sim = demo_at(30, 1)
-    assert wordings_of(normal_case_of(sim).status, sim)[0].endswith(f" {sim.metrics()['height']} blocks")
+    assert_gives(wordings_of(normal_case_of(sim).status, sim)[0], sim.metrics()["height"])

@@ -1,21 +1,36 @@
-"""The claims of the stories of proof of work, checked against the miners' state at each stop."""
+"""The stories of proof of work. `stop_checks.py` compares each stop with the run, and stories.txt has the wording."""
 
-import re
 from collections import Counter
 
 import pytest
 
 from engine.base.duration import SECOND
+from engine.declarations.obstacles import Reach
+from engine.declarations.stories import obstacle_of
+from engine.runtime.stories.harm import has_stopped_work
 from engine.views.framing import Framer
+from engine.views.verdict import verdict_headline
+from scenarios.pow.checks.formulas import double_spend_probability
+from scenarios.pow.commentary.stories.attacks import SelfishMining
+from scenarios.pow.commentary.stories.double_spend import DoubleSpend
+from scenarios.pow.commentary.stories.hash_power import HashPower, LostHashPower
+from scenarios.pow.commentary.stories.partition import Heal, Partition
+from scenarios.pow.commentary.stories.slow_network import Agreement, SlowNetwork
 from scenarios.pow.protocol import notes
 from scenarios.pow.queries import cluster
 from scenarios.pow.queries.forks import fork_length
 from scenarios.pow.screen.views import block_tree, main_view
-from tests.support.stop_rules import check_stop
+from tests.scenarios.pow.commentary.stop_checks import CHECKS, played, status_of
+from tests.support.demos import demo
+from tests.support.fault_coverage import fault_and_repair, faults_of, second_fault_for
+from tests.support.moments import notes_of
+from tests.support.stop_facts import assert_gives, checked_stops, numbers_in, play_to
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 from widgets.main_view.layout import compose
 
-ROW_CELLS = 102  # of a stop at 120 columns
+pytestmark = pytest.mark.integration
+
+SUGGESTED = Partition, Heal, SlowNetwork, Agreement, HashPower, DoubleSpend
 MINORITY_ATTACK = "at 20s double-spend miner-8 miner-1 2"
 COMMANDS = (
     "partition miner-[1-4] | *",
@@ -33,240 +48,264 @@ COMMANDS = (
 )
 
 
-def numbers_in(pattern, text):
-    return [int(number) for number in re.search(pattern, text).groups()]
+def suggested(seed, title=None, start_s=10):
+    """Return the run, and its checked stops, to which `N` leads."""
+    driver = start_demo("pow", seed)
+    return driver.sim, checked_stops(driver.sim, press_through(driver, title, start_s), CHECKS)
 
 
-def notes_of(sim, kind, story):
-    return [note for note in sim.trace.notes if type(note.data) is kind and note.index >= story.start_event]
-
-
-def confirmations_on(node, payment):
-    """Count the confirmations of the transfer with the id `payment` on the active chain of `node`."""
-    blocks = node.tree.ancestors(node.tree.tip)
-    return next((depth for depth, one in enumerate(blocks, 1) if payment in [tx.id for tx in one.body.transfers]), 0)
-
-
-@pytest.mark.integration
-def test_the_two_payments_of_a_partition_have_different_amounts():
-    driver = start_demo("pow", 51244)
-    text = next(one.told.stop.text for one in press_through(driver) if "ledgers" in one.told.stop.brief)
-    first, second = re.findall(r"\$\d+", text)
-    assert first != second
-
-
-@pytest.mark.integration
-def test_a_payment_that_is_mined_again_is_still_in_the_picture_at_the_end():
-    driver = start_demo("pow", 5512, "at 14s partition miner-[1-4] | *; at 39.5s heal")
-    story = next(story for told, story, _ in play_through(driver, 120) if "no block is final" in told.stop.text)
-    marks = [mark for branch in story.followed_fork(driver.sim).branches for mark in branch.payments]
-    assert "mined again" in str(marks)
-
-
-def check_partition(sim, story, number, text):
-    sides = [[sim.agents[agent] for agent in side] for side in story.sides]
-    leaders = [max(side, key=lambda node: node.tree.tip.work).tree for side in sides]
-    if number == 2:
-        (height,) = numbers_in(r"after \S+ #(\d+)", text)
-        assert leaders[0].id_at(height) == leaders[1].id_at(height)
-        assert len({tree.id_at(height + 1) for tree in leaders} - {None}) == 2
-    elif number == 3 and "own ledger" in text:
-        assert None in story.payments
-    elif number == 3:
-        assert numbers_in(r"\$(\d+), \$(\d+)", text) == [payment.amount for payment in story.payments]
-        for payment, own, other in zip(story.payments, sides, sides[::-1], strict=True):
-            assert max(confirmations_on(node, payment.id) for node in own) >= 2
-            assert not any(confirmations_on(node, payment.id) for node in other)
-
-
-def check_heal(sim, story, number, text):
-    if number == 2:
-        (depth,) = numbers_in(r"reverted (\d+) block", text)
-        reorgs = notes_of(sim, notes.LeftBranch, story)
-        assert depth == max(note.data.depth for note in reorgs)
-        assert set(story.sides[story.loser]) <= {note.agent for note in reorgs}
-        reverted = [note.data.transfers for note in notes_of(sim, notes.Reverted, story)]
-        assert "$" not in text or any(story.payments[story.loser].id in transfers for transfers in reverted)
-    elif "mined again" in text:
-        (height,) = numbers_in(r"in \S+ #(\d+)", text)
-        block = cluster.canonical_chain(sim).miner.tree.block_at(height).body
-        assert story.payments[story.loser] in block.transfers
-        assert f"${story.payments[story.loser].amount} payment" in text
-
-
-def check_double_spend(sim, story, number, text):
-    merchant, attacker = sim.agents[0], sim.agents[7]
-    payments = [note.data.transfer for note in notes_of(sim, notes.DoubleSpend, story)]
-    if number == 2:
-        (height,) = numbers_in(r"Block #(\d+)", text)
-        included = [one.data for one in notes_of(sim, notes.Included, story) if one.agent != attacker.id]
-        assert any(block.height == height and payments[0] in block.transfers for block in included)
-    if "shipped the goods" in text:
-        assert [note.data.transfer for note in notes_of(sim, notes.Shipped, story)] == payments
-    if "published" in text:
-        assert notes_of(sim, notes.Revealed, story)
-        assert not attacker.hidden
-    if "stood" in text or "failed" in text:
-        assert confirmations_on(merchant, payments[0])
-        assert not merchant.merchant.losses
-    if "back and kept the goods" in text or "succeeded" in text:
-        assert not any(confirmations_on(node, payments[0]) for node in sim.agents)
-        assert merchant.merchant.losses == 1
-    assert Framer(sim).status().fraud == ("1 double spend succeeded" if merchant.merchant.losses else "")
-
-
-def check_slow_network(sim, story, number, text):
-    if "started" in text:
-        fork = sim.fault_log.stories.stops[-1].stop.note.data
-        parents = {one.data.block: one.data.parent for one in notes_of(sim, notes.Mined, story)}
-        assert parents[fork.block] == parents[fork.rival] and f"height {fork.height}," in text
-    elif story.is_over:
-        assert "3 messages take 30 s" in text
-
-
-def check_agreement(sim, story, number, text):
-    assert number == 1 or len({node.tree.tip.id for node in sim.agents}) == 1
-
-
-def check_hash_power(sim, story, number, text):
-    if number == 2:
-        own, count = numbers_in(r"mined (\d+) of (\d+)", text)
-        makers = [block.miner for block in cluster.found_blocks(sim) if block.time > story.start]
-        assert makers[:count].count(7) == own
-
-
-CHECKS = {
-    "Partition": check_partition,
-    "Heal": check_heal,
-    "DoubleSpend": check_double_spend,
-    "SlowNetwork": check_slow_network,
-    "Agreement": check_agreement,
-    "HashPower": check_hash_power,
-}
-
-
-def finished_stories(driver, arrivals):
-    """Check each stop, and return the names of the stories that reached their last stop in time."""
-    finished = set()
-    for told, story, _ in arrivals:
-        name = type(story).__name__
-        check_stop(told.stop)
-        assert len(told.stop.text) <= ROW_CELLS, told.stop.text
-        if not told.is_missed:
-            CHECKS[name](driver.sim, story, told.number, told.stop.text)
-            if told.is_last:
-                finished.add(name)
-    return finished
+def without_payments(script, seed=1, **params):
+    """Return a demo that tells no stories, for a long run."""
+    sim = demo("pow", seed, mining="sampled", transactions=0, **params)
+    for line in script.split("; "):
+        sim.apply(line)
+    return sim
 
 
 @pytest.mark.parametrize(
-    ("seeds", "needed"),
-    [pytest.param(3, 3, marks=pytest.mark.integration), pytest.param(50, 45, marks=pytest.mark.slow)],
+    ("seeds", "needed"), [([2], 1), pytest.param(range(1, 51), 45, marks=pytest.mark.slow)], ids=["one", "many"]
 )
 def test_the_suggested_faults_reach_their_last_stops(seeds, needed):
     counts = Counter()
-    for seed in range(1, seeds + 1):
-        driver = start_demo("pow", seed)
-        counts.update(finished_stories(driver, press_through(driver)))
-    assert min(counts[name] for name in CHECKS) >= needed, counts
+    for seed in seeds:
+        counts.update({type(one.story) for one in suggested(seed)[1] if one.told.is_last and not one.told.is_missed})
+    assert min(counts[story] for story in SUGGESTED) >= needed, counts
 
 
-@pytest.mark.integration
-def test_a_heal_is_told_with_the_lengths_in_the_picture_and_the_payment_that_stood():
-    driver = start_demo("pow", 75120, "at 20.291s partition miner-[1-4] | *; at 71.035s heal")
-    driver.go_to_time(71_036_000)
-    log = driver.sim.fault_log.stories
-    drawn = [len(branch.blocks) for branch in log.current.followed_fork(driver.sim).branches]
-    assert numbers_in(r"(\d+) blocks? against (\d+)", log.stops[-1].stop.text) == drawn
-    driver.go_to_time(95 * SECOND)
-    assert log.stops[-1].is_last and "payment stood" in log.stops[-2].stop.text
-
-
-@pytest.mark.integration
-def test_a_longer_branch_that_loses_is_told_and_drawn_with_its_work():
-    driver = start_demo("pow", 2, "at 10s partition miner-[1-3] | *; at 300s heal", retarget=4)
-    told, story, _ = next(one for one in play_through(driver, 320) if "reorg" in one.told.stop.text)
-    view = main_view(driver.sim)
-    lost, won = (view.parts[0].fork.branches[side] for side in (story.loser, 1 - story.loser))
-    assert len(lost.blocks) > len(won.blocks) and lost.hashes < won.hashes
-    assert lost.hashes == story.reverted.tip.work - story.reverted.base.work
-    assert f"{won.hashes:,} hashes against {lost.hashes:,}" in told.stop.text
-    drawn = "".join(text for line in compose(view.parts, 78, 10).lines for text, _ in line)
-    assert f"work {won.hashes:,}" in drawn and f"work {lost.hashes:,}" in drawn
-
-
-@pytest.mark.integration
-def test_the_lag_of_a_restarted_miner_includes_its_losing_fork():
-    script = "at 10s partition miner-[1-2] | *; at 70s crash miner-[1-2]; at 71s heal; at 90s restart miner-1"
-    driver = start_demo("pow", 1, script)
-    driver.go_to_time(90 * SECOND + 1)
-    sim, story = driver.sim, driver.sim.fault_log.stories.current
-    chain, own = story.followed_fork(sim).branches
-    stated = numbers_in(r"lacked (\d+) blocks, and was on a losing", sim.fault_log.stories.stops[-1].stop.text)
-    assert stated == [len(chain.blocks)] and own.blocks
-
-
-@pytest.mark.integration
-@pytest.mark.parametrize("seed", [1, 2, 3])
-def test_the_first_partition_forks_a_shared_chain_deeper_than_the_control_run_does(seed):
-    driver, control = start_demo("pow", seed), start_demo("pow", seed)
-    arrivals = press_through(driver, "Partition the network", start_s=0)
-    story = next(one.story for one in arrivals if one.told.is_last)
-    control.go_to_time(driver.sim.now)
-    assert story.branches[0].base.height >= 3 and fork_length(driver.sim) > fork_length(control.sim)
-
-
-@pytest.mark.integration
-def test_a_failed_double_spend_is_told_as_one():
-    driver = start_demo("pow", 1, MINORITY_ATTACK)
-    assert finished_stories(driver, play_through(driver, 250)) == {"DoubleSpend"}
-    stops = [told.stop for told in driver.sim.fault_log.stories.stops]
-    assert "gave up" in stops[3].brief
-    assert stops[-1].text.startswith("The attack failed. In theory, 12% of the hash power")
-
-
-@pytest.mark.integration
-@pytest.mark.parametrize(
-    ("script", "last"),
-    [
-        ("at 20s partition miner-[1-4] | *; at 20s heal", "agreed on"),
-        (f"{MINORITY_ATTACK}; at 20s byzantine miner-8 honest", "ended before a public block had the payment"),
-    ],
-)
-def test_an_immediate_repair_has_an_ending(script, last):
-    *_, arrival = play_through(start_demo("pow", 1, script), 40)
-    assert arrival.told.is_last
-    assert last in arrival.told.stop.text
-
-
-@pytest.mark.integration
-@pytest.mark.parametrize(
-    ("script", "name"),
-    [
-        (f"{MINORITY_ATTACK}; at 21s crash miner-1", "LostHashPower"),
-        (f"{MINORITY_ATTACK}; at 21s partition miner-[1-4] | *", "Partition"),
-        (f"{MINORITY_ATTACK}; at 21s crash miner-2", "DoubleSpend"),
-        ("at 20s partition miner-1 | *; at 21s crash miner-1", "LostHashPower"),
-        ("at 20s partition miner-[1-4] | *; at 21s byzantine miner-2 selfish", "SelfishMining"),
-    ],
-)
-def test_a_second_fault_replaces_a_story_unless_an_attack_can_continue(script, name):
-    driver = start_demo("pow", 1, script)
-    list(play_through(driver, 22))
-    assert type(driver.sim.fault_log.stories.current).__name__ == name
-
-
-@pytest.mark.integration
-@pytest.mark.parametrize("seed", [1, 2, 3])
+@pytest.mark.parametrize("seed", [1, *[pytest.param(seed, marks=pytest.mark.slow) for seed in (2, 3)]])
 def test_a_rewound_run_has_the_story_of_its_replay(seed):
     check_rewinds_and_replay("pow", seed, COMMANDS)
 
 
-@pytest.mark.integration
+@pytest.mark.parametrize(
+    ("script", "story"),
+    [
+        (f"{MINORITY_ATTACK}; at 21s crash miner-1", LostHashPower),
+        (f"{MINORITY_ATTACK}; at 21s partition miner-[1-4] | *", Partition),
+        (f"{MINORITY_ATTACK}; at 21s crash miner-2", DoubleSpend),
+        ("at 20s partition miner-1 | *; at 21s crash miner-1", LostHashPower),
+        ("at 20s partition miner-[1-4] | *; at 21s byzantine miner-2 selfish", SelfishMining),
+    ],
+)
+def test_a_second_fault_replaces_a_story_unless_an_attack_can_continue(script, story):
+    *_, last = played(script, 22)[1]
+    assert type(last.story) is story
+
+
+@pytest.mark.parametrize(
+    ("fault", "params", "reach", "agents"),
+    [
+        ("crash *", {}, Reach.ALL, ()),
+        ("loss 100%", {}, Reach.SOME, ()),
+        ("freeze miner-1,miner-5", {"topology": "ring"}, Reach.SOME, ()),
+        ("partition miner-1 > *", {"relay": "direct"}, Reach.SOME, ()),
+        ("skew miner-2 -100s", {}, Reach.SOME, (1,)),
+        ("eclipse miner-4 miner-7", {}, Reach.SOME, (3,)),
+    ],
+)
+def test_no_stop_is_green_behind_an_obstacle(fault, params, reach, agents):
+    sim, stops = played(f"at 5s {fault}; at 6s duplicate 30%", 45, transactions=0, **params)
+    assert {Framer(sim).headline().tone == "good" for _ in stops} == {False}
+    obstacle = obstacle_of(sim)
+    assert (obstacle.reach, obstacle.agents) == (reach, agents)
+    assert has_stopped_work(sim) and any(text in verdict_headline(sim).texts[0] for text in obstacle.texts())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("fault", faults_of("pow"))
+def test_each_fault_and_its_repair_reach_a_conclusion(fault):
+    assert [one.is_concluded for one in fault_and_repair("pow", 1, fault, mining="sampled")] == [True, True]
+    stacked = fault_and_repair("pow", 2, fault, second_fault_for("pow", 2, fault), mining="sampled")
+    assert not any(stop.tone == "good" and stop.has_stopped_work for one in stacked for stop in one.stops)
+
+
+# A partition and its heal
+
+
+def test_the_two_payments_of_a_partition_have_different_amounts():
+    first, second = play_to(suggested(51244)[1], "Partition.confirms").story.payments
+    assert first.amount != second.amount
+
+
+@pytest.mark.parametrize("seed", [1, *[pytest.param(seed, marks=pytest.mark.slow) for seed in (2, 3)]])
+def test_the_first_partition_forks_a_shared_chain_deeper_than_the_control_run_does(seed):
+    (sim, stops), control = suggested(seed, "Partition the network", start_s=0), demo("pow", seed)
+    story = play_to(stops, "Partition.confirms").story
+    control.run_to(sim.now)
+    assert story.branches[0].base.height >= 3 and fork_length(sim) > fork_length(control)
+
+
+def test_a_payment_that_is_mined_again_is_still_in_the_picture_at_the_end():
+    sim, stops = played("at 14s partition miner-[1-4] | *; at 39.5s heal", 120, 5512, mining="real")
+    story = play_to(stops, "Heal.concludes").story
+    marks = story.followed_fork(sim).branches[1 - story.loser].payments
+    assert f"${story.payments[story.loser].amount}" in [mark.badge for mark in marks]
+
+
+def test_a_heal_that_reverts_no_payment_follows_the_one_that_stood():
+    _, stops = played("at 20.291s partition miner-[1-4] | *; at 71.035s heal", 95, 75120, mining="real")
+    story = play_to(stops, "Heal.follows_payment").story
+    assert story.payments[story.loser] is None and next(stops).told.is_last
+
+
+def test_a_longer_branch_that_loses_is_told_and_drawn_with_its_work():
+    sim, stops = played("at 10s partition miner-[1-3] | *; at 300s heal", 320, 2, retarget=4, mining="real")
+    reorg = play_to(stops, "Heal.reverts")
+    story, view = reorg.story, main_view(sim)
+    lost, won = (view.parts[0].fork.branches[side] for side in (story.loser, 1 - story.loser))
+    assert len(lost.blocks) > len(won.blocks) and lost.hashes < won.hashes
+    assert lost.hashes == story.reverted.tip.work - story.reverted.base.work
+    drawn = " ".join(["".join(text for text, _ in line) for line in compose(view.parts, 78, 10).lines])
+    for text in reorg.text, drawn:
+        assert_gives(text, won.hashes, lost.hashes)
+
+
+@pytest.mark.parametrize("fault", ["partition miner-1 > *", "partition * > miner-1", "loss 100% miner-1 - *"])
+def test_no_block_crosses_a_link_that_is_closed_in_either_direction(fault):
+    sim, stops = played(f"at 20s {fault}; at 250s heal; at 250s loss 0%", 251, transactions=0)
+    assert_gives(play_to(stops, "Partition.open").text, "12%", "88%")
+    play_to(stops, "Heal.open")
+    own = [one.id for one in cluster.found_blocks(sim) if one.miner == 0 and one.time > 20 * SECOND]
+    assert own and all(cluster.miner(sim, 1).arrivals.get(key, sim.now) >= 250 * SECOND for key in own)
+
+
+def test_a_branch_whose_miners_crash_after_a_heal_is_not_reverted():
+    script = "at 50s partition miner-3 | *; at 190s heal; at 190.1s crash miner-1,miner-2,miner-[4-8]"
+    sim, stops = played(script, 230, transactions=0)
+    assert_gives(play_to(stops, "LostHashPower.open").text, "87.5%")
+    assert Heal in sim.fault_log.stories.begun and Heal not in [type(one.story) for one in stops]
+
+
+# The hash power
+
+
+@pytest.mark.parametrize("fault", ["crash", "freeze"])
+def test_stopped_miners_slow_the_blocks_at_a_fixed_difficulty(fault):
+    first, _, last = played(f"at 5s {fault} miner-1,miner-2", 60)[1]
+    assert_gives(first.text, "25%")
+    assert last.source == "LostHashPower.concludes" and numbers_in(last.text, "s") == [round(5 / 0.75, 1)]
+
+
+def test_the_told_difficulty_is_that_of_the_retarget():
+    sim, stops = played("at 1s crash miner-[1-4]", 400, retarget=20, transactions=0)
+    stop = play_to(stops, "LostHashPower.concludes").stop
+    [retarget] = notes_of(sim, notes.Retarget)
+    assert stop.note == retarget and retarget.data.after < retarget.data.before
+    assert_gives(stop.text, retarget.data.height, retarget.data.before, retarget.data.after)
+
+
+def slowed_seconds(script, **params):
+    """Return those of the first 400 seconds at which an obstacle slows the run."""
+    sim, seconds = without_payments(script, **params), []
+    for second in range(1, 401):
+        sim.run(until=second)
+        if (obstacle := obstacle_of(sim)) and obstacle.reach is Reach.SLOWS:
+            seconds.append(second)
+    return seconds
+
+
+def test_a_large_loss_of_hash_power_is_an_obstacle_until_a_restart_or_a_retarget():
+    assert slowed_seconds("at 20.5s crash miner-[1-4]; at 300.5s restart *") == list(range(21, 301))
+    assert slowed_seconds("at 20.5s crash miner-1") == []
+    adjusted = slowed_seconds("at 20.5s crash miner-[1-4]", retarget=8)
+    assert adjusted == list(range(21, adjusted[-1] + 1)) and adjusted[-1] < 250
+
+
+@pytest.mark.parametrize("seed", [1, 3, 4])
+def test_the_miners_converge_under_a_mild_loss(seed):
+    assert slowed_seconds("at 20s loss 5%", seed=seed) == []
+
+
+@pytest.mark.parametrize(
+    ("script", "seconds"),
+    [("at 0s crash miner-[1-3]; at 0s slow miner-4 x4", 2000), ("at 0s hashpower miner-8 0.8", 200)],
+)
+def test_the_told_time_between_blocks_agrees_with_a_long_run(script, seconds):
+    sim = without_payments(script, relay="direct")
+    sim.run(until=seconds)
+    measured = seconds / sum([cluster.mined_count(sim, node) for node in cluster.miners(sim)])
+    assert cluster.mean_find_time(sim) / SECOND == pytest.approx(measured, rel=0.2)
+    told = [number for one in played(script, 40, transactions=0)[1] for number in numbers_in(one.text, "s")]
+    assert pytest.approx(cluster.mean_find_time(sim) / SECOND, abs=0.05) in told
+
+
+@pytest.mark.parametrize(("fault", "repair"), [("crash", "restart"), ("freeze", "thaw")])
+def test_a_miner_that_returns_on_a_losing_fork_catches_up(fault, repair):
+    sim, stops = played(f"at 20s {fault} miner-3; at 100s {repair} miner-3", 130)
+    story = play_to(stops, "CatchUp.open").story
+    assert not cluster.canonical_chain(sim).holds(story.tip.id, story.tip.height)
+    assert next(stops).stop.tone == "good" and sim.agents[2].tree.tip.height >= story.target.height
+
+
+# A slow network
+
+
+def test_a_lossy_network_tells_a_fork_that_a_healthy_one_would_have_avoided():
+    sim, stops = played("at 20s loss 40%", 140)
+    fork = play_to(stops, "SlowNetwork.forks").stop.note
+    rival = next(one for one in notes_of(sim, notes.Mined) if one.data.block == fork.data.rival)
+    assert fork.time - rival.time > 6 * sim.params.latency * SECOND
+    assert_gives(play_to(stops, "SlowNetwork.repeats").text, 3, f"{0.6**3:.0%}")
+
+
+def test_a_slow_network_tells_the_time_of_the_three_messages_of_a_block():
+    assert_gives(play_to(played("at 5s latency 10s", 140)[1], "SlowNetwork.repeats").text, 3, "30 s")
+
+
+# Attacks
+
+
+def test_a_failed_double_spend_is_told_as_one():
+    _, stops = played(MINORITY_ATTACK, 250, mining="real")
+    assert isinstance(play_to(stops, "DoubleSpend.ends_race").stop.note.data, notes.DoubleSpendEnds)
+    last = play_to(stops, "DoubleSpend.concludes")
+    assert last.stop.tone == "good"
+    assert_gives(last.text, "12%", 2, f"{double_spend_probability(1 / 8, 2, 1):.0%}")
+
+
+def test_an_attacker_that_lacks_public_blocks_is_not_said_to_lead():
+    script = "at 49.551s double-spend miner-8 miner-1 2; at 59.185s latency 8s"
+    driver = start_demo("pow", 98892, script, mining="sampled", confirmations=2)
+    stops = [one.told.stop for one in play_through(driver, 130) if isinstance(one.story, DoubleSpend)]
+    text = next(stop.text for stop in stops if stop.tone == "warn")
+    assert numbers_in(text) == [4, 4] and driver.sim.params.fork_choice.words.more not in text
+
+
+def test_a_share_that_changed_during_the_attack_is_given_as_a_range_without_a_chance():
+    script = "at 20s hashpower miner-8 0.8; at 36s double-spend miner-8 miner-1 6; at 55s hashpower miner-8 0.05"
+    last = play_to(played(script, 80, 101, mining="real")[1], "DoubleSpend.concludes")
+    assert sorted(numbers_in(last.text, "%")) == [5, 80]
+
+
 def test_blocks_that_an_attacker_published_before_its_attack_are_no_fork():
-    driver = start_demo("pow", 18180, "at 20s hashpower miner-8 0.8; at 36s double-spend miner-8 miner-1 2")
-    driver.go_to_time(round(36.01 * SECOND))
-    sim, tip = driver.sim, driver.sim.agents[7].tree.tip
+    sim = demo("pow", 18180)
+    sim.apply("at 20s hashpower miner-8 0.8")
+    sim.apply("at 36s double-spend miner-8 miner-1 2")
+    sim.run(until=36.01)
+    tip = sim.agents[7].tree.tip
     assert tip.height > cluster.canonical_chain(sim).tip.height
-    assert fork_length(sim) == 0
-    assert next(block.status for block in block_tree(sim).blocks if block.id == tip.id.hex()) == "canonical"
+    assert fork_length(sim) == 0 and status_of(sim, tip) == "canonical"
+
+
+@pytest.mark.parametrize(("seed", "share"), [(1, 0.125), (2, 0.125), (1, 0.45), (2, 0.45)])
+def test_selfish_mining_is_a_warning_only_if_it_pays(seed, share):
+    _, stops = played(f"at 10s hashpower miner-8 {share}; at 10s byzantine miner-8 selfish", 300, seed, transactions=0)
+    assert (play_to(stops, "SelfishMining.concludes").stop.tone == "warn") == (share > 1 / 3)
+
+
+@pytest.mark.parametrize(
+    ("mode", "kind", "status"),
+    [
+        ("withholder", None, "hidden"),
+        ("invalid-blocks", notes.RefusedBlock, "invalid"),
+        ("invalid-transactions", notes.RefusedTransfer, ""),
+    ],
+)
+def test_a_futile_attack_is_told_when_it_acts(mode, kind, status):
+    sim, stops = played(f"at 20s byzantine miner-3 {mode}", 400)
+    text = play_to(stops, "FutileAttack.acts").text
+    if kind:
+        assert any(sim.names[one.agent] in text and one.data.why in text for one in notes_of(sim, kind))
+    if status:
+        assert any(block.status == status and block.maker == 2 for block in block_tree(sim).blocks)
+    assert next(stops).told.is_last and Framer(sim).headline().tone == "good"

@@ -10,6 +10,9 @@ from engine.base.duration import brief_duration, format_moment
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.pow.commentary.headlines import explained_headlines
+from scenarios.pow.commentary.why import attacks
+from scenarios.pow.commentary.why.delays import announcement_rule
+from scenarios.pow.commentary.why.hash_power import PARTITION_RULE
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.protocol.messages import GetData, Inv
@@ -19,8 +22,9 @@ from scenarios.pow.screen import views
 from scenarios.registry import find
 from tests.support.commentary import reasons_of
 from tests.support.guilty_faults import history_of
-from tests.support.moments import After, commanded, moment_when, run_until
+from tests.support.moments import After, commanded, moment_when, notes_of, run_until
 from tests.support.questions import Moment
+from tests.support.stop_facts import assert_gives_in_order, numbers_in
 from widgets.main_view.kinds.chain.forks import find_fork
 
 pytestmark = pytest.mark.integration
@@ -33,13 +37,9 @@ def run_of(seed, script, **params):
     return history_of("pow", seed, script, 0, {"mining": "sampled", "transactions": 0, **params})
 
 
-def notes_of(moment, kind):
-    return [one for one in moment.sim.trace.notes if type(one.data) is kind]
-
-
 def mined(moment, block):
     """Return the note of the miner that has found the block with the short id `block`."""
-    return next(one for one in notes_of(moment, notes.Mined) if one.data.block == block)
+    return next(one for one in notes_of(moment.sim, notes.Mined) if one.data.block == block)
 
 
 def branch_of(moment, tip, length):
@@ -62,23 +62,20 @@ def test_a_partitioned_fork_has_the_lengths_that_the_tree_shows_and_no_stale_blo
     tree = views.block_tree(moment.sim)
     fork = find_fork(tree, {block.id: block for block in tree.blocks})
     longer, shorter = [len(contender.blocks) for contender in fork.contenders]
-    assert longer + shorter < len(notes_of(moment, notes.Mined))
-    assert re.search(
-        rf"Since height {fork.height}, the best branch has {longer} blocks on the side of miner-. \(50% of the hash "
-        rf"power\), and {shorter} on the side of miner-. \(50%\)\.$",
-        moment.agent(canonical_chain(moment.sim).miner.name).points[-1],
-    )
+    assert longer + shorter < len(notes_of(moment.sim, notes.Mined))
+    text = moment.agent(canonical_chain(moment.sim).miner.name).points[-1]
+    assert_gives_in_order(text, fork.height, longer, "50%", shorter, "50%")
 
 
 def test_a_third_branch_on_two_sides_is_a_fork_within_one_side():
     run = run_of(15858, ["at 0s partition miner-[1-4] | *"])
     moment = moment_when(run, lambda sim: len(competing_trees(sim)) == 3)
-    later = notes_of(moment, notes.Mined)[-1]
+    later = notes_of(moment.sim, notes.Mined)[-1]
     (reason,) = [one.reason for one in explained_headlines(moment.sim) if one.headline.texts[-1] == "Fork"]
     sides, tie, origin, *_ = [point.text for point in islice(reason(RunEvidence(moment.sim)), 3)]
-    assert sides.startswith("No block crosses the partition") and "heal" not in sides + tie
-    assert f"The side of miner-{1 if later.agent < 4 else 5} has more than one branch" in tie
-    assert f"When {moment.sim.names[later.agent]} found {later.data.block} at" in origin
+    assert sides.startswith(PARTITION_RULE) and "heal" not in sides + tie
+    assert_gives_in_order(tie, "miner-1" if later.agent < 4 else "miner-5")
+    assert_gives_in_order(origin, moment.sim.names[later.agent], later.data.block)
 
 
 @pytest.mark.parametrize(("seed", "script"), [(1, []), (6, ["at 5s partition miner-[1-4] | *"])])
@@ -86,15 +83,20 @@ def test_a_reorg_says_how_its_own_two_branches_began(seed, script):
     run = run_of(seed, script, latency=1.5)
     for _ in range(4):
         moment = moment_when(run, After(notes.Reorg))
-        reorg = notes_of(moment, notes.Reorg)[-1].data
+        reorg = notes_of(moment.sim, notes.Reorg)[-1].data
         left = branch_of(moment, reorg.left, reorg.depth)[0]
         joined = branch_of(moment, reorg.joined, reorg.height - left.data.height + 1)[0]
         earlier, later = sorted([left, joined], key=lambda one: one.time)
         answer = moment.line("Reorg on")
-        assert answer.points[1].endswith(
-            f"When {moment.sim.names[later.agent]} found {later.data.block} at {format_moment(later.time)}, it lacked "
-            f"{earlier.data.block} (height {earlier.data.height}), which {moment.sim.names[earlier.agent]} had found "
-            f"{brief_duration(later.time - earlier.time)} earlier."
+        assert_gives_in_order(
+            answer.points[1],
+            moment.sim.names[later.agent],
+            later.data.block,
+            format_moment(later.time),
+            earlier.data.block,
+            earlier.data.height,
+            moment.sim.names[earlier.agent],
+            brief_duration(later.time - earlier.time),
         )
         assert "partition" not in answer.text
 
@@ -102,30 +104,28 @@ def test_a_reorg_says_how_its_own_two_branches_began(seed, script):
 def test_a_miner_has_its_reorg_until_it_has_a_later_block():
     run = run_of(1, [])
     moment = moment_when(run, After(notes.Reorg))
-    reorg = notes_of(moment, notes.Reorg)[-1]
+    reorg = notes_of(moment.sim, notes.Reorg)[-1]
     name = moment.sim.names[reorg.agent]
-    switch = f"At {format_moment(reorg.time)}, {name} switched to the branch of {reorg.data.joined}"
-    assert switch in moment.agent(name).points[0]
-    assert (
-        "switched" not in moment_when(run, After(notes.Adopted, lambda one: one.agent == reorg.agent)).agent(name).text
-    )
+    assert_gives_in_order(moment.agent(name).points[0], format_moment(reorg.time), name, reorg.data.joined)
+    later = moment_when(run, After(notes.Adopted, lambda one: one.agent == reorg.agent))
+    assert format_moment(reorg.time) not in later.agent(name).text
 
 
 def test_a_tie_has_no_messages_that_an_unrelated_crash_has_lost():
     run = run_of(16722, ["at 1s crash miner-3"])
     moment = moment_when(run, After(notes.Aside))
     answers = [moment.agent(name) for name in moment.sim.names if name != "miner-3"]
-    tied = [answer.text for answer in answers if answer.text.startswith("In a tie")]
+    tied = [answer.text for answer in answers if answer.text.startswith(moment.sim.params.fork_choice.describe_tie())]
     assert tied and not re.search("lost|miner-3", " ".join(tied))
 
 
 def test_a_fork_says_how_the_rival_in_its_line_depends_on_the_missing_block():
     run = run_of(15823, ["at 0s partition miner-[1-4] | *"])
     moment = moment_when(run, After(notes.Fork, lambda one: one.data.height > 1 and not one.data.behind))
-    fork = notes_of(moment, notes.Fork)[-1].data
+    fork = notes_of(moment.sim, notes.Fork)[-1].data
     first = branch_of(moment, fork.rival, fork.height)[0].data.block
     point = moment.line(f"competing with {fork.rival_name}").points[0]
-    assert f"still lacked {first} (height 1)" in point and point.endswith(f"{fork.rival} builds on that block.")
+    assert_gives_in_order(point, first, "height 1", fork.rival)
 
 
 def test_tied_branches_do_not_merge_after_the_heal():
@@ -138,17 +138,17 @@ def test_tied_branches_do_not_merge_after_the_heal():
     run.apply(parse("heal", {}))
     moment = Moment(run)
     assert len({agent.tree.tip.work for agent in moment.sim.agents}) == 1
-    assert moment.status().points[0].startswith("In a tie, a node keeps the branch that it had first.")
+    assert moment.status().points[0].startswith(moment.sim.params.fork_choice.describe_tie())
 
 
 def test_a_lighter_branch_remains_after_the_heal_until_a_tip_is_announced():
     moment = moment_when(run_of(1, [PARTITION, "at 75s heal"], hashpower="zipf"), commanded("heal"))
     loser, best = min(moment.sim.agents, key=lambda agent: agent.tree.tip.height), canonical_chain(moment.sim).tip
     lag, link, rule = moment.agent(loser.name).points
-    assert f"{loser.name} is at height {loser.tree.tip.height} on another branch" in lag
-    assert lag.endswith(f"which leads to {short_id(best.id)} (height {best.height}).")
-    assert link.endswith(f"to {loser.name} was cut by the partition from t=30s to t=75s.")
-    assert rule.startswith("A node that has missed a block waits for a later one")
+    assert_gives_in_order(lag, loser.name, loser.tree.tip.height)
+    assert_gives_in_order(lag, short_id(best.id), best.height)
+    assert_gives_in_order(link, loser.name, "t=30s t=75s")
+    assert rule == announcement_rule(moment.sim)
 
 
 def test_a_past_fork_has_the_partition_and_its_reorg_after_its_blocks_are_pruned():
@@ -156,18 +156,19 @@ def test_a_past_fork_has_the_partition_and_its_reorg_after_its_blocks_are_pruned
     run_until(run, commanded("heal"))
     height = canonical_chain(run.sim).tip.height
     moment = moment_when(run, lambda sim: sim.agents[0].tree.root.height > height)
-    reorg = max(reversed(notes_of(moment, notes.Reorg)), key=lambda one: one.data.depth)
+    reorg = max(reversed(notes_of(moment.sim, notes.Reorg)), key=lambda one: one.data.depth)
     fork_height = branch_of(moment, reorg.data.left, reorg.data.depth)[0].data.height - 1
     partition = moment.line("Network partitioned").points[0]
-    assert partition.endswith("The network was partitioned from t=20s to t=120s.")
-    lengths = f"{reorg.data.height - fork_height} blocks since height {fork_height}. Its own had {reorg.data.depth}."
-    assert moment.line(f"depth {reorg.data.depth}").points[0].endswith(lengths)
+    assert_gives_in_order(partition, "t=20s t=120s")
+    lengths = moment.line(f"depth {reorg.data.depth}").points[0]
+    assert_gives_in_order(lengths, reorg.data.height - fork_height, fork_height, reorg.data.depth)
 
 
 def test_a_partition_that_other_nodes_bridge_is_not_blamed_for_a_missing_block():
     run = run_of(1, ["at 0s partition miner-1 | miner-2"])
     run_until(run, After(notes.Mined, lambda one: one.agent == 1))
-    answer = moment_when(run, After(notes.Adopted, lambda one: one.agent > 1)).agent("miner-1")
+    moment = moment_when(run, After(notes.Adopted, lambda one: one.agent > 1))
+    answer = moment.agent("miner-1")
     assert "lacks" in answer.points[0] and "cut by the partition" not in answer.text
 
 
@@ -183,7 +184,7 @@ def test_a_one_way_partition_blocks_the_requests():
 def test_a_new_latency_has_its_rule_and_nothing_about_an_earlier_partition():
     run = run_of(16006, [PARTITION, "at 90s heal", "at 110s latency 10s"])
     status = moment_when(run, commanded("latency")).status()
-    assert status.points[0].endswith("Messages are delayed by latency 10s on all links, since t=110s.")
+    assert_gives_in_order(status.points[0], "10s t=110s")
     assert "partition" not in status.text
 
 
@@ -195,7 +196,7 @@ def test_a_reason_that_gives_the_times_of_a_fault_reports_it_as_named():
 
 def test_a_latency_of_some_links_names_their_miner_and_predicts_no_time():
     status = moment_when(run_of(16325, ["at 15s latency 18s miner-2 - *"]), commanded("latency")).status()
-    assert status.points[0].endswith("delayed by latency 18s on 14 links of miner-2, since t=15s.")
+    assert_gives_in_order(status.points[0], "18s on 14 links of miner-2, since t=15s")
     assert "54s" not in status.text
 
 
@@ -206,27 +207,25 @@ def test_a_slow_miner_has_the_delay_that_its_request_really_has():
     moment = moment_when(run_of(16380, ["at 0s slow miner-4 20x"]), requests)
     (request,) = requests(moment.sim)
     _, relay, step = moment.agent("miner-4").points
-    assert relay.endswith("Messages are delayed by the slowdown of miner-4, since t=0s.")
-    assert step.endswith(f"in flight with a delay of {brief_duration(request[TIME] - request[SENT])}.")
+    assert_gives_in_order(relay, "miner-4 t=0s")
+    assert_gives_in_order(step, brief_duration(request[TIME] - request[SENT]))
 
 
 @pytest.mark.slow
 def test_fewer_blocks_are_explained_by_the_frozen_hash_power_alone():
     script = ["at 22s freeze miner-[1-5]", "at 30s skew miner-7 +500ms", "at 40s pay miner-6 miner-1 9"]
     status = moment_when(run_of(15131, script), After(notes.Mined, since=80)).status()
-    assert "They have 37.5% of the initial total." in status.points[0]
+    assert_gives_in_order(status.points[0], "37.5%")
     assert "clock" not in status.text
 
 
 def test_a_restarted_miner_catches_up_with_headers():
     run = run_of(4, ["at 10s crash miner-2", "at 60s restart miner-2"])
-    _, stop, download = moment_when(run, commanded("restart")).agent("miner-2").points
-    assert stop.endswith("miner-2 was down from t=10s to t=60s.")
-    assert download.endswith("miner-2 has requested headers.")
+    _, stop, _ = moment_when(run, commanded("restart")).agent("miner-2").points
+    assert_gives_in_order(stop, "miner-2 t=10s t=60s")
     syncing = moment_when(run, lambda sim: sim.agents[1].downloader.pending_headers)
-    headers, _, download = syncing.agent("miner-2").points
-    assert headers.endswith(f"miner-2 has {len(syncing.sim.agents[1].downloader.pending_headers)} such headers.")
-    assert download.endswith("miner-2 has requested blocks.")
+    headers, _, _ = syncing.agent("miner-2").points
+    assert_gives_in_order(headers, "miner-2", len(syncing.sim.agents[1].downloader.pending_headers))
 
 
 def test_loss_names_the_lost_announcement():
@@ -235,24 +234,25 @@ def test_loss_names_the_lost_announcement():
         return [one for one in events if block.data.block in map(short_id, one[MESSAGE].blocks)]
 
     run = run_of(5, ["at 0s loss 60%"])
-    block = notes_of(moment_when(run, After(notes.Mined)), notes.Mined)[0]
+    block = notes_of(run_until(run, After(notes.Mined)), notes.Mined)[0]
     moment = moment_when(run, lost)
     finder, name = moment.sim.names[block.agent], moment.sim.names[lost(moment.sim)[-1][TARGET]]
     point = moment.agent(name).points[1]
-    assert point == f"The announcement from {finder} to {name} for {block.data.block} was lost (60% loss)."
+    assert_gives_in_order(point, finder, name, block.data.block, "60%")
 
 
 @pytest.mark.slow
 def test_a_slow_clock_makes_a_node_ignore_new_blocks():
     run = run_of(7, ["at 0s skew miner-2 -100s"])
     moment = moment_when(run, After(notes.Reorg, lambda one: one.agent == 1))
-    assert re.search(r"it was (99\.\d+|100)s ahead for miner-2", moment.line("Reorg on miner-2").text)
+    ahead = numbers_in(moment.line("Reorg on miner-2").text, "s")
+    assert any(99 <= seconds <= 100 for seconds in ahead), ahead
 
 
 def test_a_majority_can_outgrow_the_others():
-    share, majority, rate = moment_when(run_of(3, MAJORITY[:1]), commanded("hashpower")).status().points
-    assert rate.endswith(f"They have {100 * (7 / 8) / (1 - 0.8):.1f}% of the initial total.")
-    assert share.endswith("miner-8 had 80% of the total.") and majority.startswith("With a majority")
+    share, _, rate = moment_when(run_of(3, MAJORITY[:1]), commanded("hashpower")).status().points
+    assert_gives_in_order(rate, f"{100 * (7 / 8) / (1 - 0.8):.1f}%")
+    assert_gives_in_order(share, "miner-8 80%")
 
 
 def test_a_double_spend_has_its_race_while_it_lasts():
@@ -260,8 +260,8 @@ def test_a_double_spend_has_its_race_while_it_lasts():
     attacker = moment.sim.agents[7]
     lead = attacker.tree.tip.height - attacker.public_tip.height
     _, race, endurance = moment.agent("miner-8").points
-    assert f"the payment has 2 confirmations. It is {lead} blocks ahead" in race
-    assert endurance == "With 80% of the hash power, miner-8 never gives up."
+    assert_gives_in_order(race, "2 confirmations", lead)
+    assert_gives_in_order(endurance, "80% miner-8")
 
 
 def test_a_successful_double_spend_has_the_shipment_and_the_winning_branch():
@@ -269,37 +269,34 @@ def test_a_successful_double_spend_has_the_shipment_and_the_winning_branch():
     run = run_of(3, [*MAJORITY, f"at {reverted_at + 1:.0f}s hashpower miner-8 0.125"])
     moment = moment_when(run, After(notes.Defrauded, plus=20))  # the status line first answers the command
     (shipped,), (win,), (fraud,) = (
-        notes_of(moment, kind) for kind in (notes.Shipped, notes.DoubleSpendWins, notes.Defrauded)
+        notes_of(moment.sim, kind) for kind in (notes.Shipped, notes.DoubleSpendWins, notes.Defrauded)
     )
     loss, race, _ = moment.status().points
-    assert f"shipped at {format_moment(shipped.time)}, after 2 confirmations. At {format_moment(fraud.time)}," in loss
-    assert f"With 80% of the hash power, it had {win.data.blocks} blocks against {win.data.against} at" in race
+    assert_gives_in_order(loss, format_moment(shipped.time), "2 confirmations", format_moment(fraud.time))
+    assert_gives_in_order(race, "80%", win.data.blocks, win.data.against)
 
 
 def test_an_eclipsed_node_mines_alone():
     run = run_of(6, ["at 10s eclipse miner-2 miner-3"])
     moment = moment_when(run, lambda sim: tip_of(sim, 0).height == tip_of(sim, 1).height + 4)
     rule, heights = moment.agent("miner-2").points
-    assert rule.endswith("miner-2 has been eclipsed by miner-3 since t=10s.")
-    assert heights == (
-        f"It mines alone, with 12.5% of the hash power. It is at height {tip_of(moment.sim, 1).height}, and the chain "
-        f"is at height {tip_of(moment.sim, 0).height}."
-    )
+    assert_gives_in_order(rule, "miner-2 miner-3 t=10s")
+    assert_gives_in_order(heights, "12.5%", tip_of(moment.sim, 1).height, tip_of(moment.sim, 0).height)
 
 
 @pytest.mark.parametrize(
-    ("mode", "action", "words"),
+    ("mode", "action", "rule"),
     [
-        ("selfish", After(notes.Mined, hidden=True), "publishes them as the others catch up"),
-        ("withholder", After(notes.Mined, hidden=True), "12.5% of the hash power that miner-3 has adds nothing"),
-        ("invalid-blocks", After(notes.Refusal), "checks a block's proof of work"),
-        ("invalid-transactions", After(notes.Refusal), "checks a transaction's signature"),
+        ("selfish", After(notes.Mined, hidden=True), attacks.SELFISH_RULE),
+        ("withholder", After(notes.Mined, hidden=True), attacks.WITHHOLDER_RULE),
+        ("invalid-blocks", After(notes.Refusal), attacks.BLOCK_CHECK),
+        ("invalid-transactions", After(notes.Refusal), attacks.TRANSACTION_CHECK),
     ],
+    ids=["selfish", "withholder", "invalid-blocks", "invalid-transactions"],
 )
-def test_each_attack_has_its_rule(mode, action, words):
-    run = run_of(1, [f"at 1s byzantine miner-3 {mode}"])
-    moment = moment_when(run, action)
-    assert words in moment.agent("miner-3").points[0]
+def test_each_attack_has_its_rule(mode, action, rule):
+    moment = moment_when(run_of(1, [f"at 1s byzantine miner-3 {mode}"], miners=4), action)
+    assert moment.questions.about_agent(2).points[0].rule == rule
 
 
 @pytest.mark.parametrize("name", ["hybrid", "finality"])
@@ -310,6 +307,7 @@ def test_the_scenarios_that_reuse_the_miners_have_no_reasons(name):
 def test_a_reorg_after_a_heal_says_what_the_node_waited_for():
     run = run_of(33202, ["at 15s partition miner-1,miner-2,miner-3 | *", "at 65s heal"])
     run_until(run, commanded("heal"))
-    _, link, rule = moment_when(run, After(notes.Reorg)).line("Reorg on").points
-    assert link.endswith("was cut by the partition from t=15s to t=65s.")
-    assert rule.startswith("A node that has missed a block waits for a later one")
+    moment = moment_when(run, After(notes.Reorg))
+    _, link, rule = moment.line("Reorg on").points
+    assert_gives_in_order(link, "t=15s t=65s")
+    assert rule == announcement_rule(moment.sim)

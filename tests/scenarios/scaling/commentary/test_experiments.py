@@ -13,7 +13,7 @@ from scenarios.scaling.queries import cluster
 from scenarios.scaling.scenario import Scaling
 
 EXPERIMENTS = {one.name: one for one in Scaling.experiments}
-each_seed = pytest.mark.parametrize("seed", range(2))
+each_seed = pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.slow)])
 
 
 class ObservedRun:

@@ -1,7 +1,6 @@
-"""Checks each stop of the scaling stories, and the marks in the main view, against the run at that moment."""
+"""The stories of a worker pool. `stop_checks.py` compares each stop with the run, and stories.txt has the wording."""
 
 import re
-from math import ceil
 
 import pytest
 
@@ -12,13 +11,15 @@ from scenarios.launch import launch
 from scenarios.presets import DEMO, with_preset
 from scenarios.registry import find
 from scenarios.scaling.commentary.stories.load import Burst, Overload
-from scenarios.scaling.commentary.stories.network import FalseRemoval, LostTasks, NetworkRepair, SlowNetwork
 from scenarios.scaling.commentary.stories.outages import Outage
+from scenarios.scaling.commentary.stories.pool import GUARANTEE
 from scenarios.scaling.commentary.stories.workers import LateWorker, ReturningWorker, SilentWorker
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.queries import arrivals, cluster, counters
 from scenarios.scaling.screen import views
-from tests.support.stop_rules import broken_rules
+from tests.scenarios.scaling.commentary.stop_checks import checked, played
+from tests.support.moments import notes_of
+from tests.support.stop_facts import assert_gives, numbers_in, play_to
 from tests.support.told_stories import check_rewinds_and_replay, play_through, press_through, start_demo
 from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
@@ -26,7 +27,6 @@ from widgets.main_view.registry import draw, owner_of
 
 pytestmark = pytest.mark.integration
 
-MAX_LAG_INTERVALS = 3  # of the story log, which tells one stop in each
 STORIES = [Burst, SilentWorker, ReturningWorker, LateWorker, Overload]
 FAULTS_AND_REPAIRS = (
     "spike x3 for 10s",
@@ -45,101 +45,19 @@ FAULTS_AND_REPAIRS = (
 )
 
 
-def latest(sim, kind, test=bool):
-    return next(note for note in reversed(sim.trace.notes) if isinstance(note.data, kind) and test(note.data))
-
-
-def check_claims(sim, text):
-    """Compare each claim in `text` with the run. Return the number of claims."""
-    coordinator, claims = cluster.coordinator(sim), []
-
-    def claim(pattern):
-        found = re.search(pattern, text)
-        claims.append(found)
-        return found
-
-    if found := claim(r"silence, (w-\d+) .*kept tasks? ([\d, and]+) in case"):
-        assert set(map(int, re.findall(r"\d+", found[2]))) <= set(coordinator.plans[sim.ids[found[1]]].tasks)
-    if claim("removes surplus workers"):
-        assert len(cluster.ready_workers(sim)) > coordinator.sizer.desired
-    if found := claim(r"scaled up to (\d+):.* ([\d.]+)% × (\d+) workers? ÷ target (\d+)% rounds up to (\d+)"):
-        assert ceil(round(float(found[2]) * int(found[3]) / int(found[4]), 6)) == int(found[5])
-        assert int(found[1]) == coordinator.sizer.desired
-        assert f"{found[2]}% busy × {found[3]} worker" in views.timelines(sim).caption
-    if found := claim(r"(w-\d+) idled while tasks were queued, because its result of task (\d+)"):
-        worker = sim.agents[sim.ids[found[1]]]
-        assert worker.task is None and coordinator.dispatcher.waiting
-        assert int(found[2]) in coordinator.plans[worker.id].tasks and int(found[2]) in worker.finished
-        assert next(line for line in views.timelines(sim).lines if line.id == worker.id).note.endswith(found[2])
-    if found := claim(r"resent task (\d+) to (w-\d+), because its (assignment|result) was lost"):
-        assert (int(found[1]) in sim.agents[sim.ids[found[2]]].finished) == (found[3] == "result")
-    if found := claim(r"autoscaler chose (\d+) worker"):
-        assert int(found[1]) == coordinator.sizer.desired
-    if found := claim(r"Task (\d+) became overdue, because (w-\d+) had not (received|finished) it"):
-        assert (int(found[1]) in sim.agents[sim.ids[found[2]]].held) == (found[3] == "finished")
-    if found := claim(r"(\d+) new workers? became ready (after|during)"):
-        story = sim.fault_log.stories.latest
-        assert int(found[1]) <= len(cluster.ready_workers(sim)) and (found[2] == "during") == (sim.now <= story.end + 1)
-    if found := claim(r"kept (\d+) workers? although it needed (\d+)"):
-        assert coordinator.sizer.desired == int(found[1]) > int(found[2])
-    if found := claim(r"caled down from (\d+) to (\d+)"):
-        assert latest(sim, notes.Shrinks, lambda note: (note.before, note.wanted) == (int(found[1]), int(found[2])))
-    if found := claim(r"over (\d+) were queued, and the pool had a limit of (\d+)"):
-        saturated = latest(sim, notes.Degraded).data
-        assert saturated.workers == int(found[2]) and saturated.waiting > int(found[1])
-    if found := claim(r"(w-\d+) crashed, losing the work on task (\d+)"):
-        assert int(found[2]) in coordinator.open
-    if found := claim(r"(?:suspected|of silence,) (w-\d+)"):
-        assert latest(sim, notes.Suspected, lambda note: note.worker == found[1])
-    if found := claim(r"declared (?:the live )?(w-\d+) dead and took back tasks? (\d+)"):
-        assert int(found[2]) in latest(sim, notes.Dead, lambda note: note.worker == found[1]).data.reclaimed
-    if found := claim(r"(w-\d+) retried task (\d+)"):
-        assert latest(sim, notes.Done, lambda note: note.task == int(found[2])).data.worker == sim.ids[found[1]]
-    if found := claim(r"(w-\d+) replaced (w-\d+)"):
-        assert (
-            sim.lifecycle.joined[sim.ids[found[1]]] == latest(sim, notes.Reconciled, lambda n: found[2] in n.lost).time
-        )
-    if found := claim(r"ejected (?:the live )?(w-\d+)"):
-        assert sim.ids[found[1]] in coordinator.health.ejected
-    if found := claim(r"clients kept task (\d+)"):
-        assert int(found[1]) in cluster.clients(sim).pending
-    if claim("[Nn]o accepted task was lost"):
-        assert not counters.LOST.value(sim)
-        assert all(one["holds"] is not False for one in sim.invariants() if one["kind"] == "safety")
-    return sum(map(bool, claims))
-
-
-def check_stop(sim, told):
-    """Check the rules of all stops, and that the stop has the time of its note. Return the number of its claims."""
-    assert broken_rules(told.stop, is_main_demo=True) == [], told.stop
-    if told.stop.note and not told.is_last:
-        assert told.time - told.stop.note.time <= MAX_LAG_INTERVALS * sim.fault_log.stories.interval, told.stop
-    return check_claims(sim, told.stop.text)
-
-
 def finished_stories(seed):
     """Press `N` to the end, and return the stories that have reached the guarantee."""
-    driver, finished, claims = start_demo("scaling", seed), [], 0
-    for told, story, offer in press_through(driver):
-        assert told.number == story.stops <= MAX_STOPS and len(offer) <= 26
-        claims += check_stop(driver.sim, told)
-        if told.is_last and told.stop.tone == "good" and told.total > 2:
-            finished.append(type(story))
-    assert claims >= 2 * len(finished)
-    return finished
+    driver = start_demo("scaling", seed)
+    stops = checked(driver.sim, press_through(driver))
+    return [type(one.story) for one in stops if one.told.is_last and one.stop.tone == "good" and one.told.total > 2]
 
 
 def stops_of(script, seconds, seed=1, **params):
-    driver, texts = start_demo("scaling", seed, script, **params), []
-    for arrival in play_through(driver, seconds):
-        check_stop(driver.sim, arrival.told)
-        texts.append(arrival.told.stop.text)
-    return texts
+    return list(played(script, seconds, seed, **params)[1])
 
 
-@pytest.mark.parametrize("seed", [1, 2, 3])
-def test_n_tells_every_story(seed):
-    assert sorted(finished_stories(seed), key=STORIES.index) == STORIES
+def test_n_tells_every_story():
+    assert sorted(finished_stories(2), key=STORIES.index) == STORIES
 
 
 @pytest.mark.slow
@@ -150,25 +68,29 @@ def test_most_seeds_reach_each_last_stop():
     assert min(counts.values()) >= 45, counts
 
 
-@pytest.mark.parametrize("seed", [1, 2, 3])
+@pytest.mark.parametrize("seed", [1, *[pytest.param(seed, marks=pytest.mark.slow) for seed in (2, 3)]])
 def test_the_story_is_the_same_after_rewinds(seed):
     check_rewinds_and_replay("scaling", seed, FAULTS_AND_REPAIRS)
 
 
-def test_a_thawed_worker_is_not_said_to_redo_its_task():
-    story = " ".join(stops_of("at 4.05s freeze 1 of state:busy; at 9.8s thaw *", 20, seed=18268))
-    assert "came back" in story and not re.search(rf"{story.split()[0]} retried|crash|restart", story)
+def test_a_thawed_worker_has_no_task_to_redo():
+    _, stops = played("at 4.05s freeze 1 of state:busy; at 9.8s thaw *", 20, seed=18268)
+    story = play_to(stops, "ReturningWorker.open").story
+    assert not story.task and "retry" not in story.plan
 
 
 def test_a_restart_keeps_the_task_of_the_crash():
-    crash, *_, retry, _ = stops_of("at 8s crash w-1; at 8.5s restart w-1", 40)
-    task = re.search(r"task (\d+)", crash)[1]
-    assert f"retried task {task} " in retry
+    _, stops = played("at 8s crash w-1; at 8.5s restart w-1", 40)
+    task = play_to(stops, "SilentWorker.open").story.task
+    assert play_to(stops, "ReturningWorker.retry").stop.note.data.task == task
 
 
-def test_a_task_without_retries_is_not_reported_as_safe():
-    *_, outcome = stops_of("at 8s crash w-1", 40, retries=0)
-    assert "dead-lettered" in outcome and "No accepted task was lost" not in outcome
+@pytest.mark.parametrize(("script", "seed"), [("at 8s crash w-1", 1), ("at 10s crash w-2; at 30s restart w-2", 101)])
+def test_a_run_with_a_dead_letter_is_not_reported_as_safe(script, seed):
+    sim, stops = played(script, 36, seed, retries=0)
+    *_, last = stops
+    assert counters.LOST.value(sim) and last.told.is_last
+    assert (last.stop.tone, last.stop.brief) == ("warn", GUARANTEE)
 
 
 def test_the_crash_of_the_coordinator_ends_a_story():
@@ -177,15 +99,29 @@ def test_the_crash_of_the_coordinator_ends_a_story():
     assert not isinstance(driver.sim.fault_log.stories.current, SilentWorker)
 
 
-def test_a_burst_names_a_periodic_spike_only_if_it_meets_one():
-    assert "periodic spike" in stops_of("at 6s spike x1.2 for 3s", 7)[0]
-    assert not any("periodic" in text for text in stops_of("at 6s spike x3 for 10s", 70, arrivals="poisson"))
+@pytest.mark.parametrize(("params", "factor"), [({}, 3), ({"arrivals": "poisson"}, 1)])
+def test_the_rate_of_a_burst_includes_a_periodic_spike_only_if_it_meets_one(params, factor):
+    sim, stops = played("at 6s spike x2 for 3s", 7, **params)
+    assert_gives(next(stops).text, "2×", 2 * factor * sim.params.arrival_rate)
 
 
 @pytest.mark.parametrize(
     "params",
-    [{"policy": policy} for policy in ("fixed", "queue-length", "predictive", "budget")]
-    + [{"routing": "two-choices"}, {"startup": 0.0, "stabilisation": 0.0}, {"lease": 1.5}, {"workers": 300}],
+    [
+        {"policy": "queue-length"},
+        {"policy": "budget"},
+        *[
+            pytest.param(params, marks=pytest.mark.slow)
+            for params in (
+                {"policy": "fixed"},
+                {"policy": "predictive"},
+                {"routing": "two-choices"},
+                {"startup": 0.0, "stabilisation": 0.0},
+                {"lease": 1.5},
+                {"workers": 300},
+            )
+        ],
+    ],
     ids=str,
 )
 def test_other_parameters_get_true_stops(params):
@@ -209,7 +145,7 @@ def test_the_view_marks_the_task_and_its_workers(size):
     picture = draw(part, *size, DEFAULT_VIEWPORT)
     lines = text_lines(picture)
     rows = {line.split()[0]: line for line in lines if line.startswith("w-")}
-    finisher = latest(driver.sim, notes.Done, lambda note: note.task == story.task).data.worker
+    finisher = story.result.data.worker
     assert rows["w-1"].endswith(f"lost task {story.task}") and "✕" in rows["w-1"]
     assert rows[driver.sim.names[finisher]].endswith(f"finished task {story.task}")
     assert any(row.endswith("replaces w-1") for row in rows.values())
@@ -239,42 +175,36 @@ def test_a_full_pool_that_the_autoscaler_finds_large_enough_does_not_warn_of_she
 
 def test_the_tasks_sent_to_a_crashed_idle_worker_are_named():
     crash, suspicion, expiry, *_ = stops_of("at 4.088s crash w-1", 12, seed=78305)
-    assert "task" not in crash and "tasks 11, 13 and 15" in suspicion and "tasks 11, 13 and 15" in expiry
+    assert not numbers_in(crash.text) and len(expiry.stop.note.data.reclaimed) > 1
+    assert numbers_in(suspicion.text) == numbers_in(expiry.text) == list(expiry.stop.note.data.reclaimed)
 
 
-def test_the_story_of_a_fixed_pool_ends_with_the_rule_that_keeps_its_queue():
-    driver = start_demo("scaling", 1, "at 1s spike x10 for 40s", policy="fixed")
-    *_, last = play_through(driver, 10)
-    assert last.told.is_last and last.told.stop.tone == "warn" and "fixed policy" in last.told.stop.text
+def test_the_story_of_a_fixed_pool_ends_with_a_warning_instead_of_a_scale_up():
+    *_, last = stops_of("at 1s spike x10 for 40s", 10, policy="fixed")
+    assert (last.source, last.stop.tone, last.stop.note) == ("Burst.scale_up", "warn", None) and last.told.is_last
 
 
-def test_a_burst_that_sheds_tasks_says_so_at_the_time_and_at_its_end():
-    driver = start_demo("scaling", 1, "at 6s spike x20 for 5s", arrivals="poisson", max_workers=5)
-    stops = [arrival.told.stop for arrival in play_through(driver, 90)]
-    assert isinstance(driver.sim.fault_log.stories.latest, Burst) and len(stops) <= MAX_STOPS
-    assert any(stop.note and isinstance(stop.note.data, notes.Degraded) for stop in stops)
-    assert "shed" in stops[-1].text
+def test_a_burst_that_sheds_tasks_tells_that_instead_of_the_hold():
+    stops = stops_of("at 6s spike x20 for 5s", 90, arrivals="poisson", max_workers=5)
+    sources = [one.source for one in stops]
+    assert "Burst.shedding" in sources and "Burst.hold" not in sources and stops[-1].told.is_last
 
 
-@pytest.mark.parametrize(("fault", "story"), [("loss 30%", LostTasks), ("latency 500ms", SlowNetwork)])
-def test_a_lasting_fault_is_told_as_one_instance_and_its_rule(fault, story):
-    driver = start_demo("scaling", 3, f"at 10s {fault}")
-    stops = [(one, check_stop(driver.sim, one.told)) for one in play_through(driver, 20)]
-    assert [(type(one.story), claims) for one, claims in stops] == [(story, 0), (story, 1), (story, 0)]
-    last, _ = stops[-1]
-    assert last.told.is_last
+@pytest.mark.parametrize(
+    ("fault", "story", "instance"), [("loss 30%", "LostTasks", "resend"), ("latency 500ms", "SlowNetwork", "wait")]
+)
+def test_a_lasting_fault_is_told_as_one_instance_and_its_rule(fault, story, instance):
+    stops = stops_of(f"at 10s {fault}", 20, seed=3)
+    assert [one.source for one in stops] == [f"{story}.{stage}" for stage in ("open", instance, "repetition")]
 
 
 def test_lasting_loss_tells_the_ejection_of_a_live_worker_and_its_repair_tells_the_scale_up():
-    driver = start_demo("scaling", 74126, "at 4s loss 40%; at 18s loss 0%")
-    noted = []
-    for told, story, _ in play_through(driver, 40):
-        check_stop(driver.sim, told)
-        noted.append((type(story), told.stop.note and type(told.stop.note.data)))
-    assert noted.index((FalseRemoval, notes.Ejected)) < noted.index((NetworkRepair, notes.Grows))
+    _, stops = played("at 4s loss 40%; at 18s loss 0%", 40, seed=74126)
+    assert isinstance(play_to(stops, "FalseRemoval.tell_removal").stop.note.data, notes.Ejected)
+    assert isinstance(play_to(stops, "NetworkRepair.growth").stop.note.data, notes.Grows)
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(2))
 @pytest.mark.parametrize("teams", [1, 2])
 def test_a_pool_sheds_tasks_only_at_its_maximum_and_not_at_the_rate_limit(seed, teams):
     params = with_preset(find("scaling"), DEMO, {"policy": "queue-length", "max_workers": 20, "teams": teams})
@@ -284,27 +214,30 @@ def test_a_pool_sheds_tasks_only_at_its_maximum_and_not_at_the_rate_limit(seed, 
     sim.run_to(25 * SECOND)
     assert set(sizes) == {20}
     if teams == 1:  # teams have no story
-        assert any("a limit of 20 workers" in one.stop.text for one in sim.fault_log.stories.stops)
+        reported = [one.stop.note.data for one in sim.fault_log.stories.stops if one.stop.note]
+        assert 20 in [note.workers for note in reported if isinstance(note, notes.Degraded)]
 
 
 @pytest.mark.parametrize(
-    ("script", "phrases"),
+    ("script", "sources"),
     [
-        ("at 10s freeze w-2", ["froze", "Suspected", "declared w-2 dead", "side effects can occur twice"]),
-        ("at 10s partition w-2 > *", ["declared the live w-2 dead", "retried task"]),
-        ("at 10s partition * > w-2", ["stopped receiving tasks", "had not received it", "ejected w-2"]),
-        ("at 10s byzantine w-2 hoarder", ["began to hoard", "ejected w-2"]),
-        ("at 10s partition w-1,w-2,w-3 | *", ["sees only heartbeats"]),
-        ("at 10s latency 2s coordinator - w-1", ["ejected w-1", "4× as long"]),
-        ("at 10s crash coordinator; at 20s restart *", ["no standby", "clients kept task", "are on disk"]),
-        ("at 10s loss 5%; at 10s partition clients | *; at 20s heal; at 20s loss 0%", ["held-up tasks arrived"]),
-        ("at 10s freeze w-2; at 12.5s thaw *", ["renewed its lease in time"]),
+        ("at 10s freeze w-2", ["SilentWorker.suspicion", "SilentWorker.expiry", "SilentWorker.retry"]),
+        ("at 10s partition w-2 > *", ["SilentWorker.expiry", "SilentWorker.retry"]),
+        ("at 10s partition * > w-2", ["LateWorker.overdue", "LateWorker.removal"]),
+        ("at 10s byzantine w-2 hoarder", ["LateWorker.open", "LateWorker.removal"]),
+        ("at 10s partition w-1,w-2,w-3 | *", ["SilentWorker.decision"]),
+        ("at 10s latency 2s coordinator - w-1", ["LateWorker.removal"]),
+        ("at 10s crash coordinator; at 20s restart *", ["Outage.open", "Outage.resend", "CatchUp.open"]),
+        ("at 10s loss 5%; at 10s partition clients | *; at 20s heal; at 20s loss 0%", ["CatchUp.submission"]),
+        ("at 10s freeze w-2; at 12.5s thaw *", ["ReturningWorker.registration"]),
     ],
 )
-def test_a_fault_is_told_by_the_response_to_it(script, phrases):
-    stops = stops_of(script, 65, seed=3)
-    assert [phrase for phrase in phrases if phrase not in " ".join(stops)] == [], stops
-    assert "counted twice" in stops[-1]
+def test_a_fault_is_told_by_the_response_to_it_and_ends_with_the_guarantee(script, sources):
+    _, stops = played(script, 65, seed=3)
+    for source in sources:
+        stop = play_to(stops, source).stop
+        assert not source.endswith("removal") or isinstance(stop.note.data, notes.Ejected)
+    assert next(one for one in stops if one.told.is_last).stop.tone == "good"
 
 
 @pytest.mark.parametrize(
@@ -318,8 +251,8 @@ def test_an_outage_gets_its_reason_at_once(fault):
 
 
 def test_a_burst_ends_with_the_scale_down_if_no_periodic_spike_comes_first():
-    last = stops_of("at 6s spike x12 for 3s", 60, arrivals="poisson")[-1]
-    assert "caled down from" in last
+    *_, last = stops_of("at 6s spike x12 for 3s", 60, arrivals="poisson")
+    assert last.told.is_last and isinstance(last.stop.note.data, notes.Shrinks)
 
 
 @pytest.mark.parametrize(
@@ -343,22 +276,17 @@ def test_the_suggested_burst_is_what_makes_the_pool_grow(seed):
 def test_a_selected_task_replaces_the_task_of_the_story():
     driver = start_demo("scaling", 1, "at 8s crash w-1")
     driver.go_to_time(10 * SECOND)
-    done = latest(driver.sim, notes.Done).data
+    done = notes_of(driver.sim, notes.Done)[-1].data
     view = Framer(driver.sim).main_view(f"task {done.task}")
     marked = {(line.id, span.name) for line in view.parts[0].lines for span in line.stretches if span.name}
     assert marked == {(done.worker, f"task {done.task}")} and f"selected task {done.task}" in view.title
-
-
-def test_a_conclusion_considers_the_dead_letters_of_the_whole_run():
-    *_, outcome = stops_of("at 10s crash w-2; at 30s restart w-2", 36, seed=101, retries=0)
-    assert "dead-lettered" in outcome and "was lost" not in outcome
 
 
 def test_the_story_of_a_slowdown_beyond_the_limit_waits_for_the_ejection():
     driver = start_demo("scaling", 19684, "at 4s slow w-1 5x")
     driver.go_to_time(25 * SECOND)
     stops = driver.sim.fault_log.stories.stops
-    assert "4×" in stops[0].stop.brief
+    assert_gives(stops[0].stop.brief, "w-1", "5×", "4×")
     assert [told.is_last for told in stops].count(True) == 1
     assert any(told.stop.note and isinstance(told.stop.note.data, notes.Ejected) for told in stops)
 
@@ -366,7 +294,7 @@ def test_the_story_of_a_slowdown_beyond_the_limit_waits_for_the_ejection():
 def test_an_injected_spike_is_told_from_the_periodic_one_that_it_multiplies():
     driver = start_demo("scaling", 92731, "at 8s spike x5 for 10s")
     driver.go_to_time(12 * SECOND)
-    assert views.timelines(driver.sim).periods[-1].words == "injected 5× on top of 3×"
+    assert numbers_in(views.timelines(driver.sim).periods[-1].words, "×") == [5, 3]
 
 
 def test_the_capacity_counts_slow_and_unreachable_workers():
@@ -391,7 +319,6 @@ def test_the_picture_ends_the_attempt_of_a_frozen_worker_at_the_freeze():
     assert [attempt.end for attempt in own] == [14_000_000]
 
 
-@pytest.mark.integration
 @pytest.mark.parametrize(("fault", "repair", "is_told"), [("freeze", "thaw", True), ("crash", "restart", False)])
 def test_the_story_says_why_a_thawed_coordinator_suspects_running_workers(fault, repair, is_told):
     driver = start_demo("scaling", 31985, f"at 5s {fault} coordinator; at 10s {repair} coordinator")

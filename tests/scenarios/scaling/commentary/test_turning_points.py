@@ -11,6 +11,9 @@ import pytest
 from engine.simulation import Simulation
 from engine.views.framing import Framer
 from scenarios.launch import launch
+from scenarios.scaling.protocol import notes
+from tests.support.moments import notes_of
+from tests.support.stop_facts import values_in
 
 pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
@@ -115,16 +118,17 @@ def test_events_agree_with_the_state_of_the_coordinator(params: dict, script: st
 
 
 @pytest.mark.parametrize(
-    ("params", "script", "sentence"),
+    ("params", "script", "expected"),
     [
-        ({}, "at 8s crash w-1\nat 9s spike x4 for 10s", "has 3 workers after losing w-1; it adds 2 to reach 5."),
-        ({"policy": "fixed"}, "at 1s crash w-1,w-2", "has 1 worker after losing w-1 and w-2; it adds 2 to reach 3."),
-        ({}, "at 0s join worker", "has 4 workers after gaining w-4; it removes 1 to reach 3."),
-        ({}, "", None),
+        ({}, "at 8s crash w-1\nat 9s spike x4 for 10s", ["3 without w-1; 2 more make 5"]),
+        ({"policy": "fixed"}, "at 1s crash w-1,w-2", ["1 without w-1, w-2; 2 more make 3"]),
+        ({}, "at 0s join worker", ["4 with w-4; 1 fewer makes 3"]),
+        ({}, "", []),
     ],
 )
-def test_events_explain_a_size_that_the_policy_did_not_choose(params: dict, script: str, sentence: str | None) -> None:
+def test_events_explain_a_size_that_the_policy_did_not_choose(params: dict, script: str, expected: list[str]) -> None:
     sim = launch("scaling", DEMO | params, 1, script, record=True)
     sim.run(until=17)
-    texts = [line.text for line in Framer(sim).event_lines() if line.text.startswith("The coordinator has ")]
-    assert texts == ([f"The coordinator {sentence}"] if sentence else [])
+    serials = [note.serial for note in notes_of(sim, notes.Reconciled)]
+    lines = [line for line in Framer(sim).event_lines() if line.note in serials]
+    assert [values_in(line.text) for line in lines] == [values_in(text) for text in expected]

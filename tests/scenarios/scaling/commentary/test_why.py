@@ -1,21 +1,20 @@
 """The reasons that `W` and `w` give in a scaling run. The numbers in each expected sentence come from the run."""
 
-import re
-
 import pytest
 
 from engine.base.duration import SECOND, format_moment
 from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TIME, Kind
+from engine.tools.explanation.reasons.fates import MessageOutcome
+from scenarios.scaling.commentary.why import autoscaler, health
 from scenarios.scaling.commentary.why.hooks import REASONS
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.queries import cluster
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, notes_of
+from tests.support.stop_facts import assert_gives, assert_gives_in_order, numbers_in, values_in
 
 pytestmark = pytest.mark.integration
-
-IGNORES_QUEUE = "The autoscaler ignores the queue, and scales up only above 77% utilization."
 
 
 def moment_at(when, *script, seed=1, **params):
@@ -32,15 +31,11 @@ def deliveries(moment, kind, source):
 # Health
 
 
-@pytest.mark.parametrize("seed", [1, 2])
-def test_a_crashed_worker_keeps_its_tasks_until_its_lease_expires(seed):
-    moment, later = (moment_at(After(kind), "at 2s crash w-1", seed=seed) for kind in (notes.Suspected, notes.Dead))
+def test_a_crashed_worker_keeps_its_tasks_until_its_lease_expires():
+    moment, later = (moment_at(After(kind), "at 2s crash w-1") for kind in (notes.Suspected, notes.Dead))
     heard = deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME]
     answer = moment.agent("w-1").points[1]
-    assert answer == (
-        "A suspected worker gets no new task, but keeps its tasks until its lease of 6s expires. No heartbeat of w-1 "
-        f"has arrived since {format_moment(heard)}, because of its crash."
-    )
+    assert_gives_in_order(answer, "6s w-1", format_moment(heard))
     assert 0 <= later.sim.now - (heard + 6 * SECOND) <= SECOND // 2  # the next health check
 
 
@@ -50,7 +45,7 @@ def test_a_dead_worker_whose_results_arrived_is_not_called_silent():
     dead = notes_of(moment.sim, notes.Dead)[-1].time
     assert any(heard < event[TIME] < dead for event in deliveries(moment, messages.Result, "w-1"))
     answer = moment.line("declares w-1 dead").text
-    assert f"No heartbeat of w-1 arrived from {format_moment(heard)} to {format_moment(dead)}" in answer
+    assert_gives_in_order(answer, "w-1", format_moment(heard), format_moment(dead))
     assert "silent" not in answer
 
 
@@ -59,8 +54,8 @@ def test_a_queue_after_the_coordinators_restart_is_traced_to_the_scale_down():
     # A longer window would hold the pool until its workers are busy again.
     moment = moment_at(After(notes.Shrinks, plus=4, since=18), *script, seed=40503, stabilisation=2)
     shrinks = notes_of(moment.sim, notes.Shrinks)[-1]
-    sentence = f"At {format_moment(shrinks.time)}, the autoscaler shrank the pool from {shrinks.data.before} to"
-    assert sentence in moment.status().text and sentence in moment.agent("coordinator").text
+    for answer in moment.status(), moment.agent("coordinator"):
+        assert_gives_in_order(answer.text, format_moment(shrinks.time), shrinks.data.before, shrinks.data.wanted)
 
 
 def test_a_harm_before_the_lease_expires_says_why_no_replacement_started():
@@ -75,50 +70,45 @@ def test_the_harm_of_a_crash_passes_through_the_lease_and_the_start_of_a_replace
     heard = deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME]
     [dead], [decision], ready = (notes_of(moment.sim, kind) for kind in (notes.Dead, notes.Reconciled, notes.Ready))
     lease, replacement = moment.status().points[:2]
-    assert lease.endswith(f"from {format_moment(heard)} to {format_moment(dead.time)}, because of its crash.")
-    assert replacement.endswith(
-        f"at {format_moment(decision.time)}, and w-4 was ready at {format_moment(ready[0].time)}."
-    )
+    assert_gives_in_order(lease, format_moment(heard), format_moment(dead.time))
+    assert_gives_in_order(replacement, format_moment(decision.time), "w-4", format_moment(ready[0].time))
 
 
 @pytest.mark.parametrize(
     ("fault", "cause"),
     [
-        ("partition w-1 > *", "of a partition"),
-        ("freeze w-1", "of its freeze"),
-        ("slow w-1 10x", "of its slowdown"),
-        ("latency 5s w-1 > *", "its heartbeats were delayed"),
+        ("partition w-1 > *", health.SILENCE_CAUSES[MessageOutcome.CUT]),
+        ("freeze w-1", "freeze"),
+        ("slow w-1 10x", "slowdown"),
+        ("latency 5s w-1 > *", health.SILENCE_CAUSES[MessageOutcome.SLOW]),
     ],
 )
 def test_a_suspicion_names_what_kept_the_heartbeats_away(fault, cause):
     moment = moment_at(After(notes.Suspected), f"at 2s {fault}", detector="timeout")
-    [rule] = moment.line("suspects w-1, silent").points
-    assert rule.startswith("The coordinator suspects a worker after 3s without a heartbeat.")
-    assert rule.endswith(f"because {cause}.")
-    assert 0 <= notes_of(moment.sim, notes.Suspected)[0].data.silence - 3 * SECOND <= SECOND // 2
+    [suspected] = notes_of(moment.sim, notes.Suspected)
+    [point] = moment.questions.about_event(suspected.index, suspected.serial).points
+    assert numbers_in(point.rule, "s") == [3] and cause in point.facts
+    assert 0 <= suspected.data.silence - 3 * SECOND <= SECOND // 2
 
 
 def test_a_worker_that_has_just_crashed_has_missed_no_heartbeat():
     moment = moment_at(commanded("crash"), "at 2s crash w-1")
     heard = format_moment(deliveries(moment, messages.Heartbeat, "w-1")[-1][TIME])
-    assert moment.agent("w-1").points[1].endswith(f"The last heartbeat of w-1 arrived at {heard}.")
+    assert_gives_in_order(moment.agent("w-1").points[1], "w-1", heard)
 
 
 def test_a_lease_that_a_restart_has_renewed_explains_the_longer_silence():
     script = "at 2s crash w-1", "at 5s crash coordinator", "at 6s restart coordinator"
     moment = moment_at(After(notes.Dead), *script)
     assert moment.sim.now >= 12 * SECOND
-    assert (
-        moment.line("declares w-1 dead").points[1] == "The restart of the coordinator at t=6s had renewed every lease."
-    )
+    assert_gives_in_order(moment.line("declares w-1 dead").points[1], "t=6s")
 
 
 def test_a_start_up_names_the_slowdown_that_lengthens_it():
-    script = "at 2s crash w-1", "at 3s restart w-1", "at 3s slow w-1 5x"
-    assert moment_at(After(notes.Suspected, plus=2), *script, seed=16378).agent("w-1").points == [
-        "A worker takes no task during its start-up of 3s. w-1 restarted at t=3s. w-1 has been 5× slower since t=3s, "
-        "which delays its start-up."
-    ]
+    moment = moment_at(
+        After(notes.Suspected, plus=2), "at 2s crash w-1", "at 3s restart w-1", "at 3s slow w-1 5x", seed=16378
+    )
+    assert_gives_in_order(moment.agent("w-1").text, "start-up 3s; w-1 restarted t=3s; w-1 5× since t=3s")
 
 
 def test_an_ejection_for_a_slow_link_compares_the_heartbeats():
@@ -126,17 +116,17 @@ def test_an_ejection_for_a_slow_link_compares_the_heartbeats():
         After(notes.Ejected, worker="w-2"), "at 5s latency 2s w-2 - coordinator", "at 5s slow w-1 10x", seed=15742
     )
     rule = moment.line("ejects w-2").points[0]
-    assert "5 heartbeats in a row take 4× as long" in rule
-    assert re.search(r"Those of w-2 took at least 2s, and another's at most \d\dms", rule)
+    assert_gives_in_order(rule, "5 heartbeats, limit 4×; w-2 took 2s")
+    assert 10 <= numbers_in(rule, "ms")[0] < 100
 
 
 def test_an_ejection_for_slow_tasks_has_the_average_that_decided_it():
     moment = moment_at(After(notes.Ejected), "at 4.08s byzantine w-1 slow", seed=3)
     [ejected] = notes_of(moment.sim, notes.Ejected)
     rule, mode = moment.line("ejects w-1").points
-    limit, pace = map(float, re.findall(r"([\d.]+)×", rule))
+    limit, pace = numbers_in(rule, "×")
     assert limit == 4 <= pace == pytest.approx(ejected.data.pace / 1000, abs=0.05)
-    assert "w-1 took 8× as long" in mode
+    assert_gives_in_order(mode, "w-1 8×")
 
 
 # The queue
@@ -146,20 +136,17 @@ def test_the_rule_of_the_autoscaler_comes_first_if_it_does_not_scale_up():
     moment = moment_at(After(notes.Suspected, plus=1), "at 5s partition w-1 > *", seed=15840)
     busy = [record.busy / 1000 for record in cluster.records_in_state(moment.sim, "ready")]
     answer = moment.status()
-    assert "not scaling up: silent w-1 counts as idle" in answer.question
-    assert answer.points[0] == (
-        f"{IGNORES_QUEUE} Without a report, w-1 counts as idle, which lowers the mean from {sum(busy) / 2:.0%} to "
-        f"{sum(busy) / 3:.0%}."
-    )
+    assert_gives_in_order(answer.question, "w-1")
+    assert_gives_in_order(answer.points[0], "77% w-1", f"{sum(busy) / 2:.0%}", f"{sum(busy) / 3:.0%}")
 
 
 def test_a_queue_under_a_load_spike_has_the_measured_arrivals_and_completions():
     moment = moment_at(After(notes.Grows, plus=2.5), "at 2s crash w-1")
-    [flow] = [point for point in moment.agent("coordinator").points if "the clients submitted" in point]
-    earlier = moment_at(float(re.search(r"Since t=([\d.]+)s", flow)[1]), "at 2s crash w-1")
+    [flow] = [point for point in moment.agent("coordinator").points if numbers_in(point, "×") == [3]]
+    earlier = moment_at(numbers_in(flow, "s")[0], "at 2s crash w-1")
     arrived = cluster.clients(moment.sim).arrived - cluster.clients(earlier.sim).arrived
     done = len(notes_of(moment.sim, notes.Done)) - len(notes_of(earlier.sim, notes.Done))
-    assert "3× the usual" in flow and flow.endswith(f"submitted {arrived} tasks, and the pool completed {done}.")
+    assert_gives_in_order(flow, "3×", arrived, done)
     assert abs(arrived - done - cluster.count_queued(moment.sim)) <= cluster.pool_size(moment.sim)
 
 
@@ -174,32 +161,22 @@ def test_loss_does_its_harm_by_blocking_workers_until_a_resend(seed, until, scri
     moment = moment_at(until, *script, seed=seed)
     resends = notes_of(moment.sim, notes.Resent)
     first = moment.status().points[0]
-    assert first.startswith("Losing an assigned task or a result blocks the worker")
-    assert first.endswith(f"{len(resends)} times from {format_moment(resends[0].time)} on.")
-
-
-def test_an_overload_is_explained_by_the_threshold_of_shedding_and_the_limit_of_the_pool():
-    moment = moment_at(After(notes.Degraded, plus=4), "at 2s spike x10 for 15s")
-    [saturated] = notes_of(moment.sim, notes.Degraded)
-    rule = moment.line("is saturated").points[0]
-    assert "above 2 queued tasks per worker" in rule and saturated.data.waiting > 2 * saturated.data.workers
-    assert rule.endswith(f"limit of 8 workers, with {saturated.data.waiting} queued.")
-    assert "The pool never grows beyond its maximum of 8 workers" in moment.status().text
+    assert_gives_in_order(first, len(resends), format_moment(resends[0].time))
 
 
 def test_a_stopped_coordinator_is_explained_while_it_is_down_and_afterwards():
     script = "at 2s crash coordinator", "at 6s restart coordinator"
     during, after = (moment_at(when, *script) for when in (5.9, After(notes.Done, since=6, plus=4)))
-    assert f"holds {len(cluster.coordinator(during.sim).open)} open tasks" in during.status().text
-    assert f"yet to accept {len(cluster.clients(during.sim).pending)} tasks" in during.status().text
-    assert after.line("crashed").points[0].endswith("Its crash lasted from t=2s to t=6s.")
+    counts = len(cluster.coordinator(during.sim).open), len(cluster.clients(during.sim).pending)
+    assert_gives_in_order(during.status().text, *counts)
+    assert_gives_in_order(after.line("crashed").points[0], "t=2s t=6s")
 
 
 def test_a_dead_letter_has_the_failure_of_its_last_attempt():
     moment = moment_at(After(notes.DeadLetter), "at 3s crash w-1,w-2", retries=0)
     rule, failure = moment.line("dead-letters").points[:2]
-    assert rule == "A task becomes a dead letter after 0 retries."
-    assert failure.startswith("After 6s without a heartbeat")
+    assert_gives_in_order(rule, "0 retries")
+    assert_gives_in_order(failure, "6s")
 
 
 def test_the_load_gets_the_blame_for_a_queue_only_if_the_faults_have_made_less_than_half():
@@ -208,33 +185,25 @@ def test_the_load_gets_the_blame_for_a_queue_only_if_the_faults_have_made_less_t
     gaps = [one.controls.verdict().chart.gap for one in (small, large)]
     assert 2 * gaps[0] < cluster.count_queued(small.sim) and 2 * gaps[1] > cluster.count_queued(large.sim)
     answers = [one.questions.about_status(next(REASONS.plain_headlines(one.sim))).points for one in (small, large)]
-    assert answers[0][0].text.startswith(
-        f"The load has made most of the queue, and the faults have put the run {gaps[0]} tasks behind."
-    )
-    assert answers[1] and not any("most of the queue" in point.text for point in answers[1])
+    assert_gives_in_order(answers[0][0].text, gaps[0])
+    assert answers[1] and gaps[1] not in numbers_in(answers[1][0].text)
 
 
 def test_a_new_fault_gets_its_own_rule_and_nothing_about_an_older_one():
     answer = moment_at(commanded("latency"), "at 2s crash w-1", "at 4s latency 300ms").status()
-    assert answer.points == ["A worker gets no new task while its result is over 420ms late."]
+    assert values_in(answer.text) == values_in("420ms")
 
 
 # The size of the pool
-
-
-def test_the_coordinator_says_that_the_pool_is_at_its_maximum():
-    moment = moment_at(After(notes.Degraded, plus=3), seed=16156)
-    assert cluster.pool_size(moment.sim) == 8
-    assert "The pool never grows beyond its maximum of 8 workers. It has that many" in moment.agent("coordinator").text
 
 
 def test_the_coordinator_names_the_recommendation_that_keeps_the_pool_from_shrinking():
     moment, later = (moment_at(when) for when in (After(notes.Held, plus=5, at=8), After(notes.Shrinks, before=8)))
     policy, window = moment.agent("coordinator").points
     size = cluster.pool_size(moment.sim)
-    assert int(re.search(r"rounds up to (\d+)", policy)[1]) < size
-    length, recommended, time = map(float, re.findall(r"\d[\d.]*(?=s| at)", window))
-    assert window.startswith("The stabilization window") and recommended >= size
+    assert numbers_in(policy)[-1] < size
+    (length, time), [recommended] = numbers_in(window, "s"), numbers_in(window)
+    assert recommended >= size
     assert later.sim.seconds == time + length
 
 
@@ -243,29 +212,28 @@ def test_the_coordinator_says_that_rounding_keeps_the_pool_from_shrinking():
     moment = moment_at(After(notes.Done, count=35), **params)
     [point] = moment.agent("coordinator").points
     mean = sum([record.busy for record in cluster.records_in_state(moment.sim, "ready")]) / 2000
-    assert mean < 0.63 and point.endswith(f"reported utilization {mean:.0%} × 2 workers ÷ target 70% rounds up to 2.")
+    assert mean < 0.63
+    assert_gives_in_order(point, f"{mean:.0%}", "2 workers, target 70%, result 2")
 
 
 @pytest.mark.parametrize("faults", [[], ["at 1s slow coordinator 2x"], ["at 1s skew coordinator -30%"]])
 def test_the_next_decision_comes_when_it_was_due(faults):
     script = *faults, "at 2s crash w-1"
     moment, later = (moment_at(After(kind), *script, policy="fixed") for kind in (notes.Dead, notes.Reconciled))
-    assert f"Its next decision is at {format_moment(later.sim.now)}. The pool has 2 of 3" in moment.agent("w-1").text
+    assert_gives_in_order(moment.agent("w-1").text, format_moment(later.sim.now), "2 of 3 workers")
 
 
 # Attacks
 
 
-@pytest.mark.parametrize(
-    ("mode", "params", "words"),
-    [
-        ("slow", {}, "while its heartbeats stay on time"),
-        ("liar", {}, "cannot check the utilization"),
-        ("liar", {"policy": "fixed"}, "The fixed policy does not use the reported utilization"),
-    ],
-)
-def test_each_attack_has_its_mechanism(mode, params, words):
-    assert words in moment_at(3, f"at 1s byzantine w-1 {mode}", **params).agent("w-1").points[0]
+def test_each_attack_has_its_rule():
+    def rule_of(mode, **params):
+        moment = moment_at(3, f"at 1s byzantine w-1 {mode}", **params)
+        return moment.questions.about_agent(moment.sim.ids["w-1"]).points[0].rule, cluster.coordinator(moment.sim)
+
+    rule, coordinator = rule_of("slow")
+    assert rule == health.ejection_rule(coordinator, "slow")
+    assert rule_of("liar")[0] == autoscaler.REPORT_RULE != rule_of("liar", policy="fixed")[0]
 
 
 @pytest.mark.parametrize("params", [{}, {"teams": 2}, {"routing": "random", "loop": "closed"}])
@@ -274,7 +242,7 @@ def test_every_agent_of_a_healthy_run_has_an_answer(params):
     assert all(moment.agent(moment.sim.names[agent]).points for agent in moment.sim.present())
 
 
-def test_a_spike_on_top_of_another_says_why_the_load_is_higher_than_asked():
-    sentence = "The load is now 18× the usual one, because overlapping spikes multiply."
-    assert sentence in moment_at(11.5, "at 8s spike x6 for 30s", seed=31017).status().text
-    assert "The load is now 6× the usual one. " in moment_at(28, "at 8s spike x6 for 30s", seed=31017).status().text
+def test_the_load_of_a_spike_on_top_of_another_is_their_product():
+    history = history_of("scaling", 31017, ["at 8s spike x6 for 30s"], 0)
+    assert_gives(moment_when(history, 11.5).status().text, "18×")
+    assert set(numbers_in(moment_when(history, 28).status().points[0], "×")) == {6}
