@@ -197,6 +197,8 @@ def _past_harm(verdict: Verdict) -> tuple[str, ReportedHarm]:
         return f"a slowdown: {_describe_worst_delay(verdict)}", ReportedHarm(Measure.DELAY)
     if not (work.is_broadcast or chart.harms.isdisjoint((RunCondition.BACKLOG, RunCondition.CATCHING_UP))):
         return f"a backlog of {plural(chart.most_waiting, work.noun)}", ReportedHarm(Measure.BACKLOG)
+    if RunCondition.DELAYED in chart.harms and chart.longest_delay:
+        return f"a delay: {_describe_worst_delay(verdict)}", ReportedHarm(Measure.DELAY)
     if chart.gap >= NOTICEABLE and verdict.has_explained_gap and not work.is_broadcast:
         faults += f", with {plural(chart.gap, f'fewer {work.noun}')} {work.verb}"
     return faults, ReportedHarm(Measure.WORK)

@@ -401,7 +401,7 @@ class Attack(Misbehaviour):
         return cast("Intent", vars(ATTACKS[self.name])["intent"])
 
 
-MISBEHAVIOURS = tuple(map(Attack, ATTACKS))
+MISBEHAVIOURS: tuple[Misbehaviour, ...] = tuple(map(Attack, ATTACKS))
 
 
 def strategy_for(mode: str, params: PowParams) -> Strategy:

@@ -204,7 +204,7 @@ class Failover(TaskStory):
     def guarantee(self, sim: AuctionRun) -> StoryStop:
         return violation_stop(sim) or StoryStop(
             "Two managers never led at once, because the election had to wait for the old leadership lease to end.",
-            f"Leaders never overlapped: {self.old}'s leadership lease ended first.",
+            "Leaders never overlapped: the old leader's lease ended first.",
             tone="good",
         )
 

@@ -170,7 +170,7 @@ class DoubleSpend(MiningStory):
         if self.first(notes.DoubleSpendWins, lambda note: note.agent == self.attacker):
             reason, detail = f"it had {rule.words.more}", f" after {plural(self.confirmations, 'confirmation')}"
             if branches and not rule.outweighs(branches[1].tip, branches[0].tip):
-                reason, detail = "it seemed ahead", " without the newest public blocks"
+                reason, detail = "it seemed ahead", ", unaware of new blocks"
         action = f"{attacker} {'published' if self._is_published() else 'abandoned'} its branch"
         tone: Tone = "warn" if self._is_published() else "plain"
         return StoryStop(f"{action}{score}, because {reason}{detail}.", f"{action}, because {reason}.", tone=tone)
