@@ -4,8 +4,8 @@ from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from engine.declarations.work import ChainFork, Harm, Work
+from engine.judge.cost_metrics import CatchUp
 from engine.judge.faults import FORKING_KINDS, ComparedFaults
-from engine.judge.figures import CatchUp
 from engine.judge.judgement import Judgement, RunCondition
 from engine.judge.readings import NOTICEABLE
 from engine.runtime.observers.fault_kinds import FaultKind

@@ -13,7 +13,7 @@ from engine.analysis.replay import repeat
 from engine.base.commands.grammar import parse_script
 from engine.base.errors import StateError
 from engine.base.muted_output import muted_output
-from engine.judge.figures import CatchUp
+from engine.judge.cost_metrics import CatchUp
 from engine.runtime.liveness.copies import new_run_like
 from engine.runtime.observers.fault_log import FaultPeriod
 from engine.simulation import Simulation

@@ -6,7 +6,7 @@ from typing import Any
 from app.base.reports.formatting import format_table
 from app.runs.control_run.fault_list import list_faults
 from engine.base.viewdata.formatting import NO_VALUE, format_metric
-from engine.judge.figures import COST_METRICS, CatchUp, read_cost_metric
+from engine.judge.cost_metrics import COST_METRICS, CatchUp, read_cost_metric
 from engine.simulation import Simulation
 
 _INSTEAD_OF_HELP = {

@@ -21,7 +21,7 @@ from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_metric
 from engine.base.viewdata.sweep import SweepChart
 from engine.declarations.scenario import Scenario
-from engine.judge.figures import COST_METRICS, CatchUp
+from engine.judge.cost_metrics import COST_METRICS, CatchUp
 from engine.tools.sweep.charts import build_chart
 from engine.tools.sweep.plan import Job
 from engine.tools.sweep.ranges import format_value

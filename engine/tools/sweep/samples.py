@@ -12,7 +12,7 @@ from engine.base.errors import ParameterError
 from engine.base.quantiles import interpolated_quantile
 from engine.declarations.decorators import MetricSpec
 from engine.declarations.scenario import Scenario
-from engine.judge.figures import COST_METRICS, read_cost_metric
+from engine.judge.cost_metrics import COST_METRICS, read_cost_metric
 from engine.tools.sweep import statistics
 from engine.tools.sweep.plan import Job, Plan, Point
 from engine.tools.sweep.ranges import Value

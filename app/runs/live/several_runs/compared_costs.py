@@ -13,8 +13,8 @@ from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.scenario import Scenario
 from engine.declarations.stories import screen_time
 from engine.declarations.work import work_of
+from engine.judge.cost_metrics import CatchUp
 from engine.judge.faults import LATENT_KINDS, is_intermittent
-from engine.judge.figures import CatchUp
 from engine.judge.sentences import SEPARATOR, Texts
 from engine.judge.verdict import Verdict
 from engine.runtime.execution.conditions import agents_selected_by

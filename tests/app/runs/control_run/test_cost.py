@@ -9,13 +9,13 @@ import swarmscope
 from app.entry.commandline.cli import main
 from app.runs.control_run.run import ControlRun
 from engine.base.duration import seconds
-from engine.judge.figures import CatchUp
+from engine.judge.cost_metrics import CatchUp
 from scenarios.launch import launch
 from tests.app.runs.control_run.support import Run
 
 pytestmark = pytest.mark.integration
 
-FIGURES = "outage", "outage_lasts", "catch_up", "caught_up_after", "behind_for", "behind"
+COST_KEYS = "outage", "outage_lasts", "catch_up", "caught_up_after", "behind_for", "behind"
 QUEUE = '''
 from swarmscope import Agent, Role, Scenario, Work, liveness, metric
 
@@ -95,7 +95,7 @@ def check_agreement(output_of, name, script, until, seeds):
         [period] = output_of("analyze", "run.swarm", *(["--scenario", name] if name.endswith(".py") else []))[
             "fault_costs"
         ]
-        assert [cost[key] for key in FIGURES] == [period["recovery"][key] for key in FIGURES]
+        assert [cost[key] for key in COST_KEYS] == [period["recovery"][key] for key in COST_KEYS]
         assert cost["verdicts"][0]["text"] == period["recovery"]["text"]
         assert on_screen(name, seed, script, until) == (cost["outage"], cost["caught_up_after"], cost["catch_up"])
         plain = swarmscope.simulate(name, seed=seed, until=until, script=script, preset="demo")
@@ -132,7 +132,7 @@ def test_separate_faults_give_the_longest_times_and_overlapping_ones_count_as_on
     name, first = queue_file(tmp_path), "at 1s freeze worker\nat 3s thaw worker\n"
     separate = cost_of(name, f"{first}at 7s freeze worker\nat 8s thaw worker", 12)
     assert [one["start"] for one in separate["verdicts"]] == [1, 7]
-    assert [separate[key] for key in FIGURES] == [cost_of(name, first, 6)[key] for key in FIGURES]
+    assert [separate[key] for key in COST_KEYS] == [cost_of(name, first, 6)[key] for key in COST_KEYS]
     overlapping = cost_of(name, f"{first}at 3.2s freeze worker\nat 4.2s thaw worker", 12)
     assert [len(one["faults"]) for one in overlapping["verdicts"]] == [2]
     assert overlapping["caught_up_after"] > separate["caught_up_after"] + 1

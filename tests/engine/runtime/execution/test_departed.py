@@ -76,7 +76,7 @@ def test_a_role_is_skipped_only_if_all_its_agents_have_left() -> None:
 
 @pytest.mark.parametrize(
     ("command", "error"),
-    [("crash p-9", "no agent"), ("crash p-1,p-9", "no agent"), ("restart p-1,p-2", "p-2 is up")],
+    [("crash p-9", "no agent"), ("crash p-1,p-9", "no agent"), ("restart p-1,p-2", "p-2: already running")],
 )
 def test_a_command_that_is_wrong_for_another_reason_is_refused_without_a_warning(command: str, error: str) -> None:
     sim = run_without("p-1")

@@ -125,7 +125,8 @@ def test_no_other_file_computes_or_words_a_rule():
     ],
 )
 def test_a_docstring_that_the_screen_shows_states_the_rule(declaration, words):
-    assert words in " ".join(declaration.__doc__.split())
+    help_text = declaration.intent.help if hasattr(declaration, "intent") else declaration.__doc__
+    assert words in " ".join(help_text.split())
 
 
 def test_the_description_states_the_size_of_the_group():
