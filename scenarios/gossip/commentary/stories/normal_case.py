@@ -64,8 +64,8 @@ class OneUpdate(NormalCaseStory):
         self.version = Version(note.data.key, note.data.version, note.agent)
         origin, version = sim.names[note.agent], self.version
         return StoryStop(
-            f"{origin} wrote version {version.version} of the value {version.key}. {exchange_rule(sim)} Crashes could "
-            "cut a fixed route.",
+            f"{origin} wrote version {version.version} of the value {version.key}. {exchange_rule(sim)} So no single "
+            "agent is essential.",
             f"{origin} published update {version.name}, for random peers to spread.",
             note,
         )

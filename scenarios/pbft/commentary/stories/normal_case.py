@@ -87,7 +87,7 @@ class OneRequest(NormalCaseStory):
             return None
         votes = sim.params.quorums.commit
         return StoryStop(
-            f"Round 2, commit: {votes} replicas told {name} that round 1 succeeded. Otherwise only {name} might "
+            f"Round 2, commit: {votes} replicas, {name} included, confirmed round 1. Otherwise only {name} might "
             f"know, and a new primary could reuse seq {self.seq}.",
             f"{name} got {votes} commits, so any later primary must keep seq {self.seq}.",
         )
