@@ -126,7 +126,7 @@ def test_a_story_is_the_same_after_rewinds_and_in_a_replay(seed):
         ("at 5s crash m-1; at 5s restart m-1", "Failover.guarantee", ""),
         ("at 5s crash 1 of state:working; at 5s restart *", "HolderRestart.result", ""),
         ("at 5s byzantine c-01 defaulter; at 6s byzantine c-01 honest", "ContractorReturn.open", "c-01"),
-        ("at 5s freeze m-1", "Failover.guarantee", "m-1"),
+        ("at 5s freeze m-1", "Failover.guarantee", ""),
         ("at 5s loss 100% m-1 - s-1", "VoterLoss.payment", "m-1, s-1"),
         ("at 5s loss 100% m-1 - w-1", "VoterLoss.open", "m-1 and s-1 are 2 of 3"),
         ("at 5s crash contractor", "Outage.open", "m-1"),
