@@ -30,6 +30,7 @@ NOT_OFFERED = {
     "app/entry/serve/visitor.py": "is not started as swarmscope",
     "app/entry/site/folder.py": "a marker in a file",
     "app/runs/sweeps/spec.py": "a comment in a stored file",
+    "app/ui/screens/live/clipboard.py": "a shared command is for other machines",
     "scenarios/patterns.py": "a page of the manual",
 }
 """The modules that may write a command with the program's plain name, each with the reason."""

@@ -106,6 +106,7 @@ def test_no_other_file_computes_or_words_a_rule():
         code=r".*\.f [-+] \d|\d \* \S*\.f|.*view.* % .*|.*\.quorum - 1",
         words=r"\b\d?f ?\+ ?\d|(?<!\.)\b\df\b|\bmod\b|\d of (the )?\d",
     ) == [
+        "checks/faults.py: f+1",  # a behaviour's help, which the next test checks
         "checks/invariants.py: 2 * params.f + 1",  # the specification
         "checks/invariants.py: 2 * params.f",
         "checks/metrics.py: 9f+2",  # a published count of messages, which names its group
