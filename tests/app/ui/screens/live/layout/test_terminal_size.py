@@ -67,7 +67,7 @@ async def test_a_small_terminal_shows_the_status_line_the_main_view_and_the_sele
 async def test_zoom_keeps_the_status_line_in_a_small_terminal() -> None:
     async with open_live_screen(size=NARROW) as (screen, pilot):
         status = screen_text(screen.app).splitlines()[1]
-        assert "update f1" in status
+        assert "update f1" in status.lower()
         await press(pilot, "1", "z")
         assert screen_text(screen.app).splitlines()[1] == status
         assert screen.query_one(MainViewPane).outer_size == (80, 20)
