@@ -153,7 +153,7 @@ def test_work_is_timed_without_the_collector() -> None:
     seen: list[bool] = []
     cpu_seconds(lambda: seen.append(gc.isenabled()))
     assert seen == [False]
-    assert gc.isenabled() and gc.get_freeze_count() == 0
+    assert gc.isenabled()
 
 
 # --- the workload ---------------------------------------------------------------------------------

@@ -66,7 +66,8 @@ def test_a_warning_of_the_scenario_appears_at_once():
     assert watcher.at(1.15).texts[0].startswith("No quorum")
 
 
-def test_a_steady_sentence_delays_routine_news_and_keeps_its_numbers_current():
+def test_a_steady_sentence_delays_routine_news_and_keeps_its_numbers_current(monkeypatch):
+    monkeypatch.setattr(find("scaling"), "headlines", lambda self, sim: ())  # so that the line counts the tasks
     scaling = Watcher("scaling", 16500)
     before, held, news = (scaling.at(time) for time in (7, 8.9, 9))
     assert " completed so far" in held.texts[0] and held.texts != before.texts

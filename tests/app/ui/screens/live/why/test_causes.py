@@ -37,7 +37,8 @@ async def test_key_cause(monkeypatch) -> None:
     set_stories(monkeypatch, find("gossip"), None)  # `W` would explain the stop
     async with open_live_screen() as (screen, pilot):
         await press(pilot, "W")
-        assert toasts(screen.app) == ["Nothing has happened yet."]
+        assert screen.app.screen.has_class("-reason")  # of the healthy status
+        await press(pilot, "escape")
         forward(screen, 20)
         await press(pilot, "c", "W")
         assert isinstance(screen.app.screen, WhyScreen)
