@@ -77,7 +77,7 @@ def cost_of(name, script, until, seed=0):
 
 
 def on_screen(name, seed, script, until):
-    """Return the figures of the verdict that the screen has after playing the run."""
+    """Return the metrics of the verdict that the screen has after playing the run."""
     run = Run(name, seed, script)
     run.verdict(until / 2)
     verdict = run.verdict(until)
