@@ -53,13 +53,13 @@ def raise_if_stuck(
     previous: object = None
     timeouts = 0  # in a row without progress
     was_importing = False
-    outer_imports = _count_imports(sys._getframe())
+    caller = sys._getframe(2)  # beyond this generator and its `__enter__`
 
     def on_alarm(signal_number: int, frame: FrameType | None) -> None:
         nonlocal previous, timeouts, was_importing
         current = progress(), len(sys.modules), _progress_reports
         timeouts = timeouts + 1 if current == previous else 0
-        is_importing = _count_imports(frame) > outer_imports
+        is_importing = _count_imports(frame) > _count_imports(caller)
         if timeouts >= (MAX_IMPORT_TIMEOUTS if is_importing or was_importing else 1):
             raise error
         previous = current

@@ -186,7 +186,7 @@ class ControlRun:
             if sim.events % PENDING_CHECK_INTERVAL == 0 and len(sim.calendar) > self._max_pending:
                 self._overflow_time = min(self._overflow_time, sim.now)
             if is_shown and is_before_moment:  # a later command could be missing from a checkpoint at the moment
-                history.add_running_time(history.clock() - began, is_user_waiting=True)
+                history.add_running_time(history.clock() - began)
             if done < wanted or sim.events >= last:
                 break
             if history.clock() >= deadline:

@@ -221,7 +221,8 @@ class PowMetrics(Scenario):
         """transactions sent but not yet confirmed, including those in the blocks of other branches"""
         chain = cluster.canonical_chain(sim)
         included = chain.miner.tree.ledger.nonce
-        waiting = sum([max(0, node.wallet.signed_count - included(node.address)) for node in miners(sim)])
+        payers = [node for node in miners(sim) if node.wallet.signed_count]
+        waiting = sum([max(0, node.wallet.signed_count - included(node.address)) for node in payers])
         return waiting + chain.tip.transfers - self.tx_confirmed(sim)
 
     @live_metric(in_table=False)

@@ -25,7 +25,9 @@ def missing_since(sim: PowRun, node: Miner) -> list[int]:
 @memoize()
 def open_deliveries(sim: PowRun) -> list[int]:
     """Return the times of `missing_since` for all running miners."""
-    return [time for node in cluster.running_miners(sim) for time in missing_since(sim, node)]
+    tip = cluster.canonical_chain(sim).tip.id
+    behind = [node for node in cluster.running_miners(sim) if tip not in node.tree.records]
+    return [time for node in behind for time in missing_since(sim, node)]
 
 
 def follows_best_chain(sim: PowRun, node: Miner) -> bool:

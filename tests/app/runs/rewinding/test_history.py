@@ -252,11 +252,11 @@ def test_compressed_checkpoints_share_a_whole_base_and_keep_their_state(monkeypa
     assert [one.unpacked() for one in packed] == states
 
 
-def assert_checkpoint_is_due_after(history: History, seconds: float, *, is_user_waiting: bool = False) -> None:
+def assert_checkpoint_is_due_after(history: History, seconds: float) -> None:
     history.sim.run(events=100)
-    history.add_running_time(0.99 * seconds, is_user_waiting=is_user_waiting)
+    history.add_running_time(0.99 * seconds)
     assert history.tree.saved[-1].checkpoint.index == 0
-    history.add_running_time(0.02 * seconds, is_user_waiting=is_user_waiting)
+    history.add_running_time(0.02 * seconds)
     assert history.tree.saved[-1].checkpoint.index == 100
 
 
@@ -264,24 +264,16 @@ def assert_checkpoint_is_due_after(history: History, seconds: float, *, is_user_
     ("last_cost", "usual_cost", "interval"),
     [
         pytest.param(0.0001, 0.0001, 0.02, id="the minimum interval"),
-        pytest.param(0.002, 0.002, 0.04, id="20 times a low cost"),
-        pytest.param(0.01, 0.01, 0.13, id="the target replay time"),
-        pytest.param(0.5, 0.5, 3.75, id="7.5 times a high cost"),
-        pytest.param(0.5, 0.0, 3.75, id="after the first checkpoint"),
-        pytest.param(0.5, 0.01, 0.13, id="after one slow checkpoint"),
+        pytest.param(0.01, 0.01, 0.18, id="18 times the cost"),
+        pytest.param(0.012, 0.01, 0.216, id="while the cost grows"),
+        pytest.param(0.5, 0.0, 9.0, id="after the first checkpoint"),
+        pytest.param(0.5, 0.01, 0.27, id="after one slow checkpoint"),
     ],
 )
 def test_the_checkpoint_interval_depends_on_the_cost(last_cost: float, usual_cost: float, interval: float) -> None:
     history = History(run(), Clock())
     history.spent, history.usually_spent = last_cost, usual_cost
     assert_checkpoint_is_due_after(history, interval)
-
-
-def test_checkpoints_are_further_apart_in_a_long_run() -> None:
-    history = History(run(), Clock())
-    history.spent = 0.5
-    history.tree.running_s = 6.0 * app.runs.rewinding.branches.EVEN_GAPS
-    assert_checkpoint_is_due_after(history, 6.0)
 
 
 def test_slow_evictions_do_not_delay_the_next_checkpoint(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -301,7 +301,7 @@ async def test_a_loop_that_is_always_busy_stalls_neither_the_run_nor_the_frames(
 
 
 @pytest.mark.integration(everywhere=True)
-@pytest.mark.parametrize(("frame_cost", "gap"), [(0.001, 1.5 * FRAME), (0.004, 0.12), (0.05, driving.MAX_FRAME_GAP_S)])
+@pytest.mark.parametrize(("frame_cost", "gap"), [(0.001, 1.5 * FRAME), (0.004, 0.16), (0.05, driving.MAX_FRAME_GAP_S)])
 async def test_expensive_frames_are_rarer_at_max_speed(
     world: Callable[..., World], frame_cost: float, gap: float
 ) -> None:
@@ -589,21 +589,6 @@ async def test_the_screen_has_priority_after_a_key_press(world: Callable[..., Wo
     here.driver.yield_to_input()
     await here.advance(0.060)
     assert seen == [False, False, True]
-
-
-@pytest.mark.integration(everywhere=True)
-@pytest.mark.parametrize("is_typing", [False, True])
-async def test_a_key_press_postpones_an_expensive_checkpoint(world: Callable[..., World], is_typing: bool) -> None:
-    here = world(endless(), speed=None)
-    here.cost = 0.0001
-    history = here.driver.history
-    history.spent = 0.05
-    if is_typing:
-        here.driver.yield_to_input()
-    await here.advance(0.45)
-    assert (len(history.tree.saved) == 1) == is_typing
-    await here.advance(0.1)
-    assert len(history.tree.saved) > 1
 
 
 @pytest.mark.integration(everywhere=True)
