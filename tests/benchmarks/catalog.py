@@ -16,6 +16,7 @@ BENCHMARKS = {
     "max_speed": "max speed on the screen, relative to a headless run, in three demos",
     "pace": "the speed that the featured demos reach at half of max speed",
     "under_fault": "key-to-screen latency and max speed while a fault is active",
+    "scale": "“How it works”, N, “what if” and a fault's cost, with up to 100 times the agents",
     "why": "the search for the cause of an event, and keys meanwhile",
     "histories": "opening the history of an item or an agent, and the cost of its notes",
     "demos": "CPU use and terminal output of the five featured demos, 120x40",

@@ -35,6 +35,7 @@ from tests.benchmarks import (
     protocols,
     raft_load,
     real_nodes,
+    scale,
     screen_memory,
     seek,
     setup_time,
@@ -416,6 +417,11 @@ def test_demos() -> None:
 @pytest.mark.integration
 def test_histories() -> None:
     assert_sound(histories.measure(names=("pbft",), events=500, repetitions=1, mining_events=200))
+
+
+@pytest.mark.slow
+def test_scale() -> None:
+    assert_sound(scale.measure(names=("pbft",), factors=(1,)))
 
 
 @pytest.mark.terminal
