@@ -112,10 +112,9 @@ class LieEnded(Spreading):
 
     @classmethod
     def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
-        has_reconnected = any(change.reconnects(one, other) for one in change.agents for other in sim.present())
-        if not change.is_repair or not can_follow(sim) or has_reconnected:
+        if not change.is_repair or not can_follow(sim) or has_liar(sim):
             return None
-        if has_liar(sim):
+        if any(change.reconnects(one, other) for one in change.agents for other in sim.present()):
             return None
         if not (misled := holders_of_false_text(sim, PERIODIC_KEY)):
             return cls(sim) if _count_misled_by_invention(sim, change) else None

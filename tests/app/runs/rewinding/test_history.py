@@ -539,3 +539,18 @@ def test_a_command_that_was_refused_before_an_input_of_its_time_stays_refused(sc
     history.go_to(0)
     history.go_to_time(2_000)
     assert [line.split()[-2] for line in history.sim.commands] == ["crash", "restart"]
+
+
+def test_a_seek_with_slow_events_returns_near_its_budget(monkeypatch: pytest.MonkeyPatch) -> None:
+    clock = Clock()
+    history = History(run(), clock)
+    advance = history.advance
+
+    def advance_slowly(until: int, events: int, *, given: int) -> int:
+        done = advance(until, events, given=given)
+        clock.pass_by(done * 0.001)
+        return done
+
+    monkeypatch.setattr(history, "advance", advance_slowly)
+    assert not history.seek_step(index=1000, budget_s=0.1)
+    assert 100 <= history.sim.events <= 150

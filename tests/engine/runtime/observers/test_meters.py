@@ -132,11 +132,11 @@ def test_samples_are_downsampled_and_stay_bounded() -> None:
 
 @pytest.mark.parametrize(
     ("scenario", "params", "interval"),
-    [("pow", {"miners": 200}, 160_000), ("pow", {"miners": 8}, 10_000), ("gossip", {"agents": 200}, 10_000)],
+    [("pow", {"miners": 50}, 1_280_000), ("pow", {"miners": 8}, 10_000), ("gossip", {"agents": 200}, 80_000)],
 )
-def test_only_a_slow_protocol_with_many_agents_starts_with_fewer_samples(scenario, params, interval):
+def test_a_run_with_many_agents_starts_with_fewer_samples(scenario, params, interval):
     sim = launch(scenario, params, 1, "", record=True)
-    sim.run(until=0.35)
+    sim.run(until=3)
     assert sim.series.times[:3] == [0, interval, 2 * interval]
 
 

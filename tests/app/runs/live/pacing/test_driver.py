@@ -9,8 +9,9 @@ from typing import Any
 import pytest
 
 from app.runs.live.pacing import driver as driving
-from app.runs.live.pacing.driver import FRAME, LONG_SLICE, MAX_CHUNK, PACED_SLICE, SLICE, Driver
+from app.runs.live.pacing.driver import FRAME, LONG_SLICE, PACED_SLICE, SLICE, Driver
 from app.runs.live.pacing.pace import MAX_LAG_S
+from app.runs.rewinding.history import CHUNK
 from engine.base.commands.grammar import parse
 from engine.base.duration import SECOND
 from engine.simulation import Simulation
@@ -340,7 +341,7 @@ async def test_cheaper_events_mean_fewer_clock_reads(world: Callable[..., World]
     here = world(endless(), speed=None)
     here.cost = 1e-7
     await here.advance(0.03)
-    assert here.driver._chunk == MAX_CHUNK
+    assert here.driver._chunk == CHUNK
     here.cost = 1e-3
     await here.advance(0.2)
     assert here.driver._chunk == driving.MIN_CHUNK
