@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from app.base.reports.formatting import GAP, format_table, page_width
-from engine.base.plural import plural
+from engine.base.plural import join_with_and, plural
 from engine.base.viewdata.formatting import NO_VALUE, format_metric
 from engine.tools.sweep.ranges import format_value
 from engine.tools.sweep.samples import Comparison, PointSummary, Samples
@@ -74,8 +74,10 @@ def _comparison_cells(samples: Samples, comparison: Comparison) -> tuple[str, ..
     points = " points" if is_share else ""
     seeds = comparison.difference.runs
     pairing = "with the same seed" if seeds == comparison.pairs else f"from {plural(seeds, 'seed')}"
+    change = f"{comparison.name} {format_value(comparison.other)} instead of {format_value(comparison.base)}"
+    pooled = [name for name in samples.names if name != comparison.name]
     return (
-        f"{comparison.name} {format_value(comparison.other)} instead of {format_value(comparison.base)}",
+        f"{change}, averaged over {join_with_and(pooled)}" if pooled else change,
         f"{sign}{_format_number(comparison.difference.value, is_share)}".replace("%", points),
         _format_interval(comparison.difference, is_share).replace("%", ""),
         f"{plural(comparison.pairs, 'pair')} {pairing}{_format_missing(comparison.missing)}",

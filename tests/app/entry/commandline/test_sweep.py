@@ -233,3 +233,12 @@ def test_a_metric_without_numbers_is_reported(capsys: pytest.CaptureFixture[str]
 def test_example_runs_are_offered_only_for_outcomes_that_occurred(capsys: pytest.CaptureFixture[str]) -> None:
     text = output_of(capsys, "generals", "--metric", "IC1", "--seeds", "2", "--jobs", "1")
     assert "yes      swarmscope play" in text and "no       swarmscope play" not in text
+
+
+@pytest.mark.integration
+def test_a_comparison_names_the_parameters_that_it_pools(capsys: pytest.CaptureFixture[str], relay: str) -> None:
+    args = relay, "-p", "agents=2,3", "--seeds", "2", "--jobs", "1"
+    assert "averaged over" not in output_of(capsys, *args)
+    out = output_of(capsys, *args, "-p", "latency=1ms,2ms")
+    assert "agents 3 instead of 2, averaged over latency " in out
+    assert "latency 0.002 instead of 0.001, averaged over agents " in out
