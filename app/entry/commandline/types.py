@@ -1,5 +1,6 @@
-"""Click parameter types."""
+"""Click parameter types, and an option that cannot be repeated."""
 
+from collections.abc import Mapping
 from typing import Any
 
 import click
@@ -8,7 +9,22 @@ from app.base.storage.files import expand_home
 from engine.base.duration import parse_duration
 from engine.base.errors import ParameterError
 from engine.base.numbers import read_float, read_seed
+from engine.base.plural import join_with_and
 from engine.base.separators import normalize_number
+
+
+class OnceOption(click.Option):
+    """An option that a user may expect to take several values. Click would silently use only the last one."""
+
+    def add_to_parser(self, parser: Any, ctx: click.Context) -> None:
+        parser.add_option(self, self.opts, self.name, action="append")
+
+    def consume_value(self, ctx: click.Context, opts: Mapping[str, Any]) -> Any:
+        values = list(dict.fromkeys(opts.get(self.name, ())))
+        if len(values) > 1:
+            listed = join_with_and([repr(value) for value in values])
+            raise click.UsageError(f"{self.opts[0]} can be given only once, but it has the values {listed}", ctx)
+        return super().consume_value(ctx, {self.name: values[0]} if values else {})
 
 
 class UserPath(click.Path):
