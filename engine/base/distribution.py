@@ -2,7 +2,7 @@
 
 import math
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 from itertools import accumulate
 from typing import Any
@@ -91,15 +91,16 @@ class Distribution:
             return self.highest
         return min(max(_bucket_midpoint(buckets[index]), self.lowest), self.highest)
 
-    def percentile_with(self, share: float, values: Sequence[float]) -> float:
-        """Return the `percentile` that adding the ascending `values` would give. It looks at only a few of them."""
+    def percentile_with(self, share: float, count: int, value_at: Callable[[int], float]) -> float:
+        """Return the `percentile` that adding `count` ascending values would give. It asks for only a few of them."""
         buckets, ranks = self._current_ranks()
-        needed = share * (self.count + len(values))
-        below = bisect_left(range(len(values)), needed, key=lambda index: self.rank(values[index]) + index + 1)
+        needed = share * (self.count + count)
+        first, end = max(0, int(needed) - self.count - 1), min(count, int(needed))  # a rank is from 0 to `self.count`
+        below = bisect_left(range(count), needed, first, end, key=lambda index: self.rank(value_at(index)) + index + 1)
         own = bisect_left(ranks, needed - below)
-        bucket = min([*buckets[own : own + 1], *map(_bucket_of, values[below : below + 1])])
-        lowest = min(self.lowest, values[0]) if self.count else values[0]
-        return min(max(_bucket_midpoint(bucket), lowest), max(self.highest, values[-1]))
+        bucket = min([*buckets[own : own + 1], _bucket_of(value_at(below))]) if below < count else buckets[own]
+        lowest = min(self.lowest, value_at(0)) if self.count else value_at(0)
+        return min(max(_bucket_midpoint(bucket), lowest), max(self.highest, value_at(count - 1)))
 
     def rank(self, value: float) -> int:
         """Return the number of values up to the end of the bucket of `value`."""

@@ -40,10 +40,10 @@ def percentile_of(
 ) -> float | None:
     """Return the percentile `share` of the `finished` latencies, with the ages of the open units if those raise it."""
     finished = finished or Distribution()
-    value = finished.percentile(share)
-    if not arrivals or (sim.now - min(arrivals)) / SECOND <= (value or 0.0):
+    value, now, ordered = finished.percentile(share), sim.now, sorted(arrivals)
+    if not ordered or (now - ordered[0]) / SECOND <= (value or 0.0):
         return value
-    with_open = finished.percentile_with(share, _ages(sim, arrivals))
+    with_open = finished.percentile_with(share, len(ordered), lambda index: (now - ordered[-1 - index]) / SECOND)
     return with_open if with_open > (value or 0.0) else value
 
 
@@ -58,13 +58,7 @@ def distribution_with_open(
     """Return the values of which `percentile_of` is the percentile."""
     if percentile_of(sim, finished, share, arrivals) == finished.percentile(share):
         return finished
-    with_open = Distribution.of(_ages(sim, arrivals))
+    with_open = Distribution.of([(sim.now - arrival) / SECOND for arrival in arrivals])
     if finished.count:
         with_open.merge(finished)
     return with_open
-
-
-def _ages(sim: Simulation, arrivals: Sequence[int]) -> list[float]:
-    """Return the seconds since each of the `arrivals`, in ascending order."""
-    now = sim.now
-    return [(now - arrival) / SECOND for arrival in sorted(arrivals, reverse=True)]

@@ -12,7 +12,8 @@ if TYPE_CHECKING:
 
 def state_cache_key(sim: Simulation) -> tuple[int, ...]:
     """Return a key that changes whenever the state of `sim` may have changed."""
-    return sim.restores, sim.events, sim.now, sim.calendar.number, sim.trace.note_count, len(sim.commands)
+    calendar = sim.calendar
+    return sim.restores, calendar.index, calendar.now, calendar.number, sim.trace.note_count, len(sim.commands)
 
 
 def memoize[T](
@@ -27,10 +28,10 @@ def memoize[T](
     def decorate(compute: Callable[[Simulation], T]) -> Callable[[Simulation], T]:
         @wraps(compute)
         def cached(sim: Simulation) -> T:
-            key = key_of(sim)
-            if cached not in sim.view_cache or sim.view_cache[cached][0] != key:
-                sim.view_cache[cached] = key, compute(sim)
-            result: T = sim.view_cache[cached][1]
+            key, entry = key_of(sim), sim.view_cache.get(cached)
+            if entry is None or entry[0] != key:
+                entry = sim.view_cache[cached] = key, compute(sim)
+            result: T = entry[1]
             return result
 
         return cached

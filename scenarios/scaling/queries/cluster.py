@@ -173,11 +173,12 @@ def count_unfinished(sim: ScalingRun) -> int:
 def waiting_arrivals(sim: ScalingRun) -> list[int]:
     """Return when each task that has not started arrived (µs), in the queueing model, which ignores network delay."""
     first, now = coordinator(sim), sim.now
-    tasks = first.open
-    ids = [task.id for task in tasks.values() if task.worker == NO_WORKER]
-    for manager in managers(sim):
-        ids += [task.id for task in manager.open.values() if task.worker == NO_WORKER or task.start > now]
+    tasks = [task for task in first.open.values() if task.worker == NO_WORKER or task.start > now]
+    if sim.params.lead_count:  # the team leads plan the starts
+        planned = [task for lead in managers(sim) for task in lead.open.values()]
+        ids = {task.id for task in planned if task.worker == NO_WORKER or task.start > now}
+        tasks = [task for task in first.open.values() if task.worker == NO_WORKER or task.id in ids]
     resent = [
         one.arrived for task, one in clients(sim).pending.items() if one.waited and task not in first.intake.accepted
     ]
-    return [tasks[task].arrived for task in dict.fromkeys(ids) if task in tasks] + resent
+    return [task.arrived for task in tasks] + resent

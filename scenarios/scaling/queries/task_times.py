@@ -37,18 +37,18 @@ def recent_share(count: TaskCount) -> Ratio:
 def _measured(sim: ScalingRun, arrivals: Sequence[int]) -> Sequence[int]:
     """Return the `arrivals` of the tasks that the metrics report."""
     start = 0 if _is_warming_up(sim) else sim.params.warmup_end
-    return [arrival for arrival in arrivals if arrival >= start]
+    return [arrival for arrival in arrivals if arrival >= start] if start else arrivals
 
 
 def mean_time(sim: ScalingRun, counts: Sequence[TaskCount], arrivals: Sequence[int]) -> float | None:
     """Return the mean seconds per task in `counts`, including the open tasks with these `arrivals`."""
-    total, tasks = sum(_reported(sim, count) for count in counts), _reported(sim, FINISHED)
+    total, tasks = sum([_reported(sim, count) for count in counts]), _reported(sim, FINISHED)
     return mean_with_open(sim, total / tasks / SECOND if tasks else None, tasks, _measured(sim, arrivals))
 
 
 def recent_mean_time(counts: Sequence[TaskCount], open_arrivals: OpenArrivals) -> MeanLatency:
     """Return `mean_time` for the recent window, including the tasks of the warm-up."""
-    return MeanLatency(lambda sim: (seconds(sum(count.total(sim) for count in counts)), count_done(sim)), open_arrivals)
+    return MeanLatency(lambda sim: (seconds(sum([one.total(sim) for one in counts])), count_done(sim)), open_arrivals)
 
 
 def wait_percentile(sim: ScalingRun, share: float) -> float | None:

@@ -225,4 +225,4 @@ LATENCIES = st.floats(0, 100) | st.sampled_from([0.0, 0.5, 0.501])
 @given(st.lists(LATENCIES), st.lists(LATENCIES, min_size=1), st.floats(0, 1) | st.sampled_from([0.5, 0.95]))
 def test_a_percentile_with_more_values_equals_that_of_all_values(counted, more, share):
     expected = Distribution.of([*counted, *more]).percentile(share)
-    assert Distribution.of(counted).percentile_with(share, sorted(more)) == expected
+    assert Distribution.of(counted).percentile_with(share, len(more), sorted(more).__getitem__) == expected
