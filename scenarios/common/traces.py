@@ -49,6 +49,7 @@ _MINUTE = (
     *(2, 2, 3, 3, 4, 4, 5, 6, 6, 7, 8, 7, 6, 5, 4, 3, 3, 2, 2, 1),
 )
 
+_TaskRows = Iterator[tuple[int, int, int]]  # the fields of each `Task`, which are faster to build and to sort
 _paths_read: set[str] = set()
 
 
@@ -143,7 +144,7 @@ def _parse(data: bytes, label: str) -> _TraceFile:
     return _TraceFile(_sort(tasks), tuple(warnings), doubt)
 
 
-def _read_tasks(table: Table, label: str) -> tuple[Iterator[Task], list[str], str]:
+def _read_tasks(table: Table, label: str) -> tuple[_TaskRows, list[str], str]:
     """Return the tasks in file order, the warnings, and the doubt about the times. None keeps the table in memory."""
     if not table.lines:
         raise FileError(f"{label} has no tasks; write one time in seconds per line, such as 1.5")
@@ -152,9 +153,7 @@ def _read_tasks(table: Table, label: str) -> tuple[Iterator[Task], list[str], st
         header = table.columns["date"].header
         warnings.append(IgnoredData(f"{label}: ignored column {header!r}, because time is not a time of day"))
     columns = TimeColumns(table, ("time", "service"), label)
-    tasks = map(
-        Task, columns.read_times("time"), columns.read_durations("service"), _priorities(table, columns), strict=False
-    )
+    tasks = zip(columns.read_times("time"), columns.read_durations("service"), _priorities(table, columns), strict=True)
     return tasks, warnings, doubt_about_numbers(columns, "time") or doubt_about_seconds(columns, "time")
 
 
@@ -164,11 +163,11 @@ def _read_table(data: bytes, label: str) -> Table:
     return read_table(text, SCHEMA, label)
 
 
-def _sort(tasks: Iterator[Task]) -> TaskTrace:
+def _sort(tasks: _TaskRows) -> TaskTrace:
     """Sort `tasks` in batches, because a list of all would take five times the memory of the result."""
     batches = []
     while batch := sorted(islice(tasks, SORTED_AT_ONCE)):
-        batches.append(TaskTrace(batch))
+        batches.append(zip(*[array("q", column) for column in zip(*batch, strict=True)], strict=True))
     return TaskTrace(merge(*batches))
 
 

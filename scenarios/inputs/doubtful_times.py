@@ -42,7 +42,9 @@ def doubt_about_numbers(columns: TimeColumns, name: str) -> str:
     if (row := _rounded_row(columns, name)) is not None:
         return str(columns.error(name, row, _LOST_DIGITS))
     problem = "" if names_unit(column) else _problem_without_unit(columns, name)
-    return problem and str(columns.error(name, 0, problem))
+    if not problem or any(unit for _, unit in columns.quantities(name)):  # the second test reads every row
+        return ""
+    return str(columns.error(name, 0, problem))
 
 
 def doubt_about_seconds(columns: TimeColumns, name: str) -> str:
@@ -77,13 +79,11 @@ def _rounded_row(columns: TimeColumns, name: str) -> int | None:
 
 
 def _problem_without_unit(columns: TimeColumns, name: str) -> str:
-    """Return why the numbers of a column whose header names no unit may not be seconds or Unix times, if so."""
+    """Return why the numbers of a column may not be seconds or Unix times, if they have no unit."""
 
     def numbers() -> Iterator[str]:
         return (number for number, _ in columns.quantities(name))
 
-    if any(unit for _, unit in columns.quantities(name)):
-        return ""
     in_header = f"name the unit in the header: {name} (s)"
     may_be_clock = "date" in columns.table.columns or next(numbers()).startswith("0")
     if all(map(_COMPACT_DATE.fullmatch, numbers())) or (may_be_clock and all(map(_COMPACT_CLOCK.fullmatch, numbers()))):

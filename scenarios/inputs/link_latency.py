@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from functools import lru_cache
 from typing import Any, NamedTuple
 
-from engine.base.duration import SECOND, format_duration, is_duration, is_duration_unit, parse_duration
+from engine.base.duration import SECOND, format_duration, is_duration_unit, parse_duration
 from engine.base.errors import FileError, ParameterError, abbreviate
 from engine.base.separators import ambiguity_advice, is_ambiguous, normalize_number
 from scenarios.inputs.header_search import header_words
@@ -60,7 +60,7 @@ def read_latency(values: Mapping[str, Any], place: str) -> Latency | None:
         quantity = _QUANTITY.fullmatch(text)
         assert quantity is not None
         unit = quantity["unit"] or parsed.unit
-        micros = _parse_latency(normalize_number(quantity["number"]) + unit)
+        micros = _parse_latency(quantity["number"], unit)
         if micros is not None:
             return Latency(micros, name, bool(unit))
         if not parsed.is_qualified:
@@ -73,10 +73,11 @@ def read_latency(values: Mapping[str, Any], place: str) -> Latency | None:
     return None
 
 
-def _parse_latency(text: str) -> int | None:
-    """Return the duration `text` in µs, or None if it is invalid or out of range."""
+@lru_cache(maxsize=4096)  # the links of a network have few distinct latencies
+def _parse_latency(number: str, unit: str) -> int | None:
+    """Return the duration in µs, or None if it is invalid or out of range."""
     try:
-        latency = parse_duration(text) if is_duration(text) else None
+        latency = parse_duration(normalize_number(number) + unit)
     except ParameterError:
         return None
-    return latency if latency is not None and 0 <= latency <= MAX_LATENCY_US else None
+    return latency if latency <= MAX_LATENCY_US else None

@@ -267,9 +267,9 @@ class _TableBuilder:
                 labels.add(first)
                 labelled.append(row)
                 continue
-            for data_row in (*labelled, row):
-                self._add(data_row)
-            labelled.clear()
+            while labelled:
+                self._add(labelled.pop(0))
+            self._add(row)
         for row in labelled:
             self._add_unless_totals(row)
         headers = self._layout.headers

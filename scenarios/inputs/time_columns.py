@@ -58,9 +58,9 @@ class TimeColumns:
         column = self.table.columns[name]
         if is_timestamp(column.cells[0]):
             return self._read_timestamps(name, column)
-        scale = self._micros_per_unit(column)
+        scale = float(self._micros_per_unit(column))
         if all(
-            float(number) * float(_SCALES[unit] if unit else scale) >= MIN_UNIX_TIME * SECOND
+            float(number) * (float(_SCALES[unit]) if unit else scale) >= MIN_UNIX_TIME * SECOND
             for number, unit in self.quantities(name)
         ):
             return self._read_unix_times(name)
@@ -75,7 +75,7 @@ class TimeColumns:
         column = self.table.columns.get(name)
         if column is None:
             return array("q", [0]) * len(self.table.lines)
-        scale = self._micros_per_unit(column)
+        scale = float(self._micros_per_unit(column))
         durations = array("q")
         for row, cell in enumerate(column.cells):
             if not cell:
@@ -114,8 +114,8 @@ class TimeColumns:
             raise self.error(name, row, _why_not_a_number(cell))
         return number, unit
 
-    def _to_micros(self, name: str, row: int, number: str, unit: str, scale: Decimal) -> int:
-        micros = float(number) * float(_SCALES[unit] if unit else scale)
+    def _to_micros(self, name: str, row: int, number: str, unit: str, scale: float) -> int:
+        micros = float(number) * (float(_SCALES[unit]) if unit else scale)
         if abs(micros) > MAX_SECONDS * SECOND:
             raise self.error(name, row, f"it must be at most {MAX_SECONDS:,} seconds")
         return round(micros) if micros >= 0 else -1
