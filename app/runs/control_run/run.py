@@ -134,6 +134,7 @@ class ControlRun:
             self._walker = self._run.clone()
             self._walker.seek_start(self._branch, index=events)
         sim = self._walker.sim
+        chunk = PENDING_CHECK_INTERVAL if sim.sampler.reads_only_work else CHUNK
         while clock() < deadline:
             if sim.events == events:
                 sim.cancel_pending()  # the run's script; its shared commands arrive through the log
@@ -144,7 +145,7 @@ class ControlRun:
                 self._history = History(sim, clock)
                 self._history.tree.budget_share = BUDGET_SHARE
                 return True
-            if sim.events > events or not self._walker.advance(NEVER, min(CHUNK, events - sim.events)):
+            if sim.events > events or not self._walker.advance(NEVER, min(chunk, events - sim.events)):
                 raise StateError("the run cannot be replayed up to the fault")
         return False
 
