@@ -27,7 +27,7 @@ from app.entry.commandline.options import (
     viewing_options,
 )
 from app.entry.commandline.search_options import SearchOptions, search_options
-from app.entry.commandline.types import OnceOption, ParameterValue, Seed, UserPath, VirtualTime
+from app.entry.commandline.types import ParameterValue, Seed, UserPath, VirtualTime, once_option
 from engine.base.duration import seconds
 from engine.base.numbers import MAX_SEED
 
@@ -122,9 +122,7 @@ def _parameter(*names: str, metavar: str, help: str) -> Callable[[Callable[..., 
 @_parameter("--time-limit", metavar="T", help="How long clients send requests (default: 20s; 60s with --bin).")
 @click.option("--concurrency", metavar="N", help="Number of clients, such as 10, or 2n for two per node (default: 1n).")
 @_parameter("--clients", metavar="N", help="Clients per node (default: 1; without --bin, more at high rates).")
-@click.option(
-    "--nemesis", cls=OnceOption, metavar="FAULTS", help="Random faults, separated by commas: partition, kill, pause."
-)
+@once_option("--nemesis", metavar="FAULTS", help="Random faults, separated by commas: partition, kill, pause.")
 @click.option(
     "--nemesis-interval",
     type=VirtualTime(),
@@ -162,9 +160,8 @@ def _parameter(*names: str, metavar: str, help: str) -> Callable[[Callable[..., 
     metavar="SHAPE",
     help="Neighbours suggested for broadcast: grid (default), line, total, tree2, tree3 or tree4.",
 )
-@click.option(
+@once_option(
     "--consistency-models",
-    cls=OnceOption,
     type=PARAMETER,
     metavar="MODELS",
     help="Models that transactions must satisfy, such as read-committed (default: strict-serializable).",

@@ -12,7 +12,7 @@ from click.core import ParameterSource
 from app.base.storage.files import STDOUT, FileError, check_new_file
 from app.entry.commandline.options import check_outputs
 from app.entry.commandline.strict import strict_option
-from app.entry.commandline.types import OnceOption, VirtualTime
+from app.entry.commandline.types import VirtualTime, once_option
 from engine.base.duration import format_duration
 from engine.base.errors import ParameterError
 
@@ -42,9 +42,7 @@ class BudgetType(click.ParamType["Budget"]):
 def search_options(*, faults_help: str) -> Callable[[Callable[..., int]], Callable[..., int]]:
     """Return a decorator that adds an option for each field of `SearchOptions`."""
     options = [
-        click.option(
-            "--invariant", cls=OnceOption, metavar="NAME", default="", help="Check only this invariant. Default: all."
-        ),
+        once_option("--invariant", metavar="NAME", default="", help="Check only this invariant. Default: all."),
         click.option(
             "--budget",
             type=BudgetType(),
@@ -53,7 +51,7 @@ def search_options(*, faults_help: str) -> Callable[[Callable[..., int]], Callab
             show_default=True,
             help="Search and minimize for this long, or search for this many runs.",
         ),
-        click.option("--faults", cls=OnceOption, metavar="KIND,...", default="", help=faults_help),
+        once_option("--faults", metavar="KIND,...", default="", help=faults_help),
         click.option(
             "--jobs", type=click.IntRange(1, 1024), metavar="N", help="Number of processes. Default: one per core."
         ),

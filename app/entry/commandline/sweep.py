@@ -23,7 +23,7 @@ from app.entry.commandline.options import (
     read_run_options,
     script_option,
 )
-from app.entry.commandline.types import OnceOption, Seed, UserPath, VirtualTime
+from app.entry.commandline.types import Seed, UserPath, VirtualTime, once_option
 from app.program import EXIT_FAILED, EXIT_INTERRUPTED, EXIT_USAGE
 from engine.base.duration import seconds
 
@@ -70,12 +70,7 @@ TEXT_HEIGHT = 12  # terminal rows reserved for the text around the chart
 @click.option("--until", type=VirtualTime(), metavar="T", help="Stop each run at this virtual time: 90, 1.5s, 2m.")
 @script_option
 @experiment_option
-@click.option(
-    "--metric",
-    cls=OnceOption,
-    metavar="NAME",
-    help="Metric or invariant to chart, or outage, caught_up_after or behind.",
-)
+@once_option("--metric", metavar="NAME", help="Metric or invariant to chart, or outage, caught_up_after or behind.")
 @click.option("--jobs", type=click.IntRange(min=1), metavar="N", help="Number of processes. Default: one per core.")
 @click.option("--cluster", metavar="ADDRESS", help="Use the Dask scheduler at ADDRESS, such as tcp://10.0.0.1:8786.")
 @click.option("--out", metavar="FOLDER", type=UserPath(), help="Store the results in FOLDER, and skip stored runs.")

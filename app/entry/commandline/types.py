@@ -1,6 +1,7 @@
 """Click parameter types, and an option that cannot be repeated."""
 
 from collections.abc import Mapping
+from functools import partial
 from typing import Any
 
 import click
@@ -13,7 +14,7 @@ from engine.base.plural import join_with_and
 from engine.base.separators import normalize_number
 
 
-class OnceOption(click.Option):
+class _OnceOption(click.Option):
     """An option that a user may expect to take several values. Click would silently use only the last one."""
 
     def add_to_parser(self, parser: Any, ctx: click.Context) -> None:
@@ -25,6 +26,9 @@ class OnceOption(click.Option):
             listed = join_with_and([repr(value) for value in values])
             raise click.UsageError(f"{self.opts[0]} can be given only once, but it has the values {listed}", ctx)
         return super().consume_value(ctx, {self.name: values[0]} if values else {})
+
+
+once_option = partial(click.option, cls=_OnceOption)
 
 
 class UserPath(click.Path):
