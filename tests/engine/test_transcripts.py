@@ -11,14 +11,21 @@ A scenario's stories.txt has the wording of its stories, so that no other test n
 `demo NAME parameter=value… seed=N`, and its output is the stops. Its input is a command, `run TIME`, `explain [AGENT]`
 for "How it works", or `suggested [TITLE]`, which presses `N` through all suggested faults or through one.
 `why` prints the status line and the answer to `W`, and `why AGENT` the answer to `w`.
+
+A scenario's reasons.txt has the wording of its other answers to `W` and `w`, as they are when no story is being told.
+Each case begins with `reasons NAME parameter=value… seed=N`, and then its script, with an `at` in each command.
+`run TIME`, `step N` and `until NOTE [N]` advance. The last one stops at the next note of that kind, or at the Nth from
+now on. The questions are `why`, `why AGENT`, and `why line NOTE [N]` for the last or the Nth such line of Events.
 """
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import cached_property, partial
 from itertools import takewhile
 from pathlib import Path
 
 import pytest
 
+from app.runs.rewinding.history import History
 from engine.base.commands.grammar import parse
 from engine.base.commands.reference import BUILTIN
 from engine.base.duration import SECOND, format_duration, parse_duration
@@ -34,6 +41,8 @@ from scenarios.launch import launch, read_script
 from scenarios.registry import find, names
 from tests.support.crash_points import Payments
 from tests.support.engine import BusyScenario, PuppetScenario
+from tests.support.guilty_faults import history_of
+from tests.support.moments import After, run_until
 from tests.support.normal_case import tell
 from tests.support.paths import SCENARIO_TESTS
 from tests.support.questions import Moment
@@ -42,7 +51,11 @@ from tests.support.told_stories import Arrival, play_through, press_through, sta
 ENGINE_FILES = {path.stem: path for path in Path(__file__).with_name("transcripts").glob("*.txt")}
 SCENARIO_FILES = {path.parent.name: path for path in SCENARIO_TESTS.glob("*/transcript.txt")}
 FILES = dict(sorted((ENGINE_FILES | SCENARIO_FILES).items()))
-STORY_FILES = {f"{path.parent.name}-stories": path for path in sorted(SCENARIO_TESTS.glob("*/stories.txt"))}
+COMMENTARY_FILES = {
+    f"{path.parent.name}-{path.stem}": path
+    for name in ("stories", "reasons")
+    for path in sorted(SCENARIO_TESTS.glob(f"*/{name}.txt"))
+}
 KINDS: dict[str, type[Scenario]] = {
     kind.name: kind for kind in (PuppetScenario, BusyScenario, Payments, *map(find, names()))
 }
@@ -173,9 +186,7 @@ class StoryPlayer:
                 yield from stop_lines(told, "How it works")
             return
         if verb == "why":
-            moment = Moment(self.driver.history)
-            asked = moment.agent(rest) if rest else moment.status()
-            yield from [asked.question, *[f"  {point}" for point in asked.points]]
+            yield from answer_lines(Moment(self.driver.history), *rest.split())
             return
         for told, story, offer in self.arrivals(verb, rest):
             yield from stop_lines(told, f"{type(story).__name__}.{stage_of(story)}", offer)
@@ -202,10 +213,55 @@ def stop_lines(told: ToldStop, source: str, offer: str = "") -> Iterator[str]:
         yield f"  brief: {stop.brief}"
 
 
-PLAYERS = {"scenario": Player, "demo": StoryPlayer}
+class ReasonPlayer:
+    """Plays one case of a transcript of reasons."""
+
+    def __init__(self, name: str, given: dict[str, str], seed: int) -> None:
+        self.start = partial(history_of, name, seed, until=0, params=given)
+        self.script: list[str] = []
+        self.moment: Moment | None = None  # shared by the questions, because it runs the control
+
+    @cached_property
+    def history(self) -> History:
+        return self.start(self.script)
+
+    def play(self, line: str) -> Iterator[str]:
+        """Yield the answer, if `line` is a question."""
+        verb, *words = line.split()
+        if verb == "at":
+            assert "history" not in vars(self), f"“{line}” must come before the run advances"
+            self.script.append(line)
+        elif verb == "why":
+            self.moment = self.moment or Moment(self.history)
+            yield from answer_lines(self.moment, *words)
+        else:
+            self.moment = None
+            run_until(self.history, self.goal(verb, *words))
+
+    def goal(self, verb: str, value: str, count: str = "1") -> float | After | Callable[[Simulation], bool]:
+        if verb == "run":
+            return (self.history.sim.now + parse_duration(value)) / SECOND
+        if verb == "step":
+            last = self.history.sim.events + int(value)
+            return lambda sim: sim.events == last
+        assert verb == "until", f"a transcript of reasons has no input “{verb}”"
+        return After(value, count=int(count))
 
 
-def start_player(header: str) -> Player | StoryPlayer:
+def answer_lines(moment: Moment, subject: str = "", kind: str = "", number: str = "0") -> list[str]:
+    """Return the question about `subject` and the points of its answer. The `number` 0 stands for the last line."""
+    if subject == "line":
+        asked = moment.note(kind, int(number) - 1)
+    else:
+        asked = moment.agent(subject) if subject else moment.status()
+    assert not asked.has_failed, asked.text
+    return [asked.question, *[f"  {point}" for point in asked.points]]
+
+
+PLAYERS = {"scenario": Player, "demo": StoryPlayer, "reasons": ReasonPlayer}
+
+
+def start_player(header: str) -> Player | StoryPlayer | ReasonPlayer:
     word, name, *settings = header.split()
     given = dict(setting.split("=", 1) for setting in settings)
     seed = int(given.pop("seed", "0"))
@@ -214,7 +270,7 @@ def start_player(header: str) -> Player | StoryPlayer:
 
 def played(text: str) -> str:
     """A transcript as it would be written today."""
-    player: Player | StoryPlayer | None = None
+    player: Player | StoryPlayer | ReasonPlayer | None = None
     written = []
     for line in text.splitlines():
         if line.startswith("  "):
@@ -232,10 +288,7 @@ def played(text: str) -> str:
     "path",
     [
         *[pytest.param(path, id=name) for name, path in FILES.items()],
-        *[
-            pytest.param(path, id=f"{name}-stories", marks=pytest.mark.integration)
-            for name, path in STORY_FILES.items()
-        ],
+        *[pytest.param(path, id=name, marks=pytest.mark.integration) for name, path in COMMENTARY_FILES.items()],
     ],
 )
 def test_transcript(path: Path, request: pytest.FixtureRequest) -> None:

@@ -49,8 +49,15 @@ def outcome(name, values, condition=NO_CONDITION):
     return [sim.digest for sim in runs], [(sim.metrics(), sim.messages) for sim in runs], notes
 
 
+def leaves_the_mode(condition, name):
+    """Return whether the run of `condition` chooses a mode of its own, and so says nothing about the one under test."""
+    mode_params = {parameter for variant in variants(name) for parameter in variant}
+    return bool(mode_params & condition.params.keys()) or "switch" in condition.script.split()
+
+
 def matters_under(condition, name, variant, parameter):
     """Return whether `parameter` changes the run of `condition` in the mode `variant`."""
+    assert not leaves_the_mode(condition, name), f"the condition for {parameter} must not choose a mode"
     [spec] = [spec for spec in specs(find(name).Params) if spec.name == parameter]
     before = {**cases()[name].small, **condition.params, **variant}
     value = condition.changed.get(parameter, other_value(spec, before.get(parameter, spec.default)))
@@ -124,6 +131,16 @@ def test_a_parameter_changes_every_variant_or_gives_a_warning(name):
 def test_a_condition_does_not_hide_a_parameter_that_a_mode_ignores(monkeypatch):
     monkeypatch.setattr("engine.declarations.ignored_params._applicable_rules", lambda params: [])
     assert "share_reputation" in ignored_without_warning("gossip", {"protocol": "rumour"})
+
+
+@pytest.mark.parametrize(
+    "condition",
+    [Condition("k", params={"protocol": "rumour"}), Condition("k", "at 0s switch protocol rumour")],
+    ids=["parameter", "command"],
+)
+def test_a_condition_cannot_borrow_the_effect_that_a_parameter_has_in_another_mode(condition):
+    with pytest.raises(AssertionError, match="must not choose a mode"):
+        matters_under(condition, "gossip", {}, "k")
 
 
 @pytest.mark.parametrize("name", NAMES)

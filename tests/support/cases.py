@@ -58,7 +58,10 @@ class CrashRun:
 
 @dataclass(frozen=True)
 class Condition:
-    """A run in which the parameters in `names` matter. Each must change one of its runs in every mode, or warn."""
+    """A run in which the parameters in `names` matter. Each must change one of its runs in every mode, or warn.
+
+    The test chooses the mode, so `params` has no choice and no yes/no parameter, and `script` has no `switch`.
+    """
 
     names: str
     script: str = ""  # semicolons separate the lines

@@ -10,7 +10,8 @@ CHECKPOINT_EVENTS = 2_048
 class After:
     """The time `plus` seconds after note number `count` of this `kind`, among those that have the given `fields`.
 
-    Only notes after the present and after the time `since` (seconds) count, and only those for which `where` is true.
+    `kind` is a class, or its name in a condition. Only notes after the present and after the time `since` (seconds)
+    count, and only those for which `where` is true.
     """
 
     def __init__(self, kind, where=lambda note: True, *, count=1, plus=0, since=0, **fields):
@@ -18,7 +19,7 @@ class After:
         self.count, self.plus, self.since = count, plus, since
 
     def matches(self, note):
-        if type(note.data) is not self.kind:
+        if self.kind not in (type(note.data), note.kind):
             return False
         return self.where(note) and all(getattr(note.data, name) == value for name, value in self.fields.items())
 

@@ -6,15 +6,25 @@ import pytest
 
 from engine.base.duration import MILLISECOND, SECOND
 from engine.declarations import responses
+from engine.judge.harms import HarmPeriod, ReportedHarm
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, Kind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from engine.tools.explanation.reasons.statements import Statement
 from tests.support.commentary import reasons_of
 from tests.support.moments import After, notes_of, run_until
-from tests.support.stop_facts import values_in
+from tests.support.paths import ROOT
+from tests.support.stop_facts import Quantity, values_in
 
-NUMBER = r"(\d+(?:\.\d+)?)(ms|s|%|)"
-UNITS = {"ms": MILLISECOND, "s": SECOND, "%": 0.01, "": 1}
+UNITS = {"ms": MILLISECOND, "s": SECOND, "%": 0.01, "×": 1, "": 1}
+SPELLED = {
+    "two": "2",
+    "three": "3",
+    "four": "4",
+    "six": "6",
+    "ten": "10",
+    "every second": "every 1s",
+    "twice a second": "every 0.5s",
+}
 ROUNDING = 0.005  # a sentence gives three significant digits
 
 
@@ -35,6 +45,14 @@ def text_of(points):
     return " ".join([point.text for point in points if isinstance(point, Statement)])
 
 
+def past_harm(sim, measure, start, **details):
+    """Return the text of each rule and fact about a harm that has lasted from `start` seconds until now."""
+    faults = sim.fault_log.spans.between(0, sim.now)
+    period = HarmPeriod(ReportedHarm(measure, **details), round(start * SECOND), sim.now, faults, is_over=True)
+    points = reasons_of(sim.scenario).harm(RunEvidence(sim), period)
+    return [getattr(point, "text", point) for point in points if isinstance(point, str | Statement)]
+
+
 def arrivals(sim, kind, to):
     """Return the events in which a message of this `kind` reached the agent `to`, oldest first."""
     events = [event for event in sim.trace.ring if (event[KIND], event[TARGET]) == (Kind.DELIVER, to)]
@@ -46,23 +64,46 @@ def count_senders(sim, kind, to):
     return len({event[SOURCE] for event in arrivals(sim, kind, to)})
 
 
-def assert_states(text, rule, *measured, within=0):
-    """Check that `text` states `rule`, with the `measured` numbers in place of each `{}`. Durations are in µs.
+def passage_of(name, term):
+    """Return the first paragraph, item or table row that has `term` in the manual's page of a scenario, `in_digits`."""
+    page = (ROOT / "docs" / "scenarios" / f"{name}.md").read_text(encoding="utf-8")
+    passages = [" ".join(passage.split()) for passage in re.split(r"\n\n|\n(?:[-|]|\d\.) ", page)]
+    return in_digits(next(passage for passage in passages if term in passage))
 
-    `within` is the error of the measurement, such as the interval at which an agent checks a deadline.
+
+def in_digits(text):
+    """Return `text` with `3s` for `three seconds`, and likewise for other small numbers."""
+    digits = re.sub(rf"\b(?:{'|'.join(SPELLED)})\b", lambda word: SPELLED[word[0].lower()], text, flags=re.IGNORECASE)
+    return re.sub(r"(?<=\d) seconds?\b", "s", digits)
+
+
+def assert_states(text, label, *measured, within=0, times=1):
+    """Assert that `text` gives the names and numbers of `label` in a row, with a `measured` one for each `{}`.
+
+    The other words of `label` only name the numbers for the reader. Durations are in µs. `within` is the error of the
+    measurement, such as the interval at which an agent checks a deadline. The row must occur exactly `times` times,
+    so that an equal number elsewhere in `text` cannot hide a wrong one.
     """
-    match = re.search(NUMBER.join(map(re.escape, rule.split("{}"))), text)
-    assert match, f"“{text}” does not state the rule “{rule}”"
-    numbers, units = match.groups()[::2], match.groups()[1::2]
-    stated = [float(number) * UNITS[unit] for number, unit in zip(numbers, units, strict=True)]
-    is_true = list(measured) == pytest.approx(stated, rel=ROUNDING, abs=within)
-    actual = ", ".join([f"{value / UNITS[unit]:.4g}{unit}" for value, unit in zip(measured, units, strict=True)])
-    assert is_true, f"A reason says “{match[0]}”, but the run has {actual}"
+    first, *parts = label.split("{}")
+    assert parts, f"“{label}” has no place for a measured number"
+    expected = list(map(_plain, values_in(first)))
+    for number, part in zip(measured, parts, strict=True):
+        expected += [pytest.approx(number, rel=ROUNDING, abs=within), *map(_plain, values_in(part))]
+    count = _count_rows(list(map(_plain, values_in(text))), expected)
+    assert count == times, f"“{text}” has {count} matches for “{label}” with {measured}, and should have {times}"
 
 
 def assert_gives_in_a_row(text, example):
     """Assert that `text` gives the names and numbers of `example`, with no other between them. Words may differ."""
-    given, expected = values_in(text), values_in(example)
+    expected = values_in(example)
     assert expected, f"“{example}” has no name and no number"
-    rows = [given[start : start + len(expected)] for start in range(len(given))]
-    assert expected in rows, f"“{text}” does not give the names and numbers of “{example}”"
+    assert _count_rows(values_in(text), expected), f"“{text}” does not give the names and numbers of “{example}”"
+
+
+def _count_rows(values, row):
+    return sum([values[start : start + len(row)] == row for start in range(len(values))])
+
+
+def _plain(value):
+    """Return a name as it is, and a quantity as a number without a unit."""
+    return value.number * UNITS[value.unit] if isinstance(value, Quantity) else value

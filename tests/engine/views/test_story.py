@@ -117,16 +117,17 @@ def test_the_story_does_not_end_with_a_withdrawal_that_was_reversed():
 
 
 @pytest.mark.integration
-@pytest.mark.parametrize(
-    ("name", "seed", "script", "seconds", "response"),
-    [
-        ("pbft", 43228, "at 2s loss 30%", 7, "Any view can time out"),
-        ("auction", 43663, "at 6s freeze contractor\nat 12s thaw *", 15, "Lease on t-04 expired"),
-    ],
-)
-def test_three_rows_keep_the_response_of_the_protocol(name, seed, script, seconds, response):
-    rows = [row for texts in fold(lines_at(framer_of(name, script, seed), seconds), 3, 61).values() for row in texts]
-    assert any(row.startswith(response) for row in rows)
+def test_three_rows_keep_the_last_stop_of_a_story():
+    framer = framer_of("pbft", "at 2s loss 30%", 43228)
+    rows = [row for texts in fold(lines_at(framer, 7), 3, 61).values() for row in texts]
+    stop = framer.sim.fault_log.stories.stops[-1].stop
+    assert stop.is_ending and any(row.startswith(stop.brief[:20]) for row in rows)
+
+
+@pytest.mark.integration
+def test_three_rows_keep_the_response_of_the_protocol():
+    lines = lines_at(framer_of("auction", "at 6s freeze contractor\nat 12s thaw *", 43663), 15)
+    assert "lease-lost" in [lines[position].kind for position in fold(lines, 3, 61)]
 
 
 DOUBLE_SPEND = "at 30s hashpower miner-1 51%\nat 30s double-spend miner-1 miner-2 2"

@@ -17,9 +17,9 @@ def run_of(*script, **params):
 
 
 def text_of(reason, sim, *arguments):
-    """Return the sentences that the function `reason` gives for the present state of `sim`."""
+    """Return the different points that the function `reason` gives for the present state of `sim`."""
     points = [point for point in reason(RunEvidence(sim), *arguments) if isinstance(point, (str, Statement))]
-    return " ".join([point if isinstance(point, str) else point.text for point in points])
+    return " ".join(dict.fromkeys([point if isinstance(point, str) else point.text for point in points]))
 
 
 def about_agent(sim, name):

@@ -1,14 +1,13 @@
 """The small runs in which tests measure the rules of Raft. s1 is the first candidate, and clients send on command."""
 
 from engine.base.duration import MILLISECOND
-from engine.judge.harms import HarmPeriod, ReportedHarm
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.raft.commentary.why.hooks import REASONS
 from scenarios.raft.protocol import messages
 from tests.support.guilty_faults import history_of
 from tests.support.moments import run_until
-from tests.support.stated_rules import arrivals, text_of
+from tests.support.stated_rules import arrivals, past_harm, text_of
 
 PARAMS = {
     "clients": 1,
@@ -46,11 +45,4 @@ def about_faults(sim):
 
 def about_harm(sim, measure):
     """Return the sentences that explain an effect on `measure` in the run so far."""
-    period = HarmPeriod(ReportedHarm(measure), 0, sim.now, sim.fault_log.spans.active(), is_over=True)
-    return text_of(REASONS.harm(RunEvidence(sim), period))
-
-
-def assert_means(text, words, meaning, measured):
-    """Check that `text` states a rule in these `words`, and that the `measured` value equals their `meaning`."""
-    assert words in text, f"“{text}” does not state the rule “{words}”"
-    assert measured == meaning, f"A reason says “{words}”, but the run has {measured} instead of {meaning}"
+    return " ".join(past_harm(sim, measure, 0))

@@ -136,7 +136,7 @@ CASE = Case(
     conditional=[
         Condition(
             "min_workers stabilisation",
-            params={"workers": 8, "arrivals": "steady", "arrival_rate": 0.5},
+            params={"workers": 8, "arrival_rate": 0.5},
             changed={"min_workers": 7, "stabilisation": 0.0},
         ),
         Condition(

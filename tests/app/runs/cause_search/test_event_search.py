@@ -117,7 +117,7 @@ def test_the_answer_names_the_message_that_mattered_or_none(name, seed, script, 
 
 def test_an_attack_and_the_hash_power_that_it_needed_are_both_named():
     script = "at 20s hashpower miner-1 0.51; at 20s double-spend miner-1 miner-2 2"
-    _, _, search = search_of("pow", 5, script, 60, "Double spend succeeded")
+    _, _, search = search_of("pow", 4, script, 45, "Double spend succeeded", {"mining": "sampled", "transactions": 0})
     finish(search)
     assert {fault.command.name for fault in search.causes} == {"hashpower", "double-spend"}
 

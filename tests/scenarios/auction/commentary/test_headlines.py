@@ -5,7 +5,7 @@ import pytest
 from engine.declarations.stories import obstacle_of
 from scenarios.auction.commentary.why.hooks import REASONS
 from swarmscope import simulate
-from tests.support.stop_facts import assert_gives, numbers_in
+from tests.support.stop_facts import assert_gives, names_in, numbers_in
 from tests.support.told_stories import start_demo
 
 
@@ -23,17 +23,15 @@ def test_a_defaulter_has_no_status_line_before_its_award_fails() -> None:
     assert sim.agents[0].jobs and not list(REASONS.plain_headlines(sim))
 
 
-@pytest.mark.parametrize(
-    ("script", "text"),
-    [
-        ("partition m-1 > contractor", "m-1 can reach no contractor"),
-        ("partition contractor > m-1", "m-1 hears from no contractor"),
-        ("partition m-1 > c-01; partition c-02,c-03 > m-1", "m-1 hears from no contractor that it reaches"),
-    ],
-)
-def test_a_one_way_partition_is_shown_with_its_direction(script: str, text: str) -> None:
-    lines = "\n".join([f"at 0s {command}" for command in script.split("; ")])
-    assert obstacle_of(simulate("auction", {"contractors": 3}, 1, 0.6, script=lines)).texts() == (text,)
+def test_each_direction_of_a_partition_has_its_own_obstacle() -> None:
+    scripts = ["m-1 > contractor"], ["contractor > m-1"], ["m-1 > c-01", "c-02,c-03 > m-1"]
+    texts = set()
+    for cuts in scripts:
+        script = "\n".join([f"at 0s partition {cut}" for cut in cuts])
+        [text] = obstacle_of(simulate("auction", {"contractors": 3}, 1, 0.6, script=script)).texts()
+        assert names_in(text) == ["m-1"]
+        texts.add(text)
+    assert len(texts) == len(scripts)
 
 
 def test_each_text_of_the_election_countdown_gives_its_condition() -> None:

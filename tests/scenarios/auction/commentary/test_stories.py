@@ -12,6 +12,7 @@ from scenarios.auction.commentary.stories import managers
 from scenarios.auction.protocol import notes
 from scenarios.auction.protocol.manager import reputation
 from scenarios.auction.protocol.messages import Award, Progress, Renewed, Result
+from scenarios.auction.protocol.ranking import PROCUREMENT
 from scenarios.auction.queries import cluster
 from scenarios.auction.screen.activities import activities
 from scenarios.auction.screen.lifelines import task_timeline
@@ -259,7 +260,9 @@ def test_a_story_says_why_a_manager_cannot_wait_long_enough_for_bids(fault, para
 def test_the_stop_and_the_main_view_give_the_rule_for_a_tie():
     sim, stops = played("at 1s byzantine c-01 silent", 12, seed=7, stated_costs="1,1,1,1,1,1", gap=3)
     stop = next(one.stop for one in stops if one.stop.note and one.stop.note.kind == "awarded")
-    assert all("the lower id wins" in text for text in (stop.note.data.why, stop.brief, task_timeline(sim).title))
+    assert all(
+        PROCUREMENT.describe_tie() in text for text in (stop.note.data.why, stop.brief, task_timeline(sim).title)
+    )
 
 
 def test_work_that_a_cut_off_contractor_has_done_is_repeated():

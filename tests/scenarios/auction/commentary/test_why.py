@@ -5,8 +5,10 @@ from itertools import islice
 import pytest
 
 from engine.base.duration import brief_duration, format_moment
+from engine.declarations.message_words import message_words
 from engine.declarations.stories import obstacle_of
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.auction.commentary.why import attacks, harms, rounds
 from scenarios.auction.commentary.why.status import NO_CONTRACTOR_RULE
@@ -42,7 +44,7 @@ def test_the_lease_of_a_crashed_contractor_ends_for_lack_of_reports(seed):
     moment = moment_at(After(notes.LeaseLost, plus=0.5), "at 5.5s crash state:working", "at 7.7s restart *", seed=seed)
     for lost in notes_of(moment.sim, notes.LeaseLost):
         holder, task = moment.sim.names[lost.data.holder], lost.data.task
-        rule, cause = moment.line(f"Lease on {task}").points
+        rule, cause = moment.note(notes.LeaseLost, task=task).points
         reports = [one for one in deliveries(moment, messages.Progress, holder, "m-1") if one[MESSAGE].task == task]
         award = next(note for note in notes_of(moment.sim, notes.Awarded) if note.data.task == task)
         assert_gives_in_order(rule, format_moment(lost.time), holder)
@@ -60,7 +62,7 @@ def test_a_slow_contractor_loses_its_lease_by_its_timer_and_not_by_a_late_messag
     script = "at 4s slow c-01,c-02,c-03 6x", "at 5s skew w-1 +100ms"
     moment = moment_at(After(notes.LeaseLost), *script, seed=15116)
     holder = moment.sim.names[notes_of(moment.sim, notes.LeaseLost)[0].data.holder]
-    assert_gives_in_order(" ".join(moment.line("Lease on").points[1:]), holder, "6× since t=4s")
+    assert_gives_in_order(" ".join(moment.note(notes.LeaseLost).points[1:]), holder, "6× since t=4s")
 
 
 def test_a_bar_names_the_awards_that_failed():
@@ -69,17 +71,17 @@ def test_a_bar_names_the_awards_that_failed():
     first, second = [note for note in notes_of(moment.sim, notes.LeaseLost) if note.data.holder == bar.data.contractor]
     name = moment.sim.names[bar.data.contractor]
     failures = " and ".join([f"{note.data.task} at {format_moment(note.time)}" for note in (first, second)])
-    assert_gives_in_order(moment.line(f"bars {name}").points[0], name, failures, "25%")
+    assert_gives_in_order(moment.note(notes.Barred).points[0], name, failures, "25%")
     assert_gives_in_order(moment.agent(name).text, name, format_moment(bar.time + bar.data.lasts))
 
 
 def test_a_contractor_that_is_cut_off_abandons_its_task():
     moment = moment_at(After(notes.GaveUp), "at 5s partition c-0* | *")
-    rule, reports = moment.line("abandons", 0).points
+    rule, reports = moment.note(notes.GaveUp, 0).points
     assert_gives_in_order(rule, format_moment(moment.sim.now))
-    assert "progress report" in reports and "partition" in reports
-    assert NO_CONTRACTOR_RULE in moment.status().text
-    assert "partition" in moment.status().text
+    assert message_words(messages.Progress) in reports and moment.note(notes.GaveUp, 0).faults == {FaultKind.PARTITION}
+    status = moment.status()
+    assert NO_CONTRACTOR_RULE in status.text and status.faults == {FaultKind.PARTITION}
 
 
 @pytest.mark.parametrize(
@@ -92,7 +94,7 @@ def test_a_contractor_that_is_cut_off_abandons_its_task():
 )
 def test_the_figures_of_an_abandoned_task_add_up(seed, script):
     moment = moment_at(After(notes.GaveUp, why="its lease expired"), *script, seed=seed)
-    length, start, end = numbers_in(moment.line("abandons").points[0], "s")
+    length, start, end = numbers_in(moment.note(notes.GaveUp).points[0], "s")
     assert start + length == pytest.approx(end, abs=0.011) and end == pytest.approx(moment.sim.seconds, abs=0.006)
 
 
@@ -108,7 +110,7 @@ def test_a_past_delay_is_explained_by_the_rounds_that_waited_for_a_frozen_contra
 
 def test_an_award_counts_the_replies_and_names_the_missing_one():
     moment = moment_at(After(notes.Awarded, count=8), "at 2s crash c-04", rule="first-price", bids="equilibrium")
-    _, replies = moment.line("awarded to").points
+    _, replies = moment.note(notes.Awarded).points
     start = [
         one
         for one in notes_of(moment.sim, notes.Announced)
@@ -121,14 +123,15 @@ def test_an_award_counts_the_replies_and_names_the_missing_one():
 
 
 def test_a_failover_is_explained_while_it_lasts_and_afterwards():
-    during, after = (
-        moment_at(when, "at 5s crash m-1") for when in (After(notes.Delivered, since=5), After(notes.TookOver))
-    )
-    heard = deliveries(during, messages.Heartbeat, "m-1", "s-1")[-1][TIME]
+    run = history_of("auction", 1, ["at 5s crash m-1"], 0)
+    during = moment_when(run, After(notes.Delivered, since=5))
+    status, crashed = during.status(), during.agent("m-1")
+    after = moment_when(run, After(notes.TookOver))
+    heard = deliveries(after, messages.Heartbeat, "m-1", "s-1")[-1][TIME]
     claim = deliveries(after, messages.Claim, "s-1", "w-1")[0][SENT]
-    assert_gives_in_order(during.status().points[0], brief_duration(claim - heard), "s-1", format_moment(heard))
-    assert numbers_in(during.agent("m-1").text, "s").count(5) == 1
-    rule, cause = after.line("takes over").points[:2]
+    assert_gives_in_order(status.points[0], brief_duration(claim - heard), "s-1", format_moment(heard))
+    assert numbers_in(crashed.text, "s").count(5) == 1
+    rule, cause = after.note(notes.TookOver).points[:2]
     assert_gives_in_order(rule, "s-1", format_moment(heard), format_moment(after.sim.now))
     assert_gives_in_order(cause, "m-1 t=5s")
 
@@ -146,19 +149,19 @@ def test_a_leader_that_receives_nothing_prevents_an_election_until_its_renew_dea
         moment_at(when, "at 5s partition * > m-1") for when in (After(notes.LeaseLost), After(notes.TookOver))
     )
     _, acks, deadline = during.agent("m-1").points
-    assert "heartbeat ack" in acks and "partition" in acks
+    assert message_words(messages.HeartbeatAck) in acks and during.agent("m-1").faults == {FaultKind.PARTITION}
     [stop] = notes_of(after.sim, notes.StoppedRenewing)
     last_acked = deliveries(after, messages.HeartbeatAck, "w-1", "m-1")[-1][MESSAGE].sent
     limit = brief_duration(stop.time - last_acked)
     assert_gives_in_order(deadline, limit)
-    assert_gives_in_order(after.line("takes over").points[1], format_moment(stop.time))
+    assert_gives_in_order(after.note(notes.TookOver).points[1], format_moment(stop.time))
 
 
 def test_a_manager_gives_the_decision_that_made_it_the_leader_or_the_standby():
     moment = moment_at(After(notes.TookOver, plus=2), "at 6s crash m-1", seed=16754)
-    assert moment.agent("s-1").points[0] == moment.line("takes over").points[0]
+    assert moment.agent("s-1").points[0] == moment.note(notes.TookOver).points[0]
     moment = moment_at(After(notes.SteppedDown, plus=2), "at 3s partition m-1 | *", "at 9s heal")
-    assert moment.agent("m-1").points[0] == moment.line("steps down").points[0]
+    assert moment.agent("m-1").points[0] == moment.note(notes.SteppedDown).points[0]
 
 
 def test_a_takeover_before_a_crash_does_not_explain_a_standby():
@@ -199,7 +202,7 @@ def test_a_price_that_trust_has_changed_comes_with_its_calculation():
     moment = moment_at(After(notes.Awarded, task="t-14"), *script, seed=16212)
     record = moment.sim.agents[moment.sim.ids["m-1"]].tasks["t-14"]
     rival = record.bids[moment.sim.ids["c-02"]].amount
-    price, trust = moment.line("t-14 awarded").points
+    price, trust = moment.note(notes.Awarded).points
     assert_gives_in_order(price, f"{2 * rival:.2f} × 50%", f"{record.price:.2f}")
     assert_gives_in_order(trust, "c-02", f"{rival:.2f}", "50%", f"{2 * rival:.2f}")
 
@@ -207,7 +210,7 @@ def test_a_price_that_trust_has_changed_comes_with_its_calculation():
 def test_the_price_of_a_shill_is_explained_by_its_fake_bid():
     moment = moment_at(After(notes.Awarded, task="t-08"), "at 7s byzantine m-1 shill", seed=16375)
     fake_bid = rounds.fake_bid(moment.sim.agents[moment.sim.ids["m-1"]])
-    assert moment.line("t-08 awarded").points[0].startswith(fake_bid.rule)
+    assert moment.note(notes.Awarded).points[0].startswith(fake_bid.rule)
 
 
 # Attacks
@@ -240,7 +243,7 @@ def test_a_violation_by_one_of_two_cheats_does_not_name_the_other():
 def test_two_holders_of_a_task_are_explained_by_their_clocks():
     answer = moment_at(has_violation, "at 2s skew contractor -60%", "at 4s partition c-0[1-5] | *", capacity=4).status()
     assert "one-award" in answer.question and answer.points[0].startswith(harms.DRIFT_RULE)
-    assert "partition" in answer.points[1]
+    assert FaultKind.PARTITION in answer.faults
 
 
 # Neighbours
@@ -254,8 +257,8 @@ def test_every_agent_of_a_healthy_run_has_an_answer(mode):
 
 def test_a_refusal_is_traced_to_a_lost_bid_that_holds_the_slot():
     moment = moment_at(After(notes.Announced, task="t-11", count=2), "at 6s partition c-01,c-02,c-03 > m-1", seed=32404)
-    _, _, bids = moment.line("re-announces t-11").points
-    assert "partition" in bids
+    answer = moment.note(notes.Announced)
+    assert message_words(messages.Bid) in answer.facts[2] and answer.faults == {FaultKind.PARTITION}
 
 
 def test_a_restarted_manager_names_its_successor():
@@ -266,7 +269,7 @@ def test_a_restarted_manager_names_its_successor():
 def test_a_contractor_that_gets_no_announcement_is_not_explained_by_its_trust():
     script = "at 6s partition c-01,c-02,c-03 | *"
     answer = moment_at(After(notes.TrustLowered, plus=5), script, seed=40204, lease=2).agent("c-01")
-    assert "call for proposals" in answer.text and "trust" not in answer.text
+    assert message_words(messages.Call) in answer.text and not numbers_in(answer.text, "%")
 
 
 def test_a_message_in_flight_is_not_counted_as_one_that_arrived():

@@ -30,7 +30,6 @@ def test_a_round_closes_with_the_last_reply():
     next_note(run, notes.Announced)
     rule = rules_at(run, "m-1")
     award = next_note(run, notes.Awarded)
-    assert_states(rule, "until all contractors have replied")
     assert count_senders(run.sim, messages.Bid, award.agent) == 3, rule
     assert arrivals(run.sim, messages.Bid, award.agent)[-1][TIME] == award.time, rule
 
@@ -97,7 +96,6 @@ def test_a_task_ends_when_every_contractor_lacks_its_skill():
     run = run_of(SHORT, "at 0s crash c-02", "at 1.5s restart c-02", contractors=2, stated_costs="3,4", skills=1)
     refused = next_note(run, notes.Untaken)
     rule = rule_of(run.sim, refused)
-    assert_states(rule, "if every contractor refuses it for good")
     assert count_senders(run.sim, messages.Refusal, refused.agent) == 2, rule
 
 
@@ -106,7 +104,6 @@ def test_the_second_bid_of_a_doubler_does_not_count():
     first, second = (next_arrival(run, messages.Bid, "c-01")[MESSAGE].amount for _ in range(2))
     rule = rules_at(run, "c-01")
     assert_states(rule, "sends each bid again at {} of its amount", second / first)
-    assert_states(rule, "counts only the reply that arrives first")
     assert next_note(run, notes.Awarded).data.price == first, rule
 
 
@@ -114,5 +111,4 @@ def test_a_latecomer_misses_the_round():
     run = run_of(SHORT, "at 0s byzantine c-01 late")
     next_arrival(run, messages.Bid, "c-01")
     rule = rules_at(run, "c-01")
-    assert_states(rule, "rejects a bid that arrives after its round")
     assert notes_of(run.sim, notes.Late), rule

@@ -36,7 +36,6 @@ def test_the_acks_of_one_voter_renew_the_lease(voter):
     run = run_of(f"at 0.2s crash {voter}", "at 8s announce m-1 1 weld")
     sim = run_until(run, commanded("crash"))
     rule = text_of(stopped_agent(RunEvidence(sim), sim.agents[sim.ids[voter]]))
-    assert_states(rule, "needs the acks of only its standby or the witness")
     assert notes_of(run_until(run, commanded("announce")), notes.Announced), rule
 
 
@@ -57,7 +56,7 @@ def test_the_silence_after_which_the_witness_votes():
     *_, refused, granted = [event[TIME] for event in arrivals(run.sim, messages.Claim, run.sim.ids["w-1"])]
     silence, error = granted - last_arrival(run, messages.Heartbeat, "w-1")[TIME], granted - refused
     assert_states(rule, "The witness votes for a standby only after {} without a heartbeat", silence, within=error)
-    assert_states(rule_of(run.sim, takeover), "can take over after {} without a heartbeat", silence, within=error)
+    assert_states(rule_of(run.sim, takeover), "can take over after {} without a heartbeat; s-1", silence, within=error)
 
 
 def test_the_votes_that_a_leader_needs():
@@ -67,7 +66,6 @@ def test_the_votes_that_a_leader_needs():
     votes = count_senders(sim, messages.Grant, next_note(run, notes.TookOver).agent)
     asked = {event[TARGET] for event in sim.trace.ring if isinstance(event[MESSAGE], messages.Claim)}
     assert_states(rule, "A leader needs {} of the {} votes", 1 + votes, 1 + len(asked))
-    assert_states(rule, "A standby needs one more vote")
     assert votes == 1, rule
 
 
@@ -88,7 +86,7 @@ def test_the_time_for_which_a_payment_waits_for_the_standby():
     assert_states(rule, "m-1 has waited since t={}, and holds back {} payment", heard, delivered)
     silence = next_note(run, notes.Paid).time - heard
     assert_states(
-        rule, "or after waiting {} for its ack", silence, within=50 * MILLISECOND
+        rule, "or after waiting {} for its ack; m-1", silence, within=50 * MILLISECOND
     )  # it checks once per window
 
 

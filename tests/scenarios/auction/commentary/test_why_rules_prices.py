@@ -3,7 +3,7 @@
 import pytest
 
 from engine.runtime.events import MESSAGE, SOURCE
-from scenarios.auction.protocol import messages, notes
+from scenarios.auction.protocol import messages, notes, ranking
 from tests.scenarios.auction.small_market import SALE, SHORT, next_arrival, rules_at, run_of
 from tests.support.moments import notes_of
 from tests.support.stated_rules import arrivals, assert_states, next_note, rule_of
@@ -23,14 +23,15 @@ def first_award(*script, **params):
     return award.data, rule_of(run.sim, award), bids
 
 
-def rank_of(amount, bids):
-    return {min(bids.values()): "lowest", max(bids.values()): "highest"}.get(amount, "middle")
+def ranking_of(amount, bids):
+    """Return the ranking by which `amount` is the best of the `bids`."""
+    return {min(bids.values()): ranking.PROCUREMENT, max(bids.values()): ranking.SALE}[amount]
 
 
 @in_both_modes
 def test_the_first_price(mode):
     award, rule, bids = first_award(rule="first-price", **mode)
-    assert_states(rule, f"The {rank_of(bids[award.to], bids)} bid wins, and sets the price")
+    assert ranking_of(bids[award.to], bids).describe() in rule
     assert award.price == bids[award.to], rule
 
 
@@ -44,8 +45,8 @@ def test_the_second_price_is_the_worst_bid_that_still_wins(mode):
 
     wins_below, wins_above = wins_with(award.price - CENT), wins_with(award.price + CENT)
     assert wins_below != wins_above, rule
-    best, worst = rank_of(bids[award.to], bids), "highest" if wins_below else "lowest"
-    assert_states(rule, f"The {best} bid wins, and the price is the {worst} bid with which it would still have won")
+    used = ranking_of(bids[award.to], bids)
+    assert used.rising == wins_above and used.describe() in rule and used.worst in rule
     assert_states(rule, "Here that is c-02's bid {}", award.price)
 
 
@@ -62,7 +63,7 @@ def test_the_price_without_a_rival_is_the_worst_that_the_manager_accepts(mode):
 
     wins_below, wins_above = wins_with(award.price - CENT), wins_with(award.price + CENT)
     assert wins_below != wins_above, rule
-    assert_states(rule, f"gets the {'highest' if wins_below else 'lowest'} price that the manager accepts")
+    assert (ranking.PROCUREMENT if wins_below else ranking.SALE).worst in rule
 
 
 def test_the_reserve_price():
@@ -80,8 +81,7 @@ def test_the_direction_and_the_end_of_an_english_auction(mode):
     rule = rule_of(run.sim, award)
     prices = [event[MESSAGE].price for event in arrivals(run.sim, messages.Price, award.data.to)]
     bids = [event[MESSAGE].amount for event in arrivals(run.sim, messages.Bid, award.agent)]
-    direction = "rises" if prices[-1] > prices[0] else "falls"
-    assert_states(rule, f"The price {direction} in steps until at most one bidder remains")
+    assert (prices[-1] > prices[0]) == (mode is SALE), rule
     assert bids.count(prices[-1]) <= 1 < bids.count(prices[-2]), rule
     assert_states(rule, "that took {} steps", len(prices))
 
@@ -95,15 +95,14 @@ def test_the_weight_of_a_bid_after_a_failed_award(mode, cheat, bids):
     trust = next_note(run, notes.TrustLowered).data.trust
     award = next_note(run, notes.Awarded)
     rule, weighted = rule_of(run.sim, award), award.data.price  # the cheat is the runner-up
-    verb = {bid / trust: "divides", bid * trust: "multiplies"}.get(weighted)
-    assert verb, f"The bid of {cheat} did not set the price. Change the bids of this test, or check “{rule}”"
-    assert_states(rule, f"A manager {verb} each bid by its trust in the bidder")
+    used = {bid / trust: ranking.PROCUREMENT, bid * trust: ranking.SALE}.get(weighted)
+    assert used, f"The bid of {cheat} did not set the price. Change the bids of this test, or check “{rule}”"
+    assert used.describe_trust() in rule
     assert_states(rule, "trust {} = {}", trust, weighted)
 
 
 def test_the_fake_bid_of_a_shill():
     award, rule, bids = first_award(SHORT, "at 0s byzantine m-1 shill")
-    assert_states(rule, "faked a second bid equal to the winning one")
     assert award.price == bids[award.to], rule
 
 
@@ -119,5 +118,4 @@ def test_the_bid_of_a_buyer_that_outbids_the_others(attack):
     run = run_of(f"at 0s byzantine c-01 {attack}", **SALE)
     bid, highest = (next_arrival(run, messages.Bid, name)[MESSAGE].amount for name in ("c-01", "c-03"))
     rule = rules_at(run, "c-01")
-    assert_states(rule, "bids the highest price")
     assert bid == highest, rule

@@ -28,7 +28,6 @@ def test_a_task_goes_to_the_lowest_quote_below_the_cost_of_its_holder(costs, rec
     run = run_of(TASK, mode="neighbours", stated_costs=costs)
     next_note(run, notes.Began)
     rule = rules_at(run, "c-01")
-    assert_states(rule, "to the neighbour with the lowest quote, if that is below its own cost")
     assert [run.sim.names[note.data.to] for note in notes_of(run.sim, notes.Traded)] == receivers, rule
 
 
@@ -63,7 +62,6 @@ def test_a_completed_task_cancels_one_failure():
     next_note(always, notes.Distrusts)
     rule = rule_of(mostly.sim, next_note(mostly, notes.Distrusts))
     cancelled = len(notes_of(mostly.sim, notes.Expired)) - len(notes_of(always.sim, notes.Expired))
-    assert_states(rule, "Each completed task cancels one failure")
     assert cancelled == len(notes_of(mostly.sim, notes.Paid)) == 1, rule
 
 

@@ -23,7 +23,7 @@ from tests.widgets.main_view.support import text_lines
 from widgets.kit.viewport import DEFAULT_VIEWPORT
 from widgets.main_view.registry import draw
 
-pytestmark = pytest.mark.integration
+pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
 SEEDS = [pytest.param(range(3), id="short"), pytest.param(range(100, 150), id="long", marks=pytest.mark.slow)]
 HALVES = "partition a-0[1-8] | *"
@@ -45,6 +45,17 @@ def stops_of(script, until, seed=101, **params):
     stops = list(true_stops(driver.sim, play_through(driver, until)))
     assert not any(one.told.is_missed for one in stops)
     return driver.sim, stops
+
+
+def first_story_of(script, seed=101, **params):
+    """Return the run at the last stop of its first story, and the `true_stops` up to there."""
+    driver, stops = start_demo("gossip", seed, script, **params), []
+    for one in true_stops(driver.sim, play_through(driver, 58)):
+        assert not one.told.is_missed
+        stops.append(one)
+        if one.told.is_last:
+            return driver.sim, stops
+    raise AssertionError("the story has not ended")
 
 
 @pytest.mark.parametrize("seeds", SEEDS)
@@ -126,7 +137,7 @@ def test_a_heal_does_not_revive_a_rumour_that_has_died_out():
 
 @pytest.mark.parametrize(("fault", "instance", "rule"), [("loss 80%", "f1", "20%"), ("latency 2s", "2 s", "f1")])
 def test_a_lasting_fault_of_the_links_is_told_as_its_first_instance_and_its_rule(fault, instance, rule):
-    _, (_, _, first, half, ending) = stops_of(f"at 5s {fault}", 40, seed=1)
+    _, (_, _, first, half, ending) = first_story_of(f"at 5s {fault}", seed=1)
     assert first.source.endswith(".instance") and half.source.endswith(".half") and ending.stop.tone == "good"
     assert_gives(first.text, instance)
     assert_gives(half.text, rule)
@@ -199,7 +210,7 @@ def test_a_selected_version_replaces_the_update_of_the_story():
     driver.go_to_time(14 * SECOND)
     sim = driver.sim
     view = Framer(sim).main_view("update f1 v2")
-    assert view.title == "Propagation · following the selected update f1 v2"
+    assert view.parts[0].subject == "f1 v2" and "f1 v2" in view.title
     heard = [note for note in receipts(sim, "f1", 2) if note.data.version == 2]
     assert [(one.agent, one.time) for one in view.parts[0].hearings] == [(one.agent, one.time) for one in heard]
     assert views.main_view(sim).parts[0].subject == "f1 v3"
@@ -224,8 +235,8 @@ def test_a_selected_version_replaces_the_update_of_the_story():
     ids=str,
 )
 def test_each_fault_ends_with_what_the_update_has_reached(fault, params, kind, reached, tone):
-    sim, (*_, last) = stops_of(f"at 29.9s {fault}", 58, seed=1, update_interval=30.0, **params)
-    assert type(last.story) is kind and last.told.is_last and last.stop.tone == tone
+    sim, (*_, last) = first_story_of(f"at 29.9s {fault}", seed=1, update_interval=30.0, **params)
+    assert type(last.story) is kind and last.stop.tone == tone
     assert len(holders(sim, "f1", 2)) == reached
     assert reached >= len(running(sim)) or has_stopped_work(sim)
 
@@ -274,8 +285,8 @@ def test_duplicates_are_not_blamed_for_an_update_that_is_still_spreading():
 
 @pytest.mark.parametrize("fault", ["crash a-02", "loss 30%", "duplicate 30%"])
 def test_rumour_mongering_is_never_promised_to_reach_every_agent(fault):
-    _, stops = stops_of(f"at 5s {fault}", 30, protocol="rumour")
-    assert stops[-1].told.is_last and stops[-1].stop.tone != "good"
+    _, stops = first_story_of(f"at 5s {fault}", protocol="rumour")
+    assert stops[-1].stop.tone != "good"
 
 
 def test_a_partition_of_a_large_run_is_an_obstacle():

@@ -1,17 +1,17 @@
 """Events and Metrics report the turning points that the agents' databases show, with their numbers and times."""
 
-import re
-
 import pytest
 
 from engine.base.duration import SECOND, brief_duration
 from engine.views.framing import Framer
+from scenarios.gossip.queries import observed
 from tests.support.demos import recorded_demo
-from tests.support.narration import narrated_steps
+from tests.support.narration import narrated_notes
+from tests.support.stop_facts import assert_gives, assert_gives_in_order, numbers_in
 
 pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
-SPREAD = re.compile(r"All live agents have (?:converged on )?version (\d+)|all agents have it")
+SPREAD = (observed.AllKnow, observed.AllKnowAgain, observed.AllHaveVersion, observed.Agreed)
 
 
 def versions(sim):
@@ -32,14 +32,14 @@ def metric_row(sim, name):
 def test_each_version_is_reported_and_timed_when_it_has_reached_every_agent(seed, script, params):
     [sim] = recorded_demo("gossip", seed, script, **params)
     published, oldest = {1: 0}, 0
-    for lines in narrated_steps(sim, until=36):
+    for lines in narrated_notes(sim, until=36):
         held = versions(sim)
         published.setdefault(max(held), sim.now)
-        reported = {int(match[1] or max(held)): line for line in lines if (match := SPREAD.search(line))}
+        reported = {note.version: text for note, text in lines if isinstance(note, SPREAD)}
         assert sorted(reported) == list(range(oldest + 1, min(held) + 1)), sim.seconds
         oldest = min(held)
-        for version, line in reported.items():
-            assert version == max(held) or line.endswith(f"after {brief_duration(sim.now - published[version])}.")
+        for version in reported.keys() - {max(held)}:
+            assert_gives_in_order(reported[version], version, brief_duration(sim.now - published[version]))
         if reported:
             assert sim.metrics()["time_to_all"] == (sim.now - published[oldest]) / SECOND
     assert oldest >= 3
@@ -52,26 +52,26 @@ def test_each_version_is_reported_and_timed_when_it_has_reached_every_agent(seed
 def test_a_count_of_agents_is_that_of_one_version(seed, script):
     [sim] = recorded_demo("gossip", seed, script)
     has_converged = False
-    for lines in narrated_steps(sim, until=24):
+    for lines in narrated_notes(sim, until=24):
         held = versions(sim)
-        for line in lines:
-            if match := re.search(r"\((\d+)/16\) have update", line):
-                assert int(match[1]) == held.count(max(held)), line
-            if match := SPREAD.search(line):
-                assert min(held) >= int(match[1] or max(held)), line
+        for note, text in lines:
+            if isinstance(note, observed.Known):
+                assert numbers_in(text) == [held.count(max(held)), 16], text
+            if isinstance(note, SPREAD):
+                assert min(held) >= note.version, text
                 has_converged = sim.seconds >= 13
     assert has_converged
 
 
 def test_the_view_stays_on_a_version_until_every_agent_has_it_or_a_later_one():
     [sim] = recorded_demo("gossip", agents=30, mode="push")
-    shown, was_complete = 1, False
+    shown, was_complete, titles = 1, False, {}
     for half_seconds in range(1, 56):
         sim.run(until=half_seconds / 2)
         view, held = Framer(sim).main_view(), versions(sim)
-        version = int(match[1]) if (match := re.search(r"version (\d+)", view.title)) else 1
+        version = int(max(numbers_in(view.title), default=1))
         assert version == shown or was_complete
-        assert view.title.endswith(" or later") == (version < max(held))
+        assert titles.setdefault(view.title, version < max(held)) == (version < max(held)), "a later one has spread"
         assert len(view.parts[0].hearings) == sum([one >= version for one in held])
         shown, was_complete = version, min(held) >= version
     assert shown > 2
@@ -80,23 +80,23 @@ def test_the_view_stays_on_a_version_until_every_agent_has_it_or_a_later_one():
 def test_the_view_moves_at_once_to_a_version_that_the_user_publishes():
     [sim] = recorded_demo("gossip", script="at 2s update a-01 f1 hello", mode="push")
     sim.run(until=2.1)
-    assert Framer(sim).main_view().title == "Propagation of update f1, version 2"
+    assert Framer(sim).main_view().parts[0].subject == "f1 v2"
 
 
 @pytest.mark.parametrize(("seed", "params"), [(1201, {"k": 1}), (2, {"k": 1}), (1, {"mode": "push"})])
 def test_a_rumour_reports_the_agents_that_missed_its_version(seed, params):
     [sim] = recorded_demo("gossip", seed, protocol="rumour", **params)
     before, reports = versions(sim), 0
-    for lines in narrated_steps(sim, until=30):
+    for lines in narrated_notes(sim, until=30):
         held = versions(sim)
-        for line in lines:
-            if "died out" in line:
-                missed = 16 - held.count(max(held))
-                assert f"; {missed} of 16 agents never" in line if missed else "all agents received" in line
+        for note, text in lines:
+            if isinstance(note, observed.Cold):
+                assert note.left == 16 - held.count(max(held))
+                assert_gives(text, "f1", *[note.left, 16] if note.left else [])
                 assert not any(agent.hot for agent in sim.agents)
                 reports += 1
-            if "update_interval" in line:
-                assert f"Version {max(before)} of rumour f1 reached {before.count(max(before))} of 16" in line
+            if isinstance(note, observed.Interrupted):
+                assert numbers_in(text) == [max(before), before.count(max(before)), 16]
                 reports += 1
         before = held
     assert reports >= 3

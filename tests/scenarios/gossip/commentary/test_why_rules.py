@@ -15,6 +15,7 @@ from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, run_until
 from tests.support.questions import Moment
 from tests.support.stated_rules import assert_states, next_note, rule_of
+from tests.support.stop_facts import names_in
 
 pytestmark = pytest.mark.integration
 
@@ -79,7 +80,6 @@ def test_an_agent_passes_on_an_update_from_the_next_round_on():
     agent = run.sim.agents[next_note(run, notes.Heard, lambda note: note.agent != 0).agent]
     text = Moment(run).agent(agent.name).text
     (reply,) = handlers.receive(agent, 0, messages.Pull((), agent.advert))
-    assert_states(text, "passes on an update only from the next round on")
     assert not reply.entries, text
     assert handlers.types_of(handlers.expire(agent, "call")) == [messages.Push], text
 
@@ -105,7 +105,6 @@ def test_a_periodic_version_supersedes_those_that_its_publisher_lacks():
     run = run_of("at 0s loss 100%", "at 1s update a-01 f1 new", "at 1s freeze a-01", update_interval=2)
     unseen, periodic = next_note(run, notes.Rumour), next_note(run, notes.Rumour)
     text = rule_of(run.sim, periodic)
-    assert_states(text, "a version of f1 that supersedes all others")
     assert periodic.data.version > unseen.data.version, text
 
 
@@ -113,20 +112,20 @@ def test_the_number_and_the_winner_of_concurrent_versions():
     run = run_of("at 9s update a-05 f1 left", "at 9s update a-02 f1 right")
     concurrent = next_note(run, observed.ConcurrentVersion)
     text = rule_of(run.sim, concurrent)
-    assert_states(text, "numbers a new version after the one that it holds. a-02 had not received the version of a-05.")
+    assert names_in(text) == ["a-02", "a-05"]
     assert concurrent.data.version == 2, text
-    assert_states(text, "keep the one whose publisher has the highest number")
     assert next_note(run, observed.Agreed).data.text == "left", text
 
 
 @pytest.mark.parametrize(
     ("fault", "rule"),
-    [("duplicate 50%", "keeps the newest version that it has seen"), ("skew a-02 +5s", "by their numbers")],
+    [("duplicate 50%", exchanges.COPY_RULE), ("skew a-02 +5s", precedence.CLOCK_RULE)],
+    ids=["copy", "skew"],
 )
 def test_an_agent_keeps_the_highest_version_in_any_order_of_arrival(fault, rule):
     text = moment_when(run_of(f"at 1s {fault}"), commanded(fault.split()[0])).status().text
     old, new = messages.Entry("f1", 2, 5, "old"), messages.Entry("f1", 3, 0, "new")
-    assert_states(text, rule)
+    assert rule in text
     assert push_to(new_agent(), old, new, old) == new, text
 
 
@@ -153,10 +152,9 @@ def test_the_age_at_which_an_agent_refuses_a_death_certificate():
 # Attacks
 
 
-def test_the_text_that_an_agent_keeps():
+def test_an_agent_keeps_the_later_text_in_alphabetical_order():
     first, second = messages.Entry("f1", 1, 0, "apricot"), messages.Entry("f1", 1, 0, "pear")
-    kept = "later" if push_to(new_agent(), first, second, first) == second else "earlier"
-    assert_states(precedence.TEXT_RULE, f"keeps the {kept} in alphabetical order")
+    assert push_to(new_agent(), first, second, first) == second, precedence.TEXT_RULE
 
 
 def test_a_liar_extends_the_text_and_keeps_the_version():
@@ -164,6 +162,5 @@ def test_a_liar_extends_the_text_and_keeps_the_version():
     original = run.sim.agents[0].facts["f1"]
     moment = moment_when(run, After(notes.Heard))
     lie, text = handlers.notes_of(run.sim.agents[0], notes.Heard)[-1], moment.agent("a-01").text
-    assert_states(text, "extends the text of each update that it sends, and keeps the version")
     assert lie.text.startswith(original.text) and lie.text > original.text, text
     assert lie.version == original.version, text

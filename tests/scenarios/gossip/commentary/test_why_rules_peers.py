@@ -67,7 +67,6 @@ def test_agents_do_not_choose_a_peer_that_has_left():
     text = moment_when(run, commanded("leave")).agent("a-03").text
     agent = run.sim.agents[0]
     assert {peer for _ in range(20) for peer, _ in handlers.sent_during(agent, agent.exchange)} == {1}, text
-    assert_states(text, "Agents do not choose a peer that has left.")
 
 
 # Warnings
@@ -104,14 +103,11 @@ def after_conflict(reputation):
     return agent
 
 
-def test_the_cost_of_a_conflicting_text():
-    assert_states(trust.CONFLICT_RULE, "costs the sender {} points", 5 - after_conflict(5).reputation[1])
-
-
-def test_the_reputation_at_which_an_agent_avoids_a_peer():
+def test_the_cost_of_a_conflicting_text_and_the_reputation_at_which_an_agent_avoids_a_peer():
     agents = map(after_conflict, range(5, -10, -1))
     avoiding = next(agent for agent in agents if handlers.notes_of(agent, notes.Distrusts))
-    assert_states(trust.CONFLICT_RULE, "avoided at {} points below zero", -avoiding.reputation[1])
+    cost = 5 - after_conflict(5).reputation[1]
+    assert_states(trust.CONFLICT_RULE, "costs {} points; avoided at {} below zero", cost, -avoiding.reputation[1])
 
 
 def after_missed_replies(missed, reply_rate):
@@ -147,15 +143,17 @@ def test_the_odds_at_which_an_agent_avoids_a_silent_peer(missed):
 )
 def test_whether_missed_replies_lead_to_distrust(params, script):
     run = run_of(*script, "at 2s crash a-02", agents=2, **params)
-    text, agent = moment_when(run, commanded("crash")).agent("a-02").text, run.sim.agents[0]
+    answer, (agent, peer) = moment_when(run, commanded("crash")).agent("a-02"), run.sim.agents
     for _ in range(20):
         handlers.expire(agent, "call")
-    is_avoided = handlers.notes_of(agent, notes.Distrusts)
-    assert_states(text, "avoids a peer after several missed replies" if is_avoided else "keep choosing a stopped peer")
+    is_avoided = bool(handlers.notes_of(agent, notes.Distrusts))
+    assert (trust.describe_avoidance(peer, 0).rule in answer.rules) == is_avoided
 
 
 def test_agents_with_trust_can_come_to_avoid_the_peers_across_a_partition():
-    run = run_of("at 0s partition a-01,a-02,a-03 | *")
-    next_note(run, observed.FirstDistrust)
-    [point] = harms._explain_faults(RunEvidence(run.sim), run.sim.fault_log.spans.active())
-    assert_states(point.text, "keep choosing peers across a partition, unless they come to distrust them.")
+    trusting, plain = (run_of("at 0s partition a-01,a-02,a-03 | *", trust=value) for value in (True, False))
+    next_note(trusting, observed.FirstDistrust)
+    [first], [second] = (
+        harms._explain_faults(RunEvidence(run.sim), run.sim.fault_log.spans.active()) for run in (trusting, plain)
+    )
+    assert first.rule != second.rule

@@ -6,7 +6,7 @@ from statistics import fmean
 import pytest
 
 from engine.runtime.events import MESSAGE, SOURCE
-from scenarios.gossip.commentary.why.exchanges import interest_rule
+from scenarios.gossip.commentary.why.exchanges import RECOUNT_RULE, interest_rule
 from scenarios.gossip.protocol import messages, notes
 from scenarios.gossip.queries import observed
 from tests.support.guilty_faults import history_of
@@ -81,27 +81,26 @@ def test_a_round_in_which_no_peer_pulls_does_not_count():
 
 
 @pytest.mark.parametrize(
-    ("params", "received", "occasion"),
+    ("params", "received"),
     [
-        ({}, [USEFUL, USELESS], "contact with a peer that already had it"),
-        ({"feedback": False}, [], "contact"),
-        ({"timing": "rounds"}, [USELESS, USELESS], "round that told no peer anything new"),
-        ({"timing": "rounds", "feedback": False, "mode": "pull"}, [REQUEST, REQUEST], "round"),
+        ({}, [USEFUL, USELESS]),
+        ({"feedback": False}, []),
+        ({"timing": "rounds"}, [USELESS, USELESS]),
+        ({"timing": "rounds", "feedback": False, "mode": "pull"}, [REQUEST, REQUEST]),
     ],
 )
-def test_the_probability_with_which_an_agent_stops_spreading(params, received, occasion):
+def test_the_probability_with_which_an_agent_stops_spreading(params, received):
     sim = run_of(removal="coin", **params).sim
     agent, lifetimes = sim.agents[0], []
     for _ in range(300):
         lifetimes.append(cycles_until_stop(agent, *received))
         agent.publish(agent.facts["f1"])
-    rule = f"with a probability of 1/{{}} after each {occasion}."
-    assert_states(interest_rule(sim), rule, fmean(lifetimes), within=0.5)
+    assert_states(interest_rule(sim), "with a probability of 1/{}", fmean(lifetimes), within=0.5)
 
 
 def test_a_duplicate_counts_as_a_contact():
     run = run_of("at 1ms duplicate 100%")
     text = moment_when(run, commanded("duplicate")).status().text
-    assert_states(text, "counts a repeated message as another contact")
+    assert RECOUNT_RULE in text
     without_duplicates = cycles_until_stop(run_of().sim.agents[0], USELESS)
     assert cycles_until_stop(run.sim.agents[0], USELESS, USELESS) < without_duplicates, text

@@ -15,8 +15,8 @@ def test_a_silent_next_primary_is_named() -> None:
     assert names_in(obstacle_of(sim).texts()[0]) == ["r1"]
 
 
-def test_a_client_with_one_of_two_replies_has_too_few() -> None:
+def test_a_client_with_one_of_two_replies_is_named() -> None:
     (sim,) = recorded_demo("pbft", 17361, "at 1.65s loss 50%")
     sim.run(until=2.09)
     [headline] = REASONS.plain_headlines(sim)
-    assert len(sim.agents[sim.ids["c-1"]].results) == 1 and headline.texts[-1] == "Too few replies to c-1"
+    assert len(sim.agents[sim.ids["c-1"]].results) == 1 and names_in(headline.texts[-1]) == ["c-1"]

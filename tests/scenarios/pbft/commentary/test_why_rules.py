@@ -20,8 +20,8 @@ def test_the_timeout_and_the_replies_of_a_client():
     rule = rule_of(run.sim, resent)
     replies = count_senders(run.sim, messages.Reply, next_note(run, notes.Answered).agent)
     assert_states(rule, "to all replicas after {} without {} matching replies", resent.time - asked.time, replies)
-    for fault, words in [("crash r0", "to all replicas after {}, and"), ("latency 1s", "a client resends after {}")]:
-        assert_states(about_fault(fault), words, resent.time - asked.time)
+    assert_states(about_fault("crash r0"), "r0 is down; a client resends after {}", resent.time - asked.time)
+    assert_states(about_fault("latency 1s"), "a client resends after {}", resent.time - asked.time)
 
 
 def test_the_message_delays_and_the_replies_of_a_request():
@@ -118,7 +118,7 @@ def test_the_reports_after_which_a_replica_fetches_a_state():
     run = run_of("at 0s crash r6", *[PAY] * 4, "at 3s restart r6")
     reports = count_senders(run_until(run, lambda sim: sim.agents[6].fetch_target), messages.Checkpoint, 6)
     rule = rule_of(run.sim, next_note(run, notes.CatchesUp))
-    assert_states(rule, "fetches the state of a checkpoint once {} others report the same digest", reports)
+    assert_states(rule, "fetches the state of a checkpoint once {} others report the same digest; r6", reports)
 
 
 def test_the_reports_without_which_a_replica_rejects_a_state():

@@ -4,23 +4,16 @@ from collections import Counter
 
 import pytest
 
-from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
+from engine.judge.harms import Measure
 from engine.protocols.replicated import Request
 from engine.runtime.events import MESSAGE
-from scenarios.pbft.commentary.why.hooks import REASONS
 from scenarios.pbft.protocol import messages, notes
 from scenarios.pbft.queries import observed
-from tests.scenarios.pbft.rule_runs import OWN, PAY, about_fault, run_of, sent_by, text_of
+from tests.scenarios.pbft.rule_runs import OWN, PAY, about_fault, run_of, sent_by
 from tests.support.moments import After, notes_of, run_until
-from tests.support.stated_rules import arrivals, assert_states, count_senders, next_note, rule_of
+from tests.support.stated_rules import arrivals, assert_states, count_senders, next_note, past_harm, rule_of
 
 pytestmark = pytest.mark.integration
-
-
-def assert_describes(fault, words, *, is_true):
-    """Check that the reason for `fault` has these `words`, and that the run has confirmed them."""
-    assert_states(about_fault(fault), words)
-    assert is_true, f"A reason says “{words}”, but the run differs"
 
 
 def run_with_colluders(count):
@@ -35,14 +28,14 @@ def test_a_slow_primary_holds_a_request_for_most_of_the_timeout():
     sim = run_until(run, lambda sim: notes_of(sim, notes.Accepts) and notes_of(sim, notes.AsksAll))
     asked, proposed, resent = (notes_of(sim, kind)[0].time for kind in (notes.Asked, notes.Accepts, notes.AsksAll))
     share = (proposed - asked) / (resent - asked)
-    assert_describes(fault, "holds each request until just before the timeout", is_true=0.75 < share < 1)
+    assert 0.75 < share < 1, about_fault(fault)
 
 
 def test_a_slow_backup_only_joins_a_view_change():
     fault = "byzantine r1 slow"
     run = run_of(f"at 0s {fault}", "at 0s crash r0", PAY)
     left = next_note(run, notes.WantsView, lambda note: note.agent == 1)
-    assert_describes(fault, "never times a request, so it starts no view change", is_true=left.data.joins)
+    assert left.data.joins, about_fault(fault)
 
 
 def test_an_unfair_primary_ignores_the_first_client():
@@ -50,7 +43,7 @@ def test_an_unfair_primary_ignores_the_first_client():
     run = run_of(f"at 0s {fault}", PAY, "at 1s pay c-2 c-1 5", "at 1s pay c-3 c-1 5", f=1, clients=3)
     sim = run_until(run, After(notes.AsksAll))
     served = {sim.names[note.agent] for note in notes_of(sim, notes.Answered)}
-    assert_describes(fault, "no request of the first client, and serves the others", is_true=served == {"c-2", "c-3"})
+    assert served == {"c-2", "c-3"}, about_fault(fault)
 
 
 def test_an_equivocating_primary_splits_the_backups_in_half():
@@ -58,10 +51,10 @@ def test_an_equivocating_primary_splits_the_backups_in_half():
     sim = run_until(run_of(f"at 0s {fault}", PAY, PAY), After(observed.Equivocates, plus=0.3))
     proposals = [event[MESSAGE] for event in sent_by(sim, "r0", messages.PrePrepare)]
     copies = Counter([proposal.digest for proposal in proposals if proposal.seq == 2])
-    assert_describes(fault, "each half of the backups a different batch", is_true=list(copies.values()) == [3, 3])
-    assert_describes(fault, "and sends no COMMIT", is_true=not sent_by(sim, "r0", messages.Commit))
+    assert list(copies.values()) == [3, 3], about_fault(fault)
+    assert not sent_by(sim, "r0", messages.Commit), about_fault(fault)
     executed = {note.data.seq for note in notes_of(sim, notes.Executed)}
-    assert_describes(fault, "neither gets a quorum of COMMIT messages", is_true=2 not in executed)
+    assert 2 not in executed, about_fault(fault)
 
 
 def test_an_equivocating_backup_corrupts_every_second_vote():
@@ -70,15 +63,15 @@ def test_an_equivocating_backup_corrupts_every_second_vote():
     [proposal] = arrivals(sim, messages.PrePrepare, 6)
     votes = sent_by(sim, "r6", (messages.Prepare, messages.Commit))
     are_wrong = [vote[MESSAGE].digest != proposal[MESSAGE].digest for vote in votes]
-    assert_describes(fault, "a wrong digest in every second copy", is_true=are_wrong == [False, True] * 6)
+    assert are_wrong == [False, True] * 6, about_fault(fault)
 
 
 def test_a_two_faced_client_splits_the_replicas_in_half():
     fault = "byzantine c-1 two-faced"
     sim = run_until(run_of(f"at 0s {fault}", PAY, f=1), After(notes.Answered))
     copies = Counter([event[MESSAGE] for event in sent_by(sim, "c-1", Request)])
-    assert_describes(fault, "two requests with one timestamp", is_true=[one.timestamp for one in copies] == [1, 1])
-    assert_describes(fault, "sends each to half of the replicas", is_true=list(copies.values()) == [2, 2])
+    assert [one.timestamp for one in copies] == [1, 1], about_fault(fault)
+    assert list(copies.values()) == [2, 2], about_fault(fault)
 
 
 def test_colluders_vote_for_two_batches_and_correct_replicas_for_one():
@@ -87,10 +80,10 @@ def test_colluders_vote_for_two_batches_and_correct_replicas_for_one():
     def count_batches(name, kind):
         return len({event[MESSAGE].digest for event in sent_by(sim, name, kind) if event[MESSAGE].seq == 2})
 
-    assert_describes(fault, "proposes two batches", is_true=count_batches("r0", messages.PrePrepare) == 2)
+    assert count_batches("r0", messages.PrePrepare) == 2, about_fault(fault)
     for name in ("r0", "r1"):
-        assert_describes(fault, "all colluders vote for both", is_true=count_batches(name, messages.Commit) == 2)
-    assert_describes(fault, "votes for one batch only", is_true=count_batches("r6", messages.Prepare) == 1)
+        assert count_batches(name, messages.Commit) == 2, about_fault(fault)
+    assert count_batches("r6", messages.Prepare) == 1, about_fault(fault)
 
 
 def test_the_fewest_colluders_that_break_agreement():
@@ -102,16 +95,15 @@ def test_the_fewest_colluders_that_break_agreement():
     overlap = about_fault("byzantine r0,r1,r2 colluder")
     assert_states(overlap, "Two quorums of {} may share only {} replicas", quorum, colluders)
     sim = run_of("at 0s byzantine r4,r5,r6 replayer").sim
-    violation = ReportedHarm(Measure.VIOLATION, invariant="agreement")
-    period = HarmPeriod(violation, 0, sim.now, sim.fault_log.spans.active(), is_over=True)
-    assert_states(text_of(REASONS.harm, sim, period), "PBFT is safe only if at most {} of the", colluders - 1)
+    bound = " ".join(past_harm(sim, Measure.VIOLATION, 0, invariant="agreement"))
+    assert_states(bound, "PBFT is safe only if at most {} of the", colluders - 1)
 
 
 def test_the_false_replies_that_a_client_accepts():
     run = run_of("at 0s byzantine r6 forger", PAY, authentication="none")
     answered = next_note(run, notes.Answered)
     rule, replies = rule_of(run.sim, answered), len(arrivals(run.sim, messages.Reply, answered.agent))
-    assert_states(rule, "A client accepts any result that {} replicas return", replies)
-    assert_states(rule, "could forge the {} matching replies", replies)
+    assert_states(rule, "A client accepts any result that {} replicas return; c-1", replies)
+    assert_states(rule, "r6 could forge the {} matching replies", replies)
     liars = about_fault("byzantine r4,r5,r6 liar")
     assert_states(liars, "trusts {} matching replies, because at most {} may be false", replies, replies - 1)

@@ -25,9 +25,9 @@ def test_the_time_for_which_a_backup_waits_for_a_request():
     running = about_agent(run.sim, "r1")
     left = next_view_change(run, 1)
     for rule in (running, rule_of(run.sim, left)):
-        assert_states(rule, "has not executed within {}", left.time - start)
+        assert_states(rule, "has not executed within {}; r1", left.time - start)
     for fault in ("crash r0", "byzantine r0 silent"):
-        assert_states(about_fault(fault), "a request that it knows of waits for {}", left.time - start)
+        assert_states(about_fault(fault), "a client resends after 800ms, and a backup waits for {}", left.time - start)
 
 
 def test_the_longer_timeout_after_failed_view_changes():
@@ -48,7 +48,7 @@ def test_the_requests_after_which_a_replica_joins_a_view_change():
     others = count_senders(run.sim, messages.ViewChange, joined.agent)
     assert_states(rule_of(run.sim, joined), "joins a view change once {} others have asked", others)
     alone = run_until(run_of("at 0s hold pre-prepare", PAY), After(notes.WantsView))
-    assert_states(about_agent(alone, "r0"), "or once it has the VIEW-CHANGE of {} others", others)
+    assert_states(about_agent(alone, "r0"), "or once it has the VIEW-CHANGE of {} others; r1", others)
     assert_states(text_of(status.outvoted, alone, alone.agents[0]), "only once {} replicas ask for one", others)
 
 
@@ -59,8 +59,8 @@ def test_the_quorum_that_starts_a_view():
     started = next_note(run, notes.NewView)
     votes = OWN + count_senders(run.sim, messages.ViewChange, started.agent)
     assert_states(rule_of(run.sim, started), "A view starts when its primary has {} VIEW-CHANGE messages", votes)
-    assert_states(wait, "starts when its primary r{} has {} VIEW-CHANGE messages", started.agent, votes)
-    assert_states(about_fault("crash r4,r5,r6"), "cannot help, because it also needs {} replicas", votes)
+    assert_states(wait, f"starts when its primary r{started.agent} has {{}} VIEW-CHANGE messages", votes)
+    assert_states(about_fault("crash r4,r5,r6"), "down since t=0s; a view change also needs {} replicas", votes)
     slow = run_until(run_of("at 0s crash r5,r6", "at 0s slow r4 20x", PAY), After(notes.Asked))
     assert_states(about_agent(slow, "c-1"), "and each view change needs {} of the", votes)
 
@@ -89,5 +89,5 @@ def test_the_replicas_take_turns_as_primary():
     run = run_of("at 0s hold commit", PAY, f=1, authentication="none")
     rule = about_agent(run.sim, "r1")
     primaries = [next_note(run, kind).agent for kind in (notes.Accepts, *[notes.NewView] * 3)]
-    assert_states(rule, "The replicas take turns as primary. View 0 is the turn of r{}", primaries[0])
+    assert_states(rule, f"View {{}} is the turn of r{primaries[0]}", 0)
     assert sorted(primaries) == [0, 1, 2, 3], rule

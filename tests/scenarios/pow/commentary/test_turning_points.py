@@ -4,10 +4,12 @@ import math
 
 import pytest
 
+from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.screen import views
 from tests.support.demos import recorded_demo
-from tests.support.narration import narrated_steps
+from tests.support.narration import narrated_notes
+from tests.support.stop_facts import assert_gives_in_order, values_in
 
 pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
@@ -24,19 +26,20 @@ def test_every_block_and_every_reorg_is_reported(seed, script):
     [sim] = recorded_demo("pow", seed, script)
     chains = [list(node.tree.active) for node in sim.agents]
     known, reported_at, depths = set(chains[0]), {}, []
-    for lines in narrated_steps(sim, until=120):
-        blocks, reorgs = ([line for line in lines if word in line] for word in (" mines ", "Reorg"))
+    for lines in narrated_notes(sim, until=120):
+        blocks = [(note, text) for note, text in lines if isinstance(note, notes.Found | notes.Fork)]
+        reorgs = [(note.has_more_work, values_in(text)) for note, text in lines if isinstance(note, notes.Reorg)]
         for node, old in zip(sim.agents, chains, strict=True):
             new = node.tree.active
             if new[-1] not in known:
                 known.add(new[-1])
-                check_block(sim, node, blocks.pop())
+                check_block(sim, node, *blocks.pop())
             elif new != old and (depth := len(set(old) - set(new))):
                 depths.append(depth)
                 left, joined = (node.tree.records[one] for one in (old[-1], new[len(old)]))  # the first with more work
                 tips = " → ".join([f"{sim.names[one.body.miner]}'s #{one.height}" for one in (left, joined)])
                 if sim.seconds - reported_at.get(tips, -math.inf) > sim.params.interval:
-                    expected = f"Reorg on {node.name}: {tips}, depth {depth}, because that branch has more work."
+                    expected = True, values_in(f"{node.name}: {tips}, depth {depth}")
                     assert reorgs[:1] == [expected], sim.seconds
                     reported_at[tips] = sim.seconds
                     del reorgs[0]
@@ -52,10 +55,11 @@ def test_the_block_tree_does_not_name_a_miner_that_made_the_same_reorg_long_befo
     assert list(views.block_tree(sim).reorganisations[-1].agents) == after_heal == [0, 1, 2, 3]
 
 
-def check_block(sim, finder, line):
+def check_block(sim, finder, note, text):
     """Check the sentence about the block that `finder` has just mined against the chains of the running miners."""
     tip = finder.tree.tip
     others = [node.tree.tip.height for node in sim.agents if node is not finder and sim.lifecycle.is_up(node.id)]
     behind = max(others) - tip.height
-    relation = " on top of" if behind < 0 else f", {behind} block" if behind else ", competing with"
-    assert line.startswith(f"{finder.name} mines block #{tip.height} ({short_id(tip.id)}){relation}")
+    assert note.behind == behind if isinstance(note, notes.Fork) else behind < 0
+    assert short_id(tip.id) in text
+    assert_gives_in_order(text, finder.name, tip.height, *[behind] if behind > 0 else [])

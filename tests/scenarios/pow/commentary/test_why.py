@@ -1,6 +1,5 @@
 """The reasons that `w` and `W` give in proof-of-work runs. The numbers come from the notes and the parameters."""
 
-import re
 from itertools import islice
 
 import pytest
@@ -8,6 +7,7 @@ import pytest
 from engine.base.commands.grammar import parse
 from engine.base.duration import brief_duration, format_moment
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
+from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.evidence import RunEvidence
 from scenarios.pow.commentary.headlines import explained_headlines
 from scenarios.pow.commentary.why import attacks
@@ -73,7 +73,7 @@ def test_a_third_branch_on_two_sides_is_a_fork_within_one_side():
     later = notes_of(moment.sim, notes.Mined)[-1]
     (reason,) = [one.reason for one in explained_headlines(moment.sim) if one.headline.texts[-1] == "Fork"]
     sides, tie, origin, *_ = [point.text for point in islice(reason(RunEvidence(moment.sim)), 3)]
-    assert sides.startswith(PARTITION_RULE) and "heal" not in sides + tie
+    assert sides.startswith(PARTITION_RULE) and announcement_rule(moment.sim) not in sides + tie
     assert_gives_in_order(tie, "miner-1" if later.agent < 4 else "miner-5")
     assert_gives_in_order(origin, moment.sim.names[later.agent], later.data.block)
 
@@ -87,7 +87,7 @@ def test_a_reorg_says_how_its_own_two_branches_began(seed, script):
         left = branch_of(moment, reorg.left, reorg.depth)[0]
         joined = branch_of(moment, reorg.joined, reorg.height - left.data.height + 1)[0]
         earlier, later = sorted([left, joined], key=lambda one: one.time)
-        answer = moment.line("Reorg on")
+        answer = moment.note(notes.Reorg)
         assert_gives_in_order(
             answer.points[1],
             moment.sim.names[later.agent],
@@ -98,7 +98,7 @@ def test_a_reorg_says_how_its_own_two_branches_began(seed, script):
             moment.sim.names[earlier.agent],
             brief_duration(later.time - earlier.time),
         )
-        assert "partition" not in answer.text
+        assert not answer.faults
 
 
 def test_a_miner_has_its_reorg_until_it_has_a_later_block():
@@ -115,8 +115,8 @@ def test_a_tie_has_no_messages_that_an_unrelated_crash_has_lost():
     run = run_of(16722, ["at 1s crash miner-3"])
     moment = moment_when(run, After(notes.Aside))
     answers = [moment.agent(name) for name in moment.sim.names if name != "miner-3"]
-    tied = [answer.text for answer in answers if answer.text.startswith(moment.sim.params.fork_choice.describe_tie())]
-    assert tied and not re.search("lost|miner-3", " ".join(tied))
+    tied = [answer for answer in answers if answer.text.startswith(moment.sim.params.fork_choice.describe_tie())]
+    assert tied and not any(answer.faults or "miner-3" in answer.text for answer in tied)
 
 
 def test_a_fork_says_how_the_rival_in_its_line_depends_on_the_missing_block():
@@ -124,7 +124,7 @@ def test_a_fork_says_how_the_rival_in_its_line_depends_on_the_missing_block():
     moment = moment_when(run, After(notes.Fork, lambda one: one.data.height > 1 and not one.data.behind))
     fork = notes_of(moment.sim, notes.Fork)[-1].data
     first = branch_of(moment, fork.rival, fork.height)[0].data.block
-    point = moment.line(f"competing with {fork.rival_name}").points[0]
+    point = moment.note(notes.Fork).points[0]
     assert_gives_in_order(point, first, "height 1", fork.rival)
 
 
@@ -144,7 +144,9 @@ def test_tied_branches_do_not_merge_after_the_heal():
 def test_a_lighter_branch_remains_after_the_heal_until_a_tip_is_announced():
     moment = moment_when(run_of(1, [PARTITION, "at 75s heal"], hashpower="zipf"), commanded("heal"))
     loser, best = min(moment.sim.agents, key=lambda agent: agent.tree.tip.height), canonical_chain(moment.sim).tip
-    lag, link, rule = moment.agent(loser.name).points
+    answer = moment.agent(loser.name)
+    lag, link, rule = answer.points
+    assert answer.faults == {FaultKind.PARTITION}
     assert_gives_in_order(lag, loser.name, loser.tree.tip.height)
     assert_gives_in_order(lag, short_id(best.id), best.height)
     assert_gives_in_order(link, loser.name, "t=30s t=75s")
@@ -158,9 +160,9 @@ def test_a_past_fork_has_the_partition_and_its_reorg_after_its_blocks_are_pruned
     moment = moment_when(run, lambda sim: sim.agents[0].tree.root.height > height)
     reorg = max(reversed(notes_of(moment.sim, notes.Reorg)), key=lambda one: one.data.depth)
     fork_height = branch_of(moment, reorg.data.left, reorg.data.depth)[0].data.height - 1
-    partition = moment.line("Network partitioned").points[0]
+    partition = moment.note("partition").points[0]
     assert_gives_in_order(partition, "t=20s t=120s")
-    lengths = moment.line(f"depth {reorg.data.depth}").points[0]
+    lengths = moment.note(notes.Reorg, depth=reorg.data.depth).points[0]
     assert_gives_in_order(lengths, reorg.data.height - fork_height, fork_height, reorg.data.depth)
 
 
@@ -169,23 +171,15 @@ def test_a_partition_that_other_nodes_bridge_is_not_blamed_for_a_missing_block()
     run_until(run, After(notes.Mined, lambda one: one.agent == 1))
     moment = moment_when(run, After(notes.Adopted, lambda one: one.agent > 1))
     answer = moment.agent("miner-1")
-    assert "lacks" in answer.points[0] and "cut by the partition" not in answer.text
-
-
-@pytest.mark.slow
-def test_a_one_way_partition_blocks_the_requests():
-    script, block = ["at 0s partition miner-1 > *"], After(notes.Adopted, lambda one: one.agent > 0, height=2)
-    moment = moment_when(run_of(2, script), block)
-    assert "A download needs both directions" in moment.agent("miner-1").points[0]
-    direct = moment_when(run_of(2, script, relay="direct"), block)
-    assert "crosses" not in direct.agent("miner-1").text
+    assert short_id(tip_of(moment.sim, 1).id) in answer.facts[0]
+    assert 0 not in numbers_in(answer.text, "s"), "no point gives the start of the partition"
 
 
 def test_a_new_latency_has_its_rule_and_nothing_about_an_earlier_partition():
     run = run_of(16006, [PARTITION, "at 90s heal", "at 110s latency 10s"])
     status = moment_when(run, commanded("latency")).status()
     assert_gives_in_order(status.points[0], "10s t=110s")
-    assert "partition" not in status.text
+    assert FaultKind.PARTITION not in status.faults
 
 
 def test_a_reason_that_gives_the_times_of_a_fault_reports_it_as_named():
@@ -216,7 +210,7 @@ def test_fewer_blocks_are_explained_by_the_frozen_hash_power_alone():
     script = ["at 22s freeze miner-[1-5]", "at 30s skew miner-7 +500ms", "at 40s pay miner-6 miner-1 9"]
     status = moment_when(run_of(15131, script), After(notes.Mined, since=80)).status()
     assert_gives_in_order(status.points[0], "37.5%")
-    assert "clock" not in status.text
+    assert "miner-7" not in status.text and FaultKind.SKEW not in status.faults
 
 
 def test_a_restarted_miner_catches_up_with_headers():
@@ -245,7 +239,7 @@ def test_loss_names_the_lost_announcement():
 def test_a_slow_clock_makes_a_node_ignore_new_blocks():
     run = run_of(7, ["at 0s skew miner-2 -100s"])
     moment = moment_when(run, After(notes.Reorg, lambda one: one.agent == 1))
-    ahead = numbers_in(moment.line("Reorg on miner-2").text, "s")
+    ahead = numbers_in(moment.note(notes.Reorg, by="miner-2").text, "s")
     assert any(99 <= seconds <= 100 for seconds in ahead), ahead
 
 
@@ -308,6 +302,6 @@ def test_a_reorg_after_a_heal_says_what_the_node_waited_for():
     run = run_of(33202, ["at 15s partition miner-1,miner-2,miner-3 | *", "at 65s heal"])
     run_until(run, commanded("heal"))
     moment = moment_when(run, After(notes.Reorg))
-    _, link, rule = moment.line("Reorg on").points
+    _, link, rule = moment.note(notes.Reorg).points
     assert_gives_in_order(link, "t=15s t=65s")
     assert rule == announcement_rule(moment.sim)

@@ -42,7 +42,7 @@ def test_a_miner_with_a_majority_finds_blocks_faster_than_the_rest(share):
     rule = rule_of(sim, notes_of(sim, notes.Hashpower)[-1])
     own, other = map(block_rate, sim.agents)
     assert_states(rule, "{} of the total", own / (own + other), within=0.03)
-    assert ("With a majority" in rule) == (own > other), rule
+    assert (share > 0.5) == (own > other), rule
 
 
 def test_the_block_rate_after_a_crash_and_a_slowdown():
@@ -65,7 +65,7 @@ def test_a_switch_in_a_tie_by_an_unknown_rule_gets_only_the_facts(gamma):
     receive_blocks(node, second)
     node.switch_to_tip(node.tree.records[second.id], peer.id)
     [switch] = explain_reorg(RunEvidence(sim), node, node.reorgs[-1])
-    assert (switch.rule, switch.facts.endswith("which had as much work.")) == ("", True)
+    assert switch.facts and not switch.rule
     assert describe_lag(node, peer.tree, peer.tree.tip).rule == ""
 
 
@@ -78,28 +78,25 @@ def test_a_node_keeps_its_branch_in_a_tie_and_switches_to_more_work(has_lower_id
     receive_blocks(node, *own)
     receive_blocks(peer, *rival[:2])
     rule = describe_lag(node, peer.tree, peer.tree.tip).text
-    assert_states(rule, "In a tie, a node keeps the branch that it had first")
+    assert sim.params.fork_choice.describe_tie() in rule
     receive_blocks(node, *rival[:2])
     assert node.tree.tip == own[-1], rule
 
     receive_blocks(peer, rival[-1])
     rule = describe_lag(node, peer.tree, peer.tree.tip).text
-    assert_states(rule, "A node follows the branch with the most work")
+    assert sim.params.fork_choice.describe_tie() not in rule
     receive_blocks(node, rival[-1])
     assert node.tree.tip == rival[-1], rule
 
 
-@pytest.mark.parametrize(
-    ("intervals", "untimed", "words"),
-    [("all", 0, "so that they take {}"), ("minus-one", 1, "so that all but the first take {}")],
-)
-def test_the_duration_at_which_a_retarget_aims(intervals, untimed, words):
+@pytest.mark.parametrize(("intervals", "untimed"), [("all", 0), ("minus-one", 1)])
+def test_the_duration_at_which_a_retarget_aims(intervals, untimed):
     run = run_of(retarget=6, retarget_intervals=intervals, latency=0.001)
     retarget = next_note(run, notes.Retarget)
     times = [0, *[one.time for one in notes_of(run.sim, notes.Mined)]]
     rule, took = rule_of(run.sim, retarget), times[-1] - times[untimed]
     assert_states(rule, "the last period took {}", took)
-    assert_states(rule, words, took * retarget.data.after / retarget.data.before)
+    assert_states(rule, "so that they take {}", took * retarget.data.after / retarget.data.before)
 
 
 @pytest.mark.parametrize("change", ["hashpower miner-1 0.99", "slow * 50x"])
@@ -126,4 +123,4 @@ def test_the_confirmations_after_which_a_merchant_ships(confirmations):
     shipped = next_note(run, notes.Shipped)
     paid = next(one for one in notes_of(run.sim, notes.Included) if shipped.data.transfer in one.data.transfers)
     depth = run.sim.agents[shipped.agent].tree.tip.height - paid.data.height + 1
-    assert_states(rule_of(run.sim, shipped), "A merchant ships when the payment has {} confirmations", depth)
+    assert_states(rule_of(run.sim, shipped), "ships at {} confirmations; paid at height {}", depth, paid.data.height)

@@ -9,19 +9,17 @@ from statistics import median_low
 import pytest
 
 from engine.base.duration import SECOND, brief_duration, format_moment
-from engine.judge.harms import HarmPeriod, Measure, ReportedHarm
+from engine.judge.harms import Measure
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
-from engine.tools.explanation.reasons.evidence import RunEvidence
-from engine.tools.explanation.reasons.statements import Statement
 from scenarios.pow.commentary.why.attacks import SELFISH_RULE
 from scenarios.pow.commentary.why.delays import retry_rule
-from scenarios.pow.commentary.why.harms import explain_harm
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.protocol.messages import GetData
 from scenarios.pow.queries.cluster import canonical_chain
 from tests.support.guilty_faults import history_of
 from tests.support.moments import After, commanded, moment_when, notes_of
+from tests.support.stated_rules import past_harm
 from tests.support.stop_facts import assert_gives_in_order
 
 pytestmark = pytest.mark.integration
@@ -35,13 +33,6 @@ def blocks_of(moment):
     """Return the time (s), the miner and the height of each block that has been found."""
     mined = notes_of(moment.sim, notes.Mined)
     return [(round(one.time / SECOND, 3), moment.sim.names[one.agent], one.data.height) for one in mined]
-
-
-def harm_of(moment, measure, start):
-    """Return the points about a harm that has lasted from `start` seconds until now, without the notes."""
-    faults = moment.sim.fault_log.spans.between(0, moment.sim.now)
-    period = HarmPeriod(ReportedHarm(measure), start * SECOND, moment.sim.now, faults, is_over=True)
-    return [point.text for point in explain_harm(RunEvidence(moment.sim), period) if isinstance(point, Statement)]
 
 
 def adopted(agent, height):
@@ -63,7 +54,7 @@ def test_a_miner_has_its_tip_and_its_share():
         "miner-1 25%",
     )
     assert_gives_in_order(
-        moment.line(f"({found.data.block})").text,
+        moment.note(notes.Found, block=found.data.block).text,
         f"{2 ** int(moment.sim.params.bits):,}",
         moment.sim.names[found.agent],
         "25%",
@@ -87,8 +78,8 @@ def test_a_retarget_has_its_period_and_the_change_of_hash_power():
     first, second = notes_of(moment.sim, notes.Retarget)
     took = second.time - first.time
     assert second.data.after / second.data.before == pytest.approx(15 * SECOND / took, rel=0.01)
-    assert_gives_in_order(moment.line("Retarget at height 6").text, "3 blocks in 15s, factor 4", brief_duration(took))
-    assert_gives_in_order(harm_of(moment, Measure.WORK, 3)[0], "miner-4 40% t=3s")
+    assert_gives_in_order(moment.note(notes.Retarget).text, "3 blocks in 15s, factor 4", brief_duration(took))
+    assert_gives_in_order(past_harm(moment.sim, Measure.WORK, 3)[0], "miner-4 40% t=3s")
 
 
 @pytest.mark.parametrize("retain", [0, 6])
@@ -100,7 +91,7 @@ def test_the_count_of_stale_blocks_is_that_of_the_notes_in_the_stated_period(ret
     while name in parents:
         chain.add(name)
         name = parents[name]
-    _, pace, stale = harm_of(moment, Measure.WORK, 0)
+    _, pace, stale = past_harm(moment.sim, Measure.WORK, 0)
     root = short_id(moment.sim.agents[0].tree.root.id)
     start = next((one.time for one in blocks if one.data.block == root), 0)
     assert bool(start) == bool(retain)
@@ -124,7 +115,7 @@ def test_latency_has_the_measured_relay_time():
         if found[short_id(block)].agent != agent.id
     ]
     assert min(delays) >= 3 * 4 * SECOND
-    assert_gives_in_order(harm_of(moment, Measure.FORK, 0)[1], brief_duration(median_low(delays)))
+    assert_gives_in_order(past_harm(moment.sim, Measure.FORK, 0)[1], brief_duration(median_low(delays)))
 
 
 def test_loss_counts_the_requests_for_a_block_and_has_the_retry_rule():
@@ -156,15 +147,15 @@ def test_a_slow_clock_sees_a_block_in_the_future_until_the_stated_limit():
 
 def test_a_withholder_counts_its_blocks():
     moment = moment_when(run_of("at 1s byzantine miner-3 withholder"), After(notes.Mined, hidden=True, count=2))
-    assert_gives_in_order(moment.line("withholds").points[0], "miner-3, 2 blocks")
+    assert_gives_in_order(moment.note(notes.Found, hidden=True).points[0], "miner-3, 2 blocks")
 
 
 def test_a_selfish_miner_that_is_well_ahead_keeps_its_lead():
     run = run_of(attacker="selfish", attacker_share=0.45)
     moment = moment_when(run, After(notes.Revealed, lambda _: len(run.sim.agents[3].hidden) > 1))
     count = len(moment.sim.agents[3].hidden)
-    assert moment.line("withholds").points == [SELFISH_RULE]
-    assert_gives_in_order(moment.line("publishes").text, "miner-4", count, format_moment(run.sim.now))
+    assert moment.note(notes.Found, hidden=True).points == [SELFISH_RULE]
+    assert_gives_in_order(moment.note(notes.Revealed).text, "miner-4", count, format_moment(run.sim.now))
 
 
 def test_a_selfish_miner_wins_a_race():
@@ -177,7 +168,7 @@ def test_a_selfish_miner_wins_a_race():
         "miner-1",
     ]
     (revealed,) = notes_of(moment.sim, notes.Revealed)
-    stale, race = moment.agent("miner-4").points[1], moment.line("publishes").points[0]
+    stale, race = moment.agent("miner-4").points[1], moment.note(notes.Revealed).points[0]
     assert_gives_in_order(stale, "heights 1 to 5: others 3, miner-4 0")
     assert_gives_in_order(race, "height 5, miner-4", format_moment(revealed.time))
 
@@ -187,7 +178,7 @@ def test_a_selfish_miner_overrides_a_rival():
         run_of(seed=4, attacker="selfish", attacker_share=0.35), After(notes.Mined, lambda one: one.data.height == 2)
     )
     assert [(name, height) for _, name, height in blocks_of(moment)] == [("miner-4", 1), ("miner-1", 1), ("miner-4", 2)]
-    assert_gives_in_order(moment.line("publishes").text, "miner-4, height 2", format_moment(moment.sim.now))
+    assert_gives_in_order(moment.note(notes.Revealed).text, "miner-4, height 2", format_moment(moment.sim.now))
 
 
 def test_a_double_spend_succeeds():
@@ -197,10 +188,10 @@ def test_a_double_spend_succeeds():
     paid = next(
         one.data.height for one in notes_of(moment.sim, notes.Included) if shipped.data.transfer in one.data.transfers
     )
-    assert_gives_in_order(moment.line("ships the order").text, "2 confirmations", paid, "miner-1", paid + 1)
-    assert_gives_in_order(moment.line("Reorg on miner-1").text, format_moment(win.time))
+    assert_gives_in_order(moment.note(notes.Shipped).text, "2 confirmations", paid, "miner-1", paid + 1)
+    assert_gives_in_order(moment.note(notes.Reorg, by="miner-1").text, format_moment(win.time))
     assert_gives_in_order(
-        moment.line("Double spend succeeded").points[1],
+        moment.note(notes.Defrauded).points[1],
         "miner-4, 2 confirmations, 60%",
         win.data.blocks,
         win.data.against,

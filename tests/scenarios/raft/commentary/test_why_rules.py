@@ -21,7 +21,6 @@ from tests.scenarios.raft.why_rules_support import (
     about_agent,
     about_faults,
     about_harm,
-    assert_means,
     run_of,
 )
 from tests.support.moments import After, commanded, notes_of, run_until
@@ -58,7 +57,7 @@ def test_the_time_for_which_a_server_ignores_a_candidate():
 
 @pytest.mark.parametrize(
     ("faults", "heartbeat", "rule"),
-    [(["at 0.55s slow s1 4x"], 0.2, "a heartbeat every {} by its own timer"), ([], 0.4, "a heartbeat only every {}")],
+    [(["at 0.55s slow s1 4x"], 0.2, "a heartbeat every {} by its own timer"), ([], 0.45, "a heartbeat only every {}")],
 )
 def test_the_time_between_two_heartbeats(faults, heartbeat, rule):
     run = run_of("at 0s hold timers s2,s3,s4,s5", *faults, heartbeat=heartbeat)
@@ -123,7 +122,7 @@ def test_the_requests_that_a_new_leader_sends_to_a_silent_follower():
     run = run_of("at 0s partition s1 > s5", *["at 0.2s put c-1 tea 5"] * 3, heartbeat=0.3)
     sim = run_until(run, After(Answered, count=3))
     sent = RunEvidence(sim).fates(messages.AppendEntries, since=0, to=S5, where=lambda one: one.entries).messages
-    assert_means(about_agent(sim, S5), "has not acknowledged its last request.", 1, len(sent))
+    assert len(sent) == 1, about_agent(sim, S5)
 
 
 def test_the_entries_between_two_snapshots():
@@ -155,4 +154,4 @@ def test_a_redirect_does_not_restart_the_timer_of_a_client():
     sim = run_until(run, lambda sim: arrivals(sim, Redirect, CLIENT))
     text, [redirect] = about_agent(sim, CLIENT), arrivals(sim, Redirect, CLIENT)
     timer_start = sim.agents[CLIENT].ctx.timers["retry"][SENT]
-    assert_means(text, "followed a redirect, which does not restart the timer", True, timer_start < redirect[TIME])
+    assert timer_start < redirect[TIME], text

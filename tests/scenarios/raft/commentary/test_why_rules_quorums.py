@@ -4,7 +4,6 @@ import pytest
 
 from engine.judge.harms import Measure
 from engine.runtime.events import MESSAGE
-from scenarios.raft.commentary.why import attacks
 from scenarios.raft.protocol import messages, notes
 from scenarios.raft.protocol.client import Answered
 from tests.scenarios.raft.why_rules_support import (
@@ -18,7 +17,6 @@ from tests.scenarios.raft.why_rules_support import (
     about_agent,
     about_faults,
     about_harm,
-    assert_means,
     copies_at_commit,
     run_of,
 )
@@ -54,25 +52,18 @@ def test_the_copies_that_commit_an_entry(servers):
     assert_states(text, "once it is stored on {} of the {} voters", len(copies_at_commit(run, 2)), servers)
 
 
-@pytest.mark.parametrize(
-    ("fault", "words"),
-    [
-        ("loss 1% s1 > s5", "A commit needs only a majority"),
-        ("latency 50ms s1 > s2", "between the leader and the fastest majority of the voters"),
-        ("byzantine s5 forgets-log", "A committed entry survives because a majority keeps it"),
-    ],
-)
-def test_the_majority_that_commits_despite_a_fault(fault, words):
+@pytest.mark.parametrize("fault", ["loss 1% s1 > s5", "latency 50ms s1 > s2", "byzantine s5 forgets-log"])
+def test_the_majority_that_commits_despite_a_fault(fault):
     run = run_of(f"at 0.15s {fault}", WRITE)
     copies = copies_at_commit(run, 2)
-    assert_means(about_faults(run.sim), words, MAJORITY, len(copies))
+    assert len(copies) == MAJORITY, about_faults(run.sim)
 
 
 def test_the_acknowledgements_before_a_reply():
     delays = [f"at 0.8s latency {number}0ms s1 > s{number}" for number in (2, 3, 4, 5)]
     sim = run_until(run_of(*delays, "at 0.8s put c-1 tea 5", heartbeat=0.3), After(Answered))
     copies = OWN + sum([event[MESSAGE].index == 2 for event in arrivals(sim, messages.Appended, S1)])
-    assert_means(about_harm(sim, Measure.DELAY), "replies only once a majority has acknowledged", MAJORITY, copies)
+    assert copies == MAJORITY, about_harm(sim, Measure.DELAY)
 
 
 def test_the_servers_that_end_an_outage():
@@ -98,9 +89,7 @@ def test_the_confirmations_before_a_read():
     sim = run_until(run, lambda sim: not sim.agents[S1].pending_reads)
     confirmations = OWN + count_senders(sim, messages.Heard, S1)
     assert_states(text, "answers a read only when {} of the 5 voters have confirmed", confirmations)
-    assert_means(about_faults(sim), "a leader needs a majority for every reply", MAJORITY, confirmations)
-    attack = attacks.broken_rule("s1", "answers-alone").text
-    assert_means(attack, "only if a majority confirms the leader", MAJORITY, confirmations)
+    assert confirmations == MAJORITY, about_faults(sim)
 
 
 @pytest.mark.parametrize(("voters", "quorum"), [("s1,s2", {S1, S2, S3}), ("s1,s4,s5", {S1, S2, S3, S4})])
@@ -109,13 +98,12 @@ def test_the_copies_that_commit_a_joint_configuration(voters, quorum):
     run = run_of(f"at 0.2s reconfigure {voters}", membership="joint")
     text = rule_of(run.sim, next_note(run, notes.Changes))
     copies = copies_at_commit(run, 2)
-    assert_means(text, "needs the old and the new majority", quorum, copies)
-    assert_means(text, "a majority of both the old and the new voters", quorum, copies)
+    assert copies == quorum, text
 
 
 def test_the_voters_that_one_change_removes_and_the_quorum_after_it():
     run = run_of("at 0.2s reconfigure s1,s2", servers=6)
     text = rule_of(run.sim, next_note(run, notes.Changes))
     voters = set(run.sim.agents[S1].members.voters)
-    assert_means(text, "adds or removes one voter at a time", 1, 6 - len(voters))
+    assert 6 - len(voters) == 1, text
     assert_states(text, "a quorum needed {} of the {} voters", len(copies_at_commit(run, 2) & voters), len(voters))

@@ -13,12 +13,13 @@ from engine.views.framing import Framer
 from scenarios.launch import launch
 from scenarios.scaling.protocol import notes
 from tests.support.moments import notes_of
-from tests.support.stop_facts import values_in
+from tests.support.narration import narrated_notes
+from tests.support.stop_facts import assert_gives_in_order, values_in
 
 pytestmark = [pytest.mark.integration, pytest.mark.usefixtures("few_samples")]
 
 DEMO = {"continuous": True, "arrival_rate": 2, "spike_factor": 3, "max_workers": 8}
-TURNING_POINT = re.compile(r"^\d+ → \d+|declares \S+ dead|suspects \S+,|is saturated|stops shedding")
+TURNING_POINTS = (notes.Scaled, notes.Dead, notes.Suspected, notes.Degraded, notes.Relieved)
 END_S = 45
 
 
@@ -38,16 +39,17 @@ def state_of(sim: Simulation) -> State:
     return State(manager.sizer.desired, manager.sizing.degraded, workers, reports, len(manager.open))
 
 
-def changes(before: State, after: State) -> Iterator[str]:
-    if before.desired != after.desired:
-        yield f"{before.desired} → {after.desired}"
-    if before.is_shedding != after.is_shedding:
-        yield "is saturated" if after.is_shedding else "stops shedding"
+def changes(before: State, after: State) -> Iterator[tuple[type, list[object]]]:
+    """Yield the class of the note for each change, and the names and numbers that its sentence must give."""
     for name, state in before.workers.items():
         if state != "suspected" and after.workers.get(name) == "suspected":
-            yield f"suspects {name},"
+            yield notes.Suspected, [name]
         elif state == "suspected" and name not in after.workers:
-            yield f"declares {name} dead"
+            yield notes.Dead, [name]
+    if before.desired != after.desired:
+        yield notes.Grows if after.desired > before.desired else notes.Shrinks, [before.desired, after.desired]
+    if before.is_shedding != after.is_shedding:
+        yield notes.Degraded if after.is_shedding else notes.Relieved, []
 
 
 def numbers(pattern: str, text: str) -> list[Fraction]:
@@ -99,22 +101,19 @@ def limited_size(text: str, size: int) -> Fraction | int:
 )
 def test_events_agree_with_the_state_of_the_coordinator(params: dict, script: str, rule: str) -> None:
     sim = launch("scaling", DEMO | params, 2, script, record=True)
-    expected = {}
-    before = state_of(sim)
-    while sim.seconds < END_S:
-        sim.step()
+    before, texts = state_of(sim), []
+    for lines in narrated_notes(sim, until=END_S):
         after = state_of(sim)
-        expected |= {(sim.now, change): (before, after) for change in changes(before, after)}
+        told = [(note, text) for note, text in lines if isinstance(note, TURNING_POINTS)]
+        for (note, text), (kind, values) in zip(told, changes(before, after), strict=True):
+            assert type(note) is kind, text
+            if values:
+                assert_gives_in_order(text, *values)
+            if isinstance(note, notes.Scaled):
+                assert limited_size(text, recommended_size(text, before)) == after.desired, text
+            texts.append(text)
         before = after
-
-    lines = Framer(sim).event_lines()
-    told = {(line.time, match[0]): line.text for line in lines if (match := TURNING_POINT.search(line.text))}
-    assert told.keys() == expected.keys()
-    assert any(rule in text for text in told.values())
-    for key, text in told.items():
-        before, after = expected[key]
-        if " scales " in text:
-            assert limited_size(text, recommended_size(text, before)) == after.desired, text
+    assert any(rule in text for text in texts)
 
 
 @pytest.mark.parametrize(

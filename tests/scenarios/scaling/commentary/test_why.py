@@ -10,8 +10,10 @@ from scenarios.scaling.commentary.why import autoscaler, health
 from scenarios.scaling.commentary.why.hooks import REASONS
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.queries import cluster
+from tests.scenarios.scaling.support import scripted_run
 from tests.support.guilty_faults import history_of
-from tests.support.moments import After, commanded, moment_when, notes_of
+from tests.support.moments import After, commanded, moment_when, notes_of, run_until
+from tests.support.stated_rules import past_harm
 from tests.support.stop_facts import assert_gives, assert_gives_in_order, numbers_in, values_in
 
 pytestmark = pytest.mark.integration
@@ -39,14 +41,13 @@ def test_a_crashed_worker_keeps_its_tasks_until_its_lease_expires():
     assert 0 <= later.sim.now - (heard + 6 * SECOND) <= SECOND // 2  # the next health check
 
 
-def test_a_dead_worker_whose_results_arrived_is_not_called_silent():
+def test_a_dead_worker_whose_results_arrived_has_the_time_of_its_last_heartbeat():
     moment = moment_at(After(notes.Dead, worker="w-1", count=2), "at 10s slow w-1 10x", "at 12s loss 30%", seed=40505)
     heard = deliveries(moment, (messages.Heartbeat, messages.Hello), "w-1")[-1][TIME]  # both start the lease anew
     dead = notes_of(moment.sim, notes.Dead)[-1].time
     assert any(heard < event[TIME] < dead for event in deliveries(moment, messages.Result, "w-1"))
-    answer = moment.line("declares w-1 dead").text
+    answer = moment.note(notes.Dead).text
     assert_gives_in_order(answer, "w-1", format_moment(heard), format_moment(dead))
-    assert "silent" not in answer
 
 
 def test_a_queue_after_the_coordinators_restart_is_traced_to_the_scale_down():
@@ -62,7 +63,7 @@ def test_a_harm_before_the_lease_expires_says_why_no_replacement_started():
     moment = moment_at(After(notes.Dead, plus=1), "at 12s crash w-3", seed=9)
     period = HarmPeriod(ReportedHarm(Measure.WORK), 12 * SECOND, 17 * SECOND, moment.sim.fault_log.spans.active(), True)
     answer = moment.questions._answer([moment.questions._harm_in(period)])
-    assert any("A suspected worker still counts towards the size" in point.text for point in answer.points)
+    assert any(point.rule and not point.facts for point in answer.points), "a rule stands for the replacement"
 
 
 def test_the_harm_of_a_crash_passes_through_the_lease_and_the_start_of_a_replacement():
@@ -101,7 +102,7 @@ def test_a_lease_that_a_restart_has_renewed_explains_the_longer_silence():
     script = "at 2s crash w-1", "at 5s crash coordinator", "at 6s restart coordinator"
     moment = moment_at(After(notes.Dead), *script)
     assert moment.sim.now >= 12 * SECOND
-    assert_gives_in_order(moment.line("declares w-1 dead").points[1], "t=6s")
+    assert_gives_in_order(moment.note(notes.Dead).points[1], "t=6s")
 
 
 def test_a_start_up_names_the_slowdown_that_lengthens_it():
@@ -115,7 +116,7 @@ def test_an_ejection_for_a_slow_link_compares_the_heartbeats():
     moment = moment_at(
         After(notes.Ejected, worker="w-2"), "at 5s latency 2s w-2 - coordinator", "at 5s slow w-1 10x", seed=15742
     )
-    rule = moment.line("ejects w-2").points[0]
+    rule = moment.note(notes.Ejected).points[0]
     assert_gives_in_order(rule, "5 heartbeats, limit 4×; w-2 took 2s")
     assert 10 <= numbers_in(rule, "ms")[0] < 100
 
@@ -123,10 +124,23 @@ def test_an_ejection_for_a_slow_link_compares_the_heartbeats():
 def test_an_ejection_for_slow_tasks_has_the_average_that_decided_it():
     moment = moment_at(After(notes.Ejected), "at 4.08s byzantine w-1 slow", seed=3)
     [ejected] = notes_of(moment.sim, notes.Ejected)
-    rule, mode = moment.line("ejects w-1").points
+    rule, mode = moment.note(notes.Ejected).points
     limit, pace = numbers_in(rule, "×")
     assert limit == 4 <= pace == pytest.approx(ejected.data.pace / 1000, abs=0.05)
     assert_gives_in_order(mode, "w-1 8×")
+
+
+@pytest.mark.parametrize(
+    ("script", "expected"),
+    [
+        (["at 0.5s slow w-2 2x", "at 2s slow w-2 1x"], "limit 3.5×; w-2 2×, t=0.5s to t=2s"),
+        (["at 1.5s freeze w-1", "at 2.5s thaw w-1"], "lease 5s; w-1 t=1.5s to t=2.5s"),
+    ],
+)
+def test_a_delay_without_a_verdict_has_the_fault_and_the_threshold_that_it_stayed_below(script, expected):
+    sim = run_until(scripted_run("at 1s submit 3", *script), After(notes.Done, count=3))
+    [point] = past_harm(sim, Measure.DELAY, 0)
+    assert values_in(point) == values_in(expected)
 
 
 # The queue
@@ -169,12 +183,12 @@ def test_a_stopped_coordinator_is_explained_while_it_is_down_and_afterwards():
     during, after = (moment_at(when, *script) for when in (5.9, After(notes.Done, since=6, plus=4)))
     counts = len(cluster.coordinator(during.sim).open), len(cluster.clients(during.sim).pending)
     assert_gives_in_order(during.status().text, *counts)
-    assert_gives_in_order(after.line("crashed").points[0], "t=2s t=6s")
+    assert_gives_in_order(after.note("crash").points[0], "t=2s t=6s")
 
 
 def test_a_dead_letter_has_the_failure_of_its_last_attempt():
     moment = moment_at(After(notes.DeadLetter), "at 3s crash w-1,w-2", retries=0)
-    rule, failure = moment.line("dead-letters").points[:2]
+    rule, failure = moment.note(notes.DeadLetter).points[:2]
     assert_gives_in_order(rule, "0 retries")
     assert_gives_in_order(failure, "6s")
 

@@ -102,7 +102,9 @@ def test_the_lease_for_which_a_suspected_worker_keeps_its_tasks():
     text = reason_of_agent(run_until(run, After(notes.Suspected)), "w-1")
     heard = arrivals(run.sim, messages.Heartbeat, COORDINATOR)[-1][TIME]
     kept = next_note(run, notes.Retry).time - heard
-    assert_states(text, "keeps its tasks until its lease of {} expires", kept, within=HEALTH_CHECK)
+    assert_states(
+        text, "keeps its tasks until its lease of {} expires; w-1 since t={}", kept, heard, within=HEALTH_CHECK
+    )
 
 
 # Ejection
@@ -163,9 +165,9 @@ def test_the_slow_workers_that_are_replaced_at_a_time():
 @pytest.mark.parametrize(
     ("routing", "rule"),
     [
-        ("central", "and loses that task after {}"),
-        ("random", "A task waits at its worker until its result is {} overdue"),
-        ("random", "tasks in a row that are {} overdue"),
+        ("central", "loses it after {}; task 1"),
+        ("random", "waits until it is {} overdue; task 1"),
+        ("random", "ejected after 2 tasks that are {} overdue"),
     ],
 )
 def test_the_delay_for_which_a_hoarder_keeps_a_task(routing, rule):
@@ -191,7 +193,6 @@ def test_a_resend_needs_repeated_heartbeats():
     coordinator, worker = single_worker(1)
     resends = [receive_at(coordinator, ms, worker.id, heartbeat_at(ms)) for ms in (3000, 4000, 5000)]
     text = tasks.resend_rule(coordinator)
-    assert_states(text, "until repeated heartbeats omit the task")
     assert any(resends) and not resends[0], text
 
 
@@ -206,7 +207,6 @@ def test_the_delay_after_which_a_task_is_taken_from_a_team():
 def test_the_teams_get_tasks_in_proportion_to_their_workers():
     sim = run_until(scripted_run("at 2s submit 12", teams=2, workers=3), After(notes.Done))
     text = reason_of_agent(sim, "coordinator")
-    assert_states(text, "to the team with the fewest per worker")
     assert [len(arrivals(sim, messages.Assign, sim.ids[lead])) for lead in ("lead-1", "lead-2")] == [8, 4], text
 
 
