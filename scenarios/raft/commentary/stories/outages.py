@@ -113,7 +113,8 @@ class SlowNetwork(RaftStory):
         return cls(sim) if are_votes_late(sim) and not cue.data.tentative else None
 
     def open(self, sim: RaftRun) -> StoryStop:
-        event, timeouts = f"A round trip took {format_span(self.round_trip)}", describe_timeouts(running_voters(sim)[0])
+        event = f"A round trip needed {format_span(self.round_trip)}"
+        timeouts = describe_timeouts(running_voters(sim)[0])
         return StoryStop(
             f"{event}, but it must be far shorter than the election timeout ({timeouts}).",
             f"{event}, longer than any election timeout.",

@@ -65,7 +65,7 @@ def _delay(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     brief, round_trip = f"A commit waits only for the fastest {QUORUM}", quorum_round_trip(sim, leader)
     text = f"{brief}."
     if SHORTEST_ROUND_TRIP_US <= round_trip < NEVER and not any(link.bandwidth for link in links):
-        text = f"{brief}, whose round trip took {format_span(round_trip)}."
+        text = f"{brief}, whose round trip needed {format_span(round_trip)}."
     return StoryStop(text, f"{brief}.", tone="warn" if round_trip > leader.min_election_timeout else "plain")
 
 

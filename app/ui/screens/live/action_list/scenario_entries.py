@@ -5,7 +5,7 @@ from collections.abc import Callable
 from functools import partial
 
 from app.ui.bindings.entries import ActionEntry, has_same_words
-from scenarios.catalog import CATALOG
+from scenarios.catalog import CATALOG, CatalogItem
 
 MIN_PART_CHARS = 2
 _WISH = re.compile(
@@ -21,12 +21,12 @@ class ScenarioEntries:
         self._open_demo = open_demo
 
     def find(self, text: str) -> list[ActionEntry]:
-        """Return the entry of the scenario whose whole name or title the search `text` has, if there is one."""
+        """Return the entry of the scenario one of whose names the search `text` has, if there is one."""
         name = _name_in(text)
         return self._entries(lambda known: has_same_words(known, name))
 
     def complete(self, text: str) -> list[ActionEntry]:
-        """Return the entries of the scenarios whose name or title starts as the search `text` has it."""
+        """Return the entries of the scenarios with a name that starts as the search `text` has it."""
         part = _name_in(text)
         return self._entries(lambda known: known.casefold().startswith(part)) if len(part) >= MIN_PART_CHARS else []
 
@@ -35,8 +35,13 @@ class ScenarioEntries:
         return [
             ActionEntry(f"Open {item.title}", help_text, "", partial(self._open_demo, item.name))
             for item in self._others
-            if matches(item.name) or matches(item.title)
+            if any(map(matches, _names_of(item)))
         ]
+
+
+def _names_of(item: CatalogItem) -> list[str]:
+    """Return the name and title of a scenario, and the proper names among its tags, such as "Bitcoin"."""
+    return [item.name, item.title, *[tag for tag in item.tags if tag[0].isupper()]]
 
 
 def _name_in(text: str) -> str:

@@ -260,6 +260,7 @@ def test_a_repair_comes_before_its_key_if_that_has_no_effect():
         ("pbft", "raft", ("open_demo", "raft")),
         ("pbft", "Proof of work", ("open_demo", "pow")),
         ("pbft", "proof", ("open_demo", "pow")),
+        ("raft", "bitcoin", ("open_demo", "pow")),
         ("pbft", "open gossip", ("open_demo", "gossip")),
         ("pbft", "switch to the auction demo", ("open_demo", "auction")),
     ],
