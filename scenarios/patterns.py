@@ -80,7 +80,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
         Pattern("broadcast", _demo("pattern=broadcast"), "Each message goes to all other endpoints."),
         Pattern("request/response", _demo("pattern=request"), "A requester retries until it has the response."),
         Pattern(
-            "message routing", _demo("steps=yes"), "A router sends each line of an order to its translator.", "router"
+            "message routing", _demo("steps=yes"), "A router sends each line of an order to that product's translator.", "router"
         ),
         Pattern(
             "message transformation", _demo("steps=yes"), "A translator rewrites “2 tea” as “tea x2”.", "translator"
@@ -202,7 +202,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
         Pattern(
             "predictive load balancing",
             _demo("routing=predictive", "spread=4", "policy=fixed", "workers=4", "arrivals=poisson", "arrival_rate=7"),
-            "Each task goes to the worker that is predicted to finish it first. Events compares the predictions.",
+            "Each task goes to the worker that is predicted to finish it first. The Events pane compares the predictions.",
             "predictive routing",
         ),
         Pattern("predictive scaling", _tutorial("wave"), "A forecast starts workers before the load rises."),
@@ -216,7 +216,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
                 "arrival_rate=30",
                 "service_rate=12",
             ),
-            "The router measures five rules, and shifts to the best.",
+            "The router compares five routing rules, and favours the best.",
         ),
         Pattern(
             "health checks",
@@ -321,7 +321,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
         Pattern(
             "central coordinator",
             _tutorial("outage"),
-            "Without the scheduler its workers wait, while the teams of a hierarchy continue.",
+            "While the central scheduler is down, its workers wait. A hierarchy's teams keep working.",
             "central scheduler",
         ),
     ),
@@ -388,7 +388,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
         Pattern(
             "capability matching",
             _tutorial("discovery"),
-            "An agent that can weld matches a task that needs joining.",
+            "A task needs the skill of joining, and a welder qualifies.",
             "capability discovery",
         ),
     ),
@@ -396,7 +396,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
         Pattern(
             "split-brain protection",
             _experiment("minority"),
-            "The three members without a majority detect that, and stop serving. Agents shows their state.",
+            "The three members without a majority detect that, and stop serving. The Agents pane shows their state.",
             "static quorum",
         ),
         Pattern(
@@ -442,7 +442,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
         Pattern(
             "ACP",
             _tutorial("four-protocols"),
-            "The legacy agent handles a task as an ACP run.",
+            "An agent that speaks only ACP handles a task.",
             "Agent Communication Protocol",
         ),
         Pattern(
