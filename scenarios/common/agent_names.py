@@ -1,11 +1,6 @@
 """Finds the agents that a suggested fault can name. Crashed agents count, so a fault does not change the choice."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
+from engine.simulation import Simulation
 
 
 def names_of(sim: Simulation, role: str) -> list[str]:

@@ -1,29 +1,25 @@
 """The parts that the reasons of quorum protocols share: faults of voters, lost quorums and slow requests."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from itertools import pairwise
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from engine.base.duration import format_moment
 from engine.base.plural import join_with_and
 from engine.base.viewdata.countdown_text import format_remaining
+from engine.base.viewdata.main_view import Countdown
+from engine.declarations.agent import Agent
 from engine.declarations.message_words import words_of
 from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
 from engine.tools.explanation.reasons.fates import DELIVERED, MISSED, Fates, MessageFate, MessageOutcome
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.parts.countdowns import timer_countdown
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import arrival, describe_spans, faults_of
-
-if TYPE_CHECKING:
-    from engine.base.viewdata.main_view import Countdown
-    from engine.declarations.agent import Agent
-    from engine.runtime.observers.fault_spans import FaultSpan
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
 
 ABSENT_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE)
 TIMER_KINDS = (FaultKind.FREEZE, FaultKind.SLOWDOWN, FaultKind.SPEEDUP, FaultKind.DRIFT)

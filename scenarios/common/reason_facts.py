@@ -1,21 +1,17 @@
 """Looks up the times, faults and messages that the reasons of a scenario quote."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.base.duration import format_moment
+from engine.declarations.agent import Agent
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
 from engine.tools.explanation.reasons.fate_sentences import describe_own_fault
 from engine.tools.explanation.reasons.fates import DELIVERED, Fates, MessageFate
 from engine.views.parts.countdowns import deadline_countdown
-
-if TYPE_CHECKING:
-    from engine.declarations.agent import Agent
-    from engine.runtime.observers.fault_spans import FaultSpan
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import Kinds, RunEvidence
 
 MAX_FAULT_SENTENCES = 2
 

@@ -6,17 +6,12 @@ input. The parameters of a built-in scenario return theirs from `input_excerpts(
 `topology` and `trace`, but cannot read files, so this module asks their readers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
-from typing import TYPE_CHECKING
 
 from engine.declarations.params import all_file_parameters
+from engine.declarations.scenario import Scenario
 from engine.runtime.topology.from_file import read_graph
 from scenarios.inputs.authors_code import is_read_by_author, takes_attribute
-
-if TYPE_CHECKING:
-    from engine.declarations.scenario import Scenario
 
 
 def input_excerpts(scenario: Scenario, skipped: Collection[str] = ()) -> dict[str, str]:

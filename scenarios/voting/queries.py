@@ -1,17 +1,11 @@
 """The type of a run of `voting`, and the chair's poll as an outside observer sees it."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.declarations.decorators import one_of
+from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.voting.protocol.choice.tally import PollVotes
+from scenarios.voting.protocol.params import VotingParams
 from scenarios.voting.protocol.roles import CHAIR, Chair, Voter
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.voting.protocol.params import VotingParams
 
 type VotingRun = Simulation[VotingParams]
 

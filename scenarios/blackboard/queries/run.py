@@ -1,9 +1,6 @@
 """The type of a run of `blackboard`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.blackboard.protocol.params import BlackboardParams
+from engine.simulation import Simulation
+from scenarios.blackboard.protocol.params import BlackboardParams
 
 type BlackboardRun = Simulation[BlackboardParams]

@@ -1,9 +1,6 @@
 """The type of a run of `crdt`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.crdt.protocol.params import CrdtParams
+from engine.simulation import Simulation
+from scenarios.crdt.protocol.params import CrdtParams
 
 type CrdtRun = Simulation[CrdtParams]

@@ -1,9 +1,6 @@
 """The type of a run of `generals`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.generals.protocol.params import GeneralsParams
+from engine.simulation import Simulation
+from scenarios.generals.protocol.params import GeneralsParams
 
 type GeneralsRun = Simulation[GeneralsParams]

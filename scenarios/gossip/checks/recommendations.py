@@ -1,17 +1,12 @@
 """The parameter changes that the gossip scenario recommends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation
 from engine.declarations.scenario import LazyMetrics
 from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster
-
-if TYPE_CHECKING:
-    from scenarios.gossip.queries.run import GossipRun
+from scenarios.gossip.queries.run import GossipRun
 
 MAX_RESIDUE = 0.02
 MAX_K = 10

@@ -1,9 +1,6 @@
 """The type of a run of `hierarchy`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.hierarchy.protocol.params import HierarchyParams
+from engine.simulation import Simulation
+from scenarios.hierarchy.protocol.params import HierarchyParams
 
 type HierarchyRun = Simulation[HierarchyParams]

@@ -1,9 +1,6 @@
 """The type of a run of `interop`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.interop.protocol.params import InteropParams
+from engine.simulation import Simulation
+from scenarios.interop.protocol.params import InteropParams
 
 type InteropRun = Simulation[InteropParams]

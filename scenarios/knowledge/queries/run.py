@@ -1,9 +1,6 @@
 """The type of a run of `knowledge`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.knowledge.protocol.params import KnowledgeParams
+from engine.simulation import Simulation
+from scenarios.knowledge.protocol.params import KnowledgeParams
 
 type KnowledgeRun = Simulation[KnowledgeParams]

@@ -1,9 +1,6 @@
 """The type of a run of `market`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.market.protocol.params import MarketParams
+from engine.simulation import Simulation
+from scenarios.market.protocol.params import MarketParams
 
 type MarketRun = Simulation[MarketParams]

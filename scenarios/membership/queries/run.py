@@ -1,9 +1,6 @@
 """The type of a run of `membership`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.membership.protocol.params import MembershipParams
+from engine.simulation import Simulation
+from scenarios.membership.protocol.params import MembershipParams
 
 type MembershipRun = Simulation[MembershipParams]

@@ -1,16 +1,11 @@
 """The parameter changes that the messaging scenario recommends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation, round_up
 from engine.base.duration import SECOND, brief_duration, seconds
 from engine.declarations.scenario import LazyMetrics
-
-if TYPE_CHECKING:
-    from scenarios.messaging.queries.run import MessagingRun
+from scenarios.messaging.queries.run import MessagingRun
 
 MIN_MESSAGES = 20
 MIN_LOSS = 0.03

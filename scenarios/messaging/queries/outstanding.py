@@ -1,9 +1,5 @@
 """Tracks the messages that have no outcome yet, for the `nothing-forgotten` invariant."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.runtime.trace.trace import Noted
@@ -11,9 +7,7 @@ from scenarios.messaging.protocol import messages, notes
 from scenarios.messaging.protocol.broker import Broker
 from scenarios.messaging.protocol.delivery import MessagingAgent
 from scenarios.messaging.protocol.pipeline import Aggregator
-
-if TYPE_CHECKING:
-    from scenarios.messaging.queries.run import MessagingRun
+from scenarios.messaging.queries.run import MessagingRun
 
 GRACE_US = 60 * SECOND  # added to the retry periods before a message counts as overdue
 PIPELINE_HOPS = 5

@@ -1,9 +1,6 @@
 """The type of a run of `messaging`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.messaging.protocol.params import MessagingParams
+from engine.simulation import Simulation
+from scenarios.messaging.protocol.params import MessagingParams
 
 type MessagingRun = Simulation[MessagingParams]

@@ -1,10 +1,7 @@
 """Collects recent transmissions from the trace and the calendar, and groups them by message and hop."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from engine.base.viewdata.passages import Passage
 from engine.declarations.describe import kind_of
@@ -12,9 +9,7 @@ from engine.runtime.events import CAUSE, IN_FLIGHT, KIND, MESSAGE, SENT, SOURCE,
 from engine.runtime.trace.trace import Noted
 from engine.views.messages.traffic import FATES
 from scenarios.messaging.protocol import messages, notes
-
-if TYPE_CHECKING:
-    from scenarios.messaging.queries.run import MessagingRun
+from scenarios.messaging.queries.run import MessagingRun
 
 MAX_EVENTS = 1_500  # read from the trace per frame
 ATTEMPT_TYPES = frozenset({messages.Letter, messages.Question, messages.Returned})

@@ -1,9 +1,6 @@
 """Builds the "Message delivery" view: a sample of recent messages with their attempts, acks and outcomes."""
 
-from __future__ import annotations
-
 import math
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -24,11 +21,9 @@ from scenarios.messaging.protocol.endpoint import Endpoint
 from scenarios.messaging.protocol.params import MessagingParams
 from scenarios.messaging.queries import counters
 from scenarios.messaging.queries.outstanding import count_outstanding
+from scenarios.messaging.queries.run import MessagingRun
 from scenarios.messaging.queries.traffic import MAX_EVENTS, Hop, Traffic, in_flight, to_passage
 from scenarios.messaging.screen.outcomes import hop_key, hop_row
-
-if TYPE_CHECKING:
-    from scenarios.messaging.queries.run import MessagingRun
 
 MAX_ROWS = 16
 MIN_ROWS = 5  # if there are that many messages

@@ -1,9 +1,6 @@
 """Builds one row of the "Message delivery" view: a message's attempts and acks, and its outcome in words."""
 
-from __future__ import annotations
-
 from itertools import starmap
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -16,10 +13,8 @@ from engine.views.messages.drops import mark_past_drops
 from engine.views.stopped import running_until, stopped_label
 from scenarios.messaging.protocol import messages, notes
 from scenarios.messaging.protocol.delivery import MessagingAgent
+from scenarios.messaging.queries.run import MessagingRun
 from scenarios.messaging.queries.traffic import Hop, Traffic, to_passage
-
-if TYPE_CHECKING:
-    from scenarios.messaging.queries.run import MessagingRun
 
 ONGOING = -1  # the end of a period that has not ended
 

@@ -1,10 +1,7 @@
 """The views of the messaging scenario: agent rows, the main view and the status line."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
 
 from engine.base.plural import abbreviate_list, plural
 from engine.base.tone import Tone
@@ -29,13 +26,11 @@ from scenarios.messaging.protocol.delivery import MessagingAgent
 from scenarios.messaging.protocol.endpoint import Endpoint
 from scenarios.messaging.protocol.pipeline import Aggregator
 from scenarios.messaging.queries import counters
+from scenarios.messaging.queries.run import MessagingRun
 from scenarios.messaging.queries.traffic import Traffic
 from scenarios.messaging.screen import journeys
 
 MAIN_VIEW_HEIGHT = at_least(12)  # four deliveries
-if TYPE_CHECKING:
-    from scenarios.messaging.queries.run import MessagingRun
-
 MAX_COLUMNS = 16  # messages in the delivery matrix
 LEGEND = (
     MatrixCell("·", "not addressed", "dim"),

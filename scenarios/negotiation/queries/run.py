@@ -1,9 +1,6 @@
 """The type of a run of `negotiation`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.negotiation.protocol.params import NegotiationParams
+from engine.simulation import Simulation
+from scenarios.negotiation.protocol.params import NegotiationParams
 
 type NegotiationRun = Simulation[NegotiationParams]

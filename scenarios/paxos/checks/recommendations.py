@@ -1,16 +1,11 @@
 """The parameter changes that Paxos recommends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.plural import plural
 from engine.declarations.scenario import LazyMetrics
-
-if TYPE_CHECKING:
-    from scenarios.paxos.queries.run import PaxosRun
+from scenarios.paxos.queries.run import PaxosRun
 
 MIN_PREEMPTED = 8
 MAX_PREEMPTED_PER_DECISION = 0.5

@@ -1,9 +1,6 @@
 """The type of a run of `paxos`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.paxos.protocol.params import PaxosParams
+from engine.simulation import Simulation
+from scenarios.paxos.protocol.params import PaxosParams
 
 type PaxosRun = Simulation[PaxosParams]

@@ -1,16 +1,11 @@
 """The parameter changes that PBFT recommends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation, round_up
 from engine.base.duration import brief_duration, seconds
 from engine.declarations.scenario import LazyMetrics
-
-if TYPE_CHECKING:
-    from scenarios.pbft.queries.run import PbftRun
+from scenarios.pbft.queries.run import PbftRun
 
 REQUEST_DELAYS = 5  # request, pre-prepare, prepare, commit and reply
 

@@ -1,9 +1,6 @@
 """The merchant role: ship goods once a payment is confirmed, and detect payments that are reverted later."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from msgspec import Struct, field
 
@@ -13,10 +10,8 @@ from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.chain import BlockRecord
 from scenarios.pow.protocol.confirmations import count_confirmations
 from scenarios.pow.protocol.messages import Order
+from scenarios.pow.protocol.relay import FullNode
 from scenarios.pow.protocol.tree import TipChange
-
-if TYPE_CHECKING:
-    from scenarios.pow.protocol.relay import FullNode
 
 MAX_SALES = 1_024  # tracked per merchant
 LOOKBACK_BLOCKS = 100  # searched for the payment of a new order

@@ -1,9 +1,6 @@
 """The type of a run of `quorum`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.quorum.protocol.params import QuorumParams
+from engine.simulation import Simulation
+from scenarios.quorum.protocol.params import QuorumParams
 
 type QuorumRun = Simulation[QuorumParams]

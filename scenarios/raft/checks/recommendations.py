@@ -1,17 +1,12 @@
 """The parameter changes that Raft recommends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation, round_up
 from engine.base.duration import SECOND, brief_duration, parse_range, seconds
 from engine.declarations.scenario import LazyMetrics
 from scenarios.raft.protocol.params import TIMEOUT_ROUND_TRIPS, timeout_range
-
-if TYPE_CHECKING:
-    from scenarios.raft.queries.run import RaftRun
+from scenarios.raft.queries.run import RaftRun
 
 MIN_ELECTIONS = 3
 TIMEOUT_DELAYS = 4  # two round trips, so that a vote and the first heartbeat arrive in time

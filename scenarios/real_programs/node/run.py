@@ -1,9 +1,6 @@
 """The type of a test of a real program, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.real_programs.node.params import NodeParams
+from engine.simulation import Simulation
+from scenarios.real_programs.node.params import NodeParams
 
 type NodeRun = Simulation[NodeParams]

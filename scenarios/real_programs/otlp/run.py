@@ -1,9 +1,6 @@
 """The type of a run that receives OTLP spans, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.real_programs.observed import ObservedParams
+from engine.simulation import Simulation
+from scenarios.real_programs.observed import ObservedParams
 
 type OtlpRun = Simulation[ObservedParams]

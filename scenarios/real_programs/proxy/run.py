@@ -1,9 +1,6 @@
 """The type of a run of the proxy, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.real_programs.proxy.params import ProxyParams
+from engine.simulation import Simulation
+from scenarios.real_programs.proxy.params import ProxyParams
 
 type ProxyRun = Simulation[ProxyParams]

@@ -1,18 +1,13 @@
 """The parameter changes that the scaling scenario recommends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from engine.analysis.findings import Observations, Recommendation
 from engine.base.duration import SECOND
 from engine.base.plural import plural
 from engine.declarations.scenario import LazyMetrics
 from scenarios.scaling.queries import cluster
-
-if TYPE_CHECKING:
-    from scenarios.scaling.queries.run import ScalingRun
+from scenarios.scaling.queries.run import ScalingRun
 
 MIN_QUEUE_PER_WORKER = 2
 # The upper limits of the parameters

@@ -1,11 +1,8 @@
 """The types of a run of `scaling`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from engine.tools.explanation.reasons.evidence import RunEvidence
-    from scenarios.scaling.protocol.params import ScalingParams
+from engine.simulation import Simulation
+from engine.tools.explanation.reasons.evidence import RunEvidence
+from scenarios.scaling.protocol.params import ScalingParams
 
 type ScalingRun = Simulation[ScalingParams]
 type ScalingEvidence = RunEvidence[ScalingParams]

@@ -1,9 +1,6 @@
 """The type of a run of `scheduling`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.scheduling.protocol.params import SchedulingParams
+from engine.simulation import Simulation
+from scenarios.scheduling.protocol.params import SchedulingParams
 
 type SchedulingRun = Simulation[SchedulingParams]

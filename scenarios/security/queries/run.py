@@ -1,9 +1,6 @@
 """The type of a run of `security`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.security.protocol.params import SecurityParams
+from engine.simulation import Simulation
+from scenarios.security.protocol.params import SecurityParams
 
 type SecurityRun = Simulation[SecurityParams]

@@ -1,9 +1,6 @@
 """The type of a run of `streams`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.streams.protocol.params import StreamsParams
+from engine.simulation import Simulation
+from scenarios.streams.protocol.params import StreamsParams
 
 type StreamsRun = Simulation[StreamsParams]

@@ -1,9 +1,6 @@
 """The type of a run of `workflow`, with which mypy checks each read of a parameter."""
 
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
-    from scenarios.workflow.protocol.params import WorkflowParams
+from engine.simulation import Simulation
+from scenarios.workflow.protocol.params import WorkflowParams
 
 type WorkflowRun = Simulation[WorkflowParams]

@@ -1,14 +1,13 @@
 """Explains what each agent waits for, and what the others do about one that has stopped."""
 
-from __future__ import annotations
-
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
+from engine.declarations.agent import Agent
 from engine.runtime.observers.fault_kinds import DOWN_KINDS
-from engine.tools.explanation.reasons.fates import Fates
+from engine.tools.explanation.reasons.fates import Fates, MessageFate
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction.commentary.why import leadership, leases, rounds, status, trading
@@ -20,6 +19,7 @@ from scenarios.auction.protocol.ranking import format_trust
 from scenarios.auction.protocol.trader import Trader
 from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster, waiting
+from scenarios.auction.queries.run import AuctionEvidence
 from scenarios.common.reason_facts import (
     clock_moment,
     faults_of,
@@ -29,12 +29,6 @@ from scenarios.common.reason_facts import (
     sent_from,
 )
 from scenarios.common.silence import can_exchange
-
-if TYPE_CHECKING:
-    from engine.declarations.agent import Agent
-    from engine.tools.explanation.reasons.fates import MessageFate
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.queries.run import AuctionEvidence
 
 
 def running_agent(evidence: AuctionEvidence, agent: Agent) -> Points:

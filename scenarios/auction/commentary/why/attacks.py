@@ -1,9 +1,7 @@
 """Explains each Byzantine mode: what it does, and which rule stops it or lets it succeed."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from engine.declarations.agent import Agent
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.auction.checks.faults import UNDERCUT_RATIO
 from scenarios.auction.commentary.why import rounds, trading
@@ -11,11 +9,7 @@ from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.pricing import PRICE_RULES
 from scenarios.auction.protocol.trader import Trader
-
-if TYPE_CHECKING:
-    from engine.declarations.agent import Agent
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.queries.run import AuctionEvidence
+from scenarios.auction.queries.run import AuctionEvidence
 
 
 def attack(evidence: AuctionEvidence, agent: Agent) -> Points:

@@ -1,15 +1,16 @@
 """Explains how the faults have done a measured harm, or by which rule the run tolerates them."""
 
-from __future__ import annotations
-
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
-from engine.judge.harms import Measure
+from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.tools.explanation.reasons.fates import DELIVERED, MessageOutcome
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.fates import DELIVERED, Fates, MessageFate, MessageOutcome
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction.checks.invariants import EXPIRED_TASKS, REFUSED_TASKS, SHILLED_MONEY
@@ -18,20 +19,13 @@ from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.queries import cluster, waiting
+from scenarios.auction.queries.run import AuctionEvidence
 from scenarios.common.reason_facts import (
     arrival,
     faults_of,
     own_fault,
     true_time,
 )
-
-if TYPE_CHECKING:
-    from engine.judge.harms import HarmPeriod
-    from engine.runtime.observers.fault_spans import FaultSpan
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.fates import Fates, MessageFate
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.queries.run import AuctionEvidence
 
 MAX_FAILED_AWARDS = 2  # that one answer explains
 AGENT_FAULTS = (*STOP_KINDS, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)

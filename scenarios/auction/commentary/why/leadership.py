@@ -1,15 +1,13 @@
 """Explains who leads a market: the leadership lease, the election of a standby, and the wait after a takeover."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import NEVER, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
+from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction.protocol import messages, notes
@@ -17,6 +15,7 @@ from scenarios.auction.protocol.leases import HEARTBEATS_PER_LEASE, MAJORITY, VO
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.witness import Witness
 from scenarios.auction.queries import cluster, waiting
+from scenarios.auction.queries.run import AuctionEvidence
 from scenarios.common.reason_facts import (
     clock_moment,
     describe_spans,
@@ -28,11 +27,6 @@ from scenarios.common.reason_facts import (
     true_time,
 )
 from scenarios.common.silence import can_exchange
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.queries.run import AuctionEvidence
 
 ACK_RULE = "A leader needs the acks of only its standby or the witness."
 

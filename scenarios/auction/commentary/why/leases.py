@@ -1,17 +1,18 @@
 """Explains the lease on an award: why it is not renewed, and what a failed award does to the winner's trust."""
 
-from __future__ import annotations
-
 from itertools import islice
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import join_with_and
 from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.evidence import Kinds
 from engine.tools.explanation.reasons.fate_sentences import describe_fates
-from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.tools.explanation.reasons.fates import DELIVERED, Fates
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction.commentary.why import leadership
@@ -19,8 +20,10 @@ from scenarios.auction.commentary.why.rounds import FAILED_AWARDS, failed_winner
 from scenarios.auction.protocol import contractor, messages, notes
 from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.manager.records import TaskRecord
 from scenarios.auction.protocol.manager.reputation import FAILURE_TRUST_FACTOR, MIN_TRUST
 from scenarios.auction.queries import cluster
+from scenarios.auction.queries.run import AuctionEvidence
 from scenarios.common.reason_facts import (
     arrival,
     clock_moment,
@@ -33,14 +36,6 @@ from scenarios.common.reason_facts import (
     sent_from,
     true_time,
 )
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.evidence import Kinds
-    from engine.tools.explanation.reasons.fates import Fates
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.protocol.manager.records import TaskRecord
-    from scenarios.auction.queries.run import AuctionEvidence
 
 MAX_LISTED_FAILURES = 2
 REPORTS = (messages.Progress, messages.Result)

@@ -1,22 +1,23 @@
 """Explains rounds of bidding: how long they stay open, who wins, and why nobody does."""
 
-from __future__ import annotations
-
 from itertools import chain
-from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import join_with_and, plural
 from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE, SENT, TARGET, TIME
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.tools.explanation.reasons.fates import DELIVERED, MISSED
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.fates import DELIVERED, MISSED, Fates
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.auction.commentary.awards import RoundReasons, describe_failure
 from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.protocol.manager.contract_net import KEPT_BIDS
+from scenarios.auction.protocol.manager.records import TaskRecord
 from scenarios.auction.protocol.pricing import ENGLISH, PRICE_RULES, SECOND_PRICE
+from scenarios.auction.queries.run import AuctionEvidence
 from scenarios.common.reason_facts import (
     arrival,
     clock_moment,
@@ -27,13 +28,6 @@ from scenarios.common.reason_facts import (
     to_disturbed_receivers,
     true_time,
 )
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.fates import Fates
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.protocol.manager.records import TaskRecord
-    from scenarios.auction.queries.run import AuctionEvidence
 
 REPLIES = (messages.Bid, messages.Refusal)
 FAILED_AWARDS = (notes.LeaseLost, notes.GivenBack)

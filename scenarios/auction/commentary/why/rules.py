@@ -1,18 +1,14 @@
 """The rule behind each kind of note. Some notes come from managers in one mode, and from traders in another."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from engine.declarations.notes import Note
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.hooks import Points, Rule
 from scenarios.auction.commentary.why import leadership, leases, rounds, trading
 from scenarios.auction.protocol import notes
-
-if TYPE_CHECKING:
-    from engine.declarations.notes import Note
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points, Rule
-    from scenarios.auction.queries.run import AuctionEvidence
+from scenarios.auction.queries.run import AuctionEvidence
 
 
 def _by_mode(of_manager: Rule, of_trader: Rule) -> Rule:

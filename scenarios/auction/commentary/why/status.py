@@ -1,24 +1,19 @@
 """Explains the status lines about a market that has a leader, and what holds up that leader's tasks now."""
 
-from __future__ import annotations
-
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from engine.base.duration import format_moment
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction.commentary.why import leadership, leases, rounds
 from scenarios.auction.protocol import messages
+from scenarios.auction.protocol.manager.agent import Manager
+from scenarios.auction.protocol.manager.records import TaskRecord
 from scenarios.auction.queries import waiting
+from scenarios.auction.queries.run import AuctionEvidence
 from scenarios.common.reason_facts import is_disturbed, latest_note, true_time
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.protocol.manager.agent import Manager
-    from scenarios.auction.protocol.manager.records import TaskRecord
-    from scenarios.auction.queries.run import AuctionEvidence
 
 NO_CONTRACTOR_RULE = "A task needs a bid, but a leader needs only the acks of its standby or the witness."
 

@@ -1,32 +1,24 @@
 """Explains the trades among neighbours, which have no manager."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import abbreviate_list, plural
 from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.tools.explanation.reasons.fates import MessageOutcome
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.fates import MessageFate, MessageOutcome
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.auction.protocol import messages, notes
-from scenarios.auction.protocol.trader import MAX_FAILURES, OVERDUE_FACTOR, Trader
+from scenarios.auction.protocol.params import AuctionParams
+from scenarios.auction.protocol.trader import MAX_FAILURES, OVERDUE_FACTOR, HeldTask, Trader
+from scenarios.auction.queries.run import AuctionEvidence
 from scenarios.common.reason_facts import (
     is_disturbed,
     latest_note,
     own_fault,
     sent_from,
 )
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.fates import MessageFate
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.auction.protocol.params import AuctionParams
-    from scenarios.auction.protocol.trader import HeldTask
-    from scenarios.auction.queries.run import AuctionEvidence
 
 TRADE_RULE = "A trader passes a task to the neighbour with the lowest quote, if that is below its own cost."
 DISTRUST_RULE = f"An owner stops trading with a neighbour that has failed {MAX_FAILURES} of its tasks."

@@ -1,13 +1,10 @@
 """Says why an agent lacks the update in the main view, or how it has received it."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import running
 from scenarios.common.reason_facts import describe_spans, faults_of, is_disturbed, latest_note
@@ -20,11 +17,8 @@ from scenarios.gossip.protocol.messages import DeathCertificate
 from scenarios.gossip.protocol.precedence import CERTIFICATE_RULE
 from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries.run import GossipEvidence
 from scenarios.gossip.queries.tally import NO_SENDER, Tracked, tally_of
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.gossip.queries.run import GossipEvidence
 
 
 def explain_gossiper(evidence: GossipEvidence, agent: Gossiper) -> Points:

@@ -1,13 +1,11 @@
 """Says what each Byzantine mode does, and which rule lets it succeed or limits it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.runtime.events import SOURCE
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.gossip.checks.faults import INVENTED_KEY, LIE_SEPARATOR, is_false
 from scenarios.gossip.commentary.why.exchanges import SILENCE_RULE
@@ -16,11 +14,8 @@ from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.protocol.precedence import TEXT_RULE
 from scenarios.gossip.queries import cluster
+from scenarios.gossip.queries.run import GossipEvidence
 from scenarios.gossip.queries.tally import Version
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.gossip.queries.run import GossipEvidence
 
 UNSIGNED_RULE = "Updates are not signed, so an agent stores and forwards whatever is new to it."
 

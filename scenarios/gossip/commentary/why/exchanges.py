@@ -1,9 +1,6 @@
 """The rules by which updates spread, in words, and the messages that have carried an update."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
-from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import plural
@@ -13,11 +10,8 @@ from scenarios.common.reason_facts import is_disturbed
 from scenarios.gossip.protocol.messages import Answer, Checksum, Pull, Push
 from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster, propagation
-from scenarios.gossip.queries.run import GossipRun
+from scenarios.gossip.queries.run import GossipEvidence, GossipRun
 from scenarios.gossip.queries.tally import Tracked, Version
-
-if TYPE_CHECKING:
-    from scenarios.gossip.queries.run import GossipEvidence
 
 CARRIERS = (Push, Answer)
 """The messages that carry updates."""

@@ -1,15 +1,14 @@
 """Says how faults delay or withhold updates, and which rules tolerate them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from engine.base.duration import NEVER, format_moment
 from engine.base.plural import plural
 from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip.commentary.why import exchanges
@@ -19,12 +18,8 @@ from scenarios.gossip.commentary.why.status import describe_progress
 from scenarios.gossip.protocol import notes, precedence
 from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster, observed, propagation
-from scenarios.gossip.queries.run import GossipRun
+from scenarios.gossip.queries.run import GossipEvidence, GossipRun
 from scenarios.gossip.queries.tally import Tracked, Version, tally_of
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.gossip.queries.run import GossipEvidence
 
 OBSTACLE_KINDS = (*DOWN_KINDS, FaultKind.FREEZE, FaultKind.PARTITION)
 """The faults that `describe_obstacles` names while they keep an update from an agent."""

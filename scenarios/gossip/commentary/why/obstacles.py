@@ -1,9 +1,6 @@
 """Says what keeps an update from the agents that lack it, or has delayed it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
-from typing import TYPE_CHECKING
 
 from engine.base.duration import format_moment
 from engine.runtime.observers.fault_kinds import FaultKind
@@ -15,11 +12,8 @@ from scenarios.common.reason_facts import describe_spans
 from scenarios.gossip.commentary.why import exchanges
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.queries import propagation
-from scenarios.gossip.queries.run import GossipRun
+from scenarios.gossip.queries.run import GossipEvidence, GossipRun
 from scenarios.gossip.queries.tally import Tracked
-
-if TYPE_CHECKING:
-    from scenarios.gossip.queries.run import GossipEvidence
 
 
 def describe_obstacles(evidence: GossipEvidence, update: Tracked, agents: Collection[int]) -> Iterator[Statement]:

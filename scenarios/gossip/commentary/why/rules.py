@@ -1,15 +1,14 @@
 """The rule behind each line of Events. Each function sees the run just after its note."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.declarations.notes import Note
 from engine.runtime.events import KIND, SOURCE, Kind
 from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.hooks import Points, Rule
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.gossip.checks.faults import LIE_SEPARATOR
 from scenarios.gossip.commentary.why import exchanges
@@ -18,11 +17,8 @@ from scenarios.gossip.commentary.why.trust import WARNING_RULE, explain_distrust
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.precedence import CERTIFICATE_RULE, ORIGIN_RULE, TEXT_RULE
 from scenarios.gossip.queries import observed
+from scenarios.gossip.queries.run import GossipEvidence
 from scenarios.gossip.queries.tally import NO_SENDER, tally_of
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points, Rule
-    from scenarios.gossip.queries.run import GossipEvidence
 
 RESURRECTION_RULE = "Without a death certificate, an agent takes a deleted update for a new one."
 

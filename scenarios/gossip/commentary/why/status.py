@@ -1,13 +1,10 @@
 """Says why the update in the status line has not reached every agent."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS, running
 from scenarios.common.reason_facts import describe_spans
@@ -18,11 +15,8 @@ from scenarios.gossip.commentary.why.trust import explain_distrust
 from scenarios.gossip.protocol import notes, precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
 from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries.run import GossipEvidence
 from scenarios.gossip.queries.tally import Tracked
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.gossip.queries.run import GossipEvidence
 
 
 def explain_spread(evidence: GossipEvidence, update: Tracked) -> Points:

@@ -1,12 +1,9 @@
 """Says why agents avoid a peer."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.gossip.commentary.why.exchanges import SILENCE_RULE, current_mode, requests
 from scenarios.gossip.protocol import notes
@@ -14,11 +11,7 @@ from scenarios.gossip.protocol.gossiper import CONFLICT_PENALTY, Gossiper
 from scenarios.gossip.protocol.membership import BAD_REPUTATION, DISTRUST_TICKS, FALSE_POSITIVE_ODDS, reply_rate_of
 from scenarios.gossip.protocol.messages import Answer
 from scenarios.gossip.queries import cluster
-from scenarios.gossip.queries.run import GossipRun
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.gossip.queries.run import GossipEvidence
+from scenarios.gossip.queries.run import GossipEvidence, GossipRun
 
 WARNING_RULE = f"An agent avoids a peer if two others warn within {DISTRUST_TICKS} cycles that it does not reply."
 CONFLICT_RULE = (

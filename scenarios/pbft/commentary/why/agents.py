@@ -1,10 +1,7 @@
 """Says what a replica or a client of PBFT waits for, and what the others do about one that has stopped."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.declarations.agent import Agent
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import running_until
 from scenarios.common.quorum_reasons import describe_absence, idle_client, missed, own_notes, with_exact_label
@@ -16,10 +13,7 @@ from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.protocol.rules import PRIMARY_RULE
 from scenarios.pbft.queries import cluster, waiting
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pbft.queries.run import PbftEvidence
+from scenarios.pbft.queries.run import PbftEvidence
 
 
 def running_agent(evidence: PbftEvidence, agent: Agent) -> Points:

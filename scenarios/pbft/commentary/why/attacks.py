@@ -1,13 +1,11 @@
 """Says what each Byzantine mode of PBFT does, and which rule stops it or lets it succeed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
-from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.declarations.agent import Agent
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import be
 from scenarios.common.reason_facts import describe_spans, faults_of
@@ -15,10 +13,7 @@ from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import request_timeout
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pbft.queries.run import PbftEvidence, PbftRun
+from scenarios.pbft.queries.run import PbftEvidence, PbftRun
 
 EQUIVOCATING_MODES = ("equivocator", "colluder")
 BLOCKING_MODES = ("silent", "unfair", "liar", *EQUIVOCATING_MODES)

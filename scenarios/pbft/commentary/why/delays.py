@@ -1,11 +1,11 @@
 """Finds the timeouts and the slow steps that have made up the wait for a request."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.base.duration import format_moment
 from engine.runtime.events import KIND, SENT, Kind
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.quorum_reasons import (
@@ -23,11 +23,7 @@ from scenarios.pbft.commentary.why import attacks, ordering, requests, view_chan
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.queries import cluster, waiting
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pbft.queries.run import PbftEvidence
+from scenarios.pbft.queries.run import PbftEvidence
 
 
 def waits_so_far(evidence: PbftEvidence, start: int) -> list[Statement | Noted[Any]]:

@@ -1,12 +1,10 @@
 """Says how faults harm a run of PBFT, or which rule tolerates them."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import brief_duration
 from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import stopped_label
 from scenarios.common.quorum_reasons import ABSENT_KINDS, hindered_clients, slow_request
@@ -15,11 +13,7 @@ from scenarios.pbft.commentary.why import attacks, delays, ordering, requests, s
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import request_timeout
 from scenarios.pbft.queries import cluster, waiting
-
-if TYPE_CHECKING:
-    from engine.runtime.observers.fault_spans import FaultSpan
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pbft.queries.run import PbftEvidence
+from scenarios.pbft.queries.run import PbftEvidence
 
 
 def harm(evidence: PbftEvidence, period: HarmPeriod) -> Points:

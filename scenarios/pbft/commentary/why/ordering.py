@@ -1,13 +1,12 @@
 """Finds the step of the normal case at which a replica waits, and the messages that it lacks."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
-from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration
 from engine.protocols.replicated import Request
 from engine.tools.explanation.reasons.fate_sentences import describe_fates
+from engine.tools.explanation.reasons.fates import Fates
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.quorum_reasons import (
     be,
@@ -25,11 +24,7 @@ from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.log import Slot
 from scenarios.pbft.protocol.replica import Replica, status_interval
 from scenarios.pbft.queries import cluster, waiting
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.fates import Fates
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pbft.queries.run import PbftEvidence
+from scenarios.pbft.queries.run import PbftEvidence
 
 
 def quorum_rule(evidence: PbftEvidence) -> str:

@@ -1,14 +1,12 @@
 """Follows a client's request to the step that holds it up."""
 
-from __future__ import annotations
-
 from statistics import median_low
-from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.protocols.replicated import Request
 from engine.runtime.observers.fault_kinds import HONEST, FaultKind
 from engine.tools.explanation.reasons.fate_sentences import describe_fates
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import (
     delayed,
@@ -22,11 +20,7 @@ from scenarios.pbft.commentary.why import attacks, ordering, view_changes
 from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol.client import Client, request_timeout
 from scenarios.pbft.queries import cluster, waiting
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pbft.queries.run import PbftEvidence
-
+from scenarios.pbft.queries.run import PbftEvidence
 
 STEPS = (Request, m.PrePrepare, m.Prepare, m.Commit, m.Reply)
 DELAY_RULE = f"A request takes {REQUEST_DELAYS} message delays in a row, including its reply."

@@ -1,15 +1,13 @@
 """The rule behind each note of PBFT that the Events pane shows."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.message_words import words_of
 from engine.declarations.notes import Note
 from engine.runtime.events import MESSAGE, SOURCE
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.hooks import Points, Rule
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.quorum_reasons import SlowRequest, own_notes, troubled
 from scenarios.pbft.commentary.why import attacks, delays, requests, view_changes
@@ -18,11 +16,7 @@ from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, observed
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points, Rule
-    from scenarios.pbft.queries.run import PbftEvidence
+from scenarios.pbft.queries.run import PbftEvidence
 
 # Clients
 

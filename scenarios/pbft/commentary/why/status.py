@@ -1,12 +1,9 @@
 """The reasons for the status lines of PBFT."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import brief_duration
 from engine.declarations.agent import Agent
 from engine.runtime.events import SENT
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.quorum_reasons import own_notes
 from scenarios.pbft.commentary.why import attacks, delays, ordering, requests, view_changes
@@ -14,10 +11,7 @@ from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.client import Client, request_timeout
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, waiting
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pbft.queries.run import PbftEvidence
+from scenarios.pbft.queries.run import PbftEvidence
 
 
 def no_quorum(evidence: PbftEvidence) -> Points:

@@ -1,12 +1,12 @@
 """Says why a replica has left its view, and what the next view waits for."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
-from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.runtime.events import KIND, MESSAGE, SENT, Kind
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.fates import Fates
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.parts.countdowns import timer_countdown
 from scenarios.common.quorum_reasons import (
@@ -23,12 +23,7 @@ from scenarios.pbft.protocol import messages as m
 from scenarios.pbft.protocol import notes
 from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import cluster, observed
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.fates import Fates
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pbft.queries.run import PbftEvidence
+from scenarios.pbft.queries.run import PbftEvidence
 
 
 def departure(evidence: PbftEvidence, note: Noted[notes.WantsView]) -> Points:

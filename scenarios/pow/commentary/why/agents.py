@@ -1,12 +1,10 @@
 """Says why a miner's row reads as it does."""
 
-from __future__ import annotations
-
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from engine.base.duration import format_moment
 from engine.base.plural import plural
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.pow.commentary.why import branches, hash_power
 from scenarios.pow.commentary.why.attacks import explain_eclipse
@@ -14,10 +12,7 @@ from scenarios.pow.protocol.chain import short_id
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries.cluster import blocks_behind, canonical_chain
 from scenarios.pow.queries.forks import found_at
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pow.queries.run import PowEvidence
+from scenarios.pow.queries.run import PowEvidence
 
 
 def explain_miner(evidence: PowEvidence, node: Miner) -> Points:

@@ -1,10 +1,7 @@
 """Says how each attack works, and which rule stops it or lets it succeed."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.plural import plural
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.pow.checks import faults
 from scenarios.pow.commentary.why.delays import ECLIPSE_RULE, describe_span, eclipses
@@ -12,10 +9,7 @@ from scenarios.pow.commentary.why.hash_power import describe_share, format_share
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries.cluster import canonical_chain, found_blocks
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pow.queries.run import PowEvidence
+from scenarios.pow.queries.run import PowEvidence
 
 SELFISH_RULE = "A selfish miner keeps its blocks private, and publishes them as the others catch up."
 WITHHOLDER_RULE = "A withholder neither publishes its blocks nor builds on them."

@@ -1,14 +1,12 @@
 """Says why nodes follow different branches, and why a node has switched to another."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import combinations
-from typing import TYPE_CHECKING
 
 from engine.base.duration import NEVER, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.reason_facts import faults_of
 from scenarios.pow.commentary.why import delays
@@ -19,10 +17,7 @@ from scenarios.pow.protocol.relay import PastReorg
 from scenarios.pow.protocol.tree import BlockTree
 from scenarios.pow.queries.cluster import miner, running_miners
 from scenarios.pow.queries.forks import competing_trees, fork_height_of, found_at
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pow.queries.run import PowEvidence
+from scenarios.pow.queries.run import PowEvidence
 
 BUILD_RULE = "A miner builds on the best block that it has."
 

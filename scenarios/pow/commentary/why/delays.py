@@ -1,10 +1,7 @@
 """Says why a block has not reached a node, or has reached it late."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from statistics import median_low
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -13,7 +10,8 @@ from engine.declarations.message_words import message_words
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.connectivity import reachability
-from engine.tools.explanation.reasons.fates import MISSED, MessageOutcome
+from engine.tools.explanation.reasons.fates import MISSED, Fates, MessageOutcome
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.tools.explanation.shared.fault_names import name_with_period
 from engine.tools.explanation.shared.faults import faults_by_start
@@ -27,12 +25,7 @@ from scenarios.pow.protocol.relay import max_timestamp_lead, sync_interval
 from scenarios.pow.protocol.requests import MAX_ATTEMPTS
 from scenarios.pow.queries.cluster import FoundBlock, canonical_chain, found_blocks, miners
 from scenarios.pow.queries.forks import found_at
-from scenarios.pow.queries.run import PowRun
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.fates import Fates
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pow.queries.run import PowEvidence
+from scenarios.pow.queries.run import PowEvidence, PowRun
 
 ECLIPSE_RULE = "An eclipsed node accepts messages only from its attackers, which send it none."
 DELAYING_KINDS = (FaultKind.LATENCY, FaultKind.BANDWIDTH)

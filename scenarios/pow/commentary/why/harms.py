@@ -1,10 +1,7 @@
 """Says how faults fork the chain or slow its growth, and which rules tolerate them."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from engine.base.duration import SECOND, format_moment
 from engine.base.plural import plural
@@ -12,6 +9,7 @@ from engine.declarations.work import ChainFork
 from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import describe_spans
@@ -23,9 +21,6 @@ from scenarios.pow.protocol import notes
 from scenarios.pow.queries.cluster import canonical_chain, miner, miners, running_miners, total_hash_power
 from scenarios.pow.queries.forks import competing_trees, latest_forks
 from scenarios.pow.queries.run import PowEvidence, PowRun
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
 
 POWER_KINDS = (*STOP_KINDS, FaultKind.DEPARTURE, FaultKind.SLOWDOWN)
 """The faults of a miner that reduce the hash power."""

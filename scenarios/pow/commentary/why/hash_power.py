@@ -1,23 +1,17 @@
 """Says how the hash power and the difficulty decide the growth of the chain."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator
-from typing import TYPE_CHECKING
 
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.reason_facts import describe_spans, faults_of
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries.cluster import hash_power_shares, miner, total_hash_power
 from scenarios.pow.queries.forks import competing_trees, fork_height_of
-from scenarios.pow.queries.run import PowRun
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.pow.queries.run import PowEvidence
+from scenarios.pow.queries.run import PowEvidence, PowRun
 
 RATE_RULE = "The block rate follows the hash power of the running miners."
 PARTITION_RULE = "No block crosses the partition, so each side mines on its own branch."

@@ -1,14 +1,13 @@
 """The rule behind each line of Events. Each function sees the run just after its note."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.notes import Note
 from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.hooks import Points, Rule
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.pow.checks import faults
 from scenarios.pow.commentary.why import attacks, branches, hash_power
@@ -19,10 +18,7 @@ from scenarios.pow.protocol.chain import BlockRecord, expected_hashes, short_id
 from scenarios.pow.protocol.confirmations import describe_confirmation
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries.cluster import miner, running_miners
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points, Rule
-    from scenarios.pow.queries.run import PowEvidence
+from scenarios.pow.queries.run import PowEvidence
 
 
 def explain_note(evidence: PowEvidence, noted: Noted[Any]) -> Points:

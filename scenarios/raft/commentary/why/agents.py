@@ -1,10 +1,7 @@
 """Says what a server or a client of Raft waits for, and what the others do about one that has stopped."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.declarations.agent import Agent
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import running_until
 from scenarios.common.quorum_reasons import idle_client, own_notes, troubled, with_exact_label
@@ -15,10 +12,7 @@ from scenarios.raft.protocol.client import NOBODY, Client
 from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.raft.queries.run import RaftEvidence
+from scenarios.raft.queries.run import RaftEvidence
 
 
 def running_agent(evidence: RaftEvidence, agent: Agent) -> Points:

@@ -1,21 +1,14 @@
 """Says which rule of Raft each faulty mode breaks, and what depends on that rule."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import format_moment
 from engine.declarations.agent import Agent
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.reason_facts import faults_of
 from scenarios.raft.checks.faults import LosesWrites
 from scenarios.raft.protocol.rules import QUORUM, QUORUMS
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.raft.queries.run import RaftEvidence
-
+from scenarios.raft.queries.run import RaftEvidence
 
 RESTART_MODES = ("forgets-vote", "forgets-log", "loses-writes")
 """The modes that act only when their server restarts."""

@@ -1,13 +1,11 @@
 """Follows a client's request through its attempts."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import join_with_and
 from engine.declarations.decorators import one_of
 from engine.runtime.events import SENT
+from engine.tools.explanation.reasons.fates import Fates
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.parts.countdowns import timer_countdown
 from scenarios.common.quorum_reasons import (
@@ -22,12 +20,7 @@ from scenarios.raft.commentary.why import replication
 from scenarios.raft.protocol.client import NOBODY, Answer, Ask, Client, Redirect
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.fates import Fates
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.raft.queries.run import RaftEvidence
-
+from scenarios.raft.queries.run import RaftEvidence
 
 MAX_ATTEMPTS = 3  # that a sentence lists
 

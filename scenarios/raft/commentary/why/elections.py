@@ -1,16 +1,15 @@
 """Says why a server has started an election, and which votes it lacks."""
 
-from __future__ import annotations
-
 from statistics import median_low
-from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, HONEST
-from engine.tools.explanation.reasons.fates import MessageOutcome
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.fates import Fates, MessageFate, MessageOutcome
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import (
     be,
@@ -36,12 +35,7 @@ from scenarios.raft.protocol.rules import LOG_BEHIND
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import leaders_by_term
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.fates import Fates, MessageFate
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.raft.queries.run import RaftEvidence
+from scenarios.raft.queries.run import RaftEvidence
 
 ONE_VOTE_RULE = "A server votes only once in each term."
 SETTLED_OUTCOMES = (MessageOutcome.ARRIVED, MessageOutcome.RECEIVER_DOWN, MessageOutcome.QUEUED)

@@ -1,13 +1,13 @@
 """Says how faults harm a run of Raft, or which rule tolerates them."""
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.base.duration import SECOND, brief_duration
 from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import running
 from scenarios.common.quorum_reasons import (
@@ -31,12 +31,7 @@ from scenarios.raft.protocol.client import NOBODY, Answer, Answered, Ask, Client
 from scenarios.raft.protocol.params import RaftParams
 from scenarios.raft.protocol.rules import QUORUM
 from scenarios.raft.queries import cluster
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.raft.queries.run import RaftEvidence
-
+from scenarios.raft.queries.run import RaftEvidence
 
 READ_INVARIANTS = ("linearizable", "responses-are-current")
 READ_MODES = ("answers-alone", "clings-to-power")

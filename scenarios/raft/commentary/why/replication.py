@@ -1,12 +1,11 @@
 """Says what a leader waits for before it commits, and why a follower lacks entries."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
-from typing import TYPE_CHECKING
 
 from engine.base.duration import brief_duration
 from engine.declarations.decorators import one_of
+from engine.tools.explanation.reasons.fates import Fates
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.common.quorum_reasons import (
     ABSENT_KINDS,
@@ -25,12 +24,7 @@ from scenarios.raft.protocol.membership import Membership
 from scenarios.raft.protocol.rules import counts_replicas, is_up_to_date
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.fates import Fates
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.raft.queries.run import RaftEvidence
-
+from scenarios.raft.queries.run import RaftEvidence
 
 RECENT_HEARTBEATS = 6  # whose fates show the present state of a link
 CONFLICT_RULE = "A follower replaces an entry that conflicts with the leader's, and deletes all later ones."

@@ -1,15 +1,13 @@
 """The rule behind each note of Raft that the Events pane shows."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.declarations.message_words import words_of
 from engine.declarations.notes import Note
 from engine.runtime.events import KIND, MESSAGE, SOURCE, Kind
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.hooks import Points, Rule
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.quorum_reasons import describe_timer_fault, own_notes, sent_before, with_exact_label
 from scenarios.raft.commentary.why import elections, replication, status
@@ -20,11 +18,7 @@ from scenarios.raft.protocol.params import RaftParams
 from scenarios.raft.protocol.reconfiguration import MAX_CATCH_UP_ROUNDS
 from scenarios.raft.protocol.rules import NO_OP_RULE, QUORUMS
 from scenarios.raft.protocol.server import Server
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points, Rule
-    from scenarios.raft.queries.run import RaftEvidence
+from scenarios.raft.queries.run import RaftEvidence
 
 
 def _steps_down(evidence: RaftEvidence, note: Noted[notes.StepsDown]) -> Points:

@@ -1,11 +1,8 @@
 """The reasons for the status lines of Raft."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import brief_duration
 from engine.declarations.decorators import one_of
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import running
 from scenarios.common.quorum_reasons import delivered, describe_absence, has, own_notes, troubled
@@ -16,10 +13,7 @@ from scenarios.raft.protocol.client import NOBODY
 from scenarios.raft.protocol.server import Server
 from scenarios.raft.queries import cluster
 from scenarios.raft.queries.counters import outage_start
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.raft.queries.run import RaftEvidence
+from scenarios.raft.queries.run import RaftEvidence
 
 
 def no_quorum(evidence: RaftEvidence, leader: Server) -> Points:

@@ -1,14 +1,13 @@
 """Explains what each agent waits for, and what the others do about one that has stopped."""
 
-from __future__ import annotations
-
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from engine.base.duration import format_moment
 from engine.base.plural import plural
+from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, HONEST
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.reason_facts import faults_of, is_disturbed, latest_note
 from scenarios.scaling.commentary.why import autoscaler, health, load, obstacles, status, tasks
@@ -17,15 +16,10 @@ from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.client import Client
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR
+from scenarios.scaling.protocol.records import WorkerPlan
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster
-
-if TYPE_CHECKING:
-    from engine.declarations.agent import Agent
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.protocol.records import WorkerPlan
-    from scenarios.scaling.queries.run import ScalingEvidence
-
+from scenarios.scaling.queries.run import ScalingEvidence
 
 LONG_QUEUE_FACTOR = 2  # open tasks per worker, above which a manager explains its queue
 

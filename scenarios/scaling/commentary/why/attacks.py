@@ -1,10 +1,8 @@
 """Explains each Byzantine mode: what it does, and which rule stops it or lets it succeed."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from engine.declarations.agent import Agent
 from engine.declarations.decorators import one_of
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.scaling.checks.faults import RESULT_COPIES
 from scenarios.scaling.commentary.why import autoscaler, health, tasks
@@ -12,11 +10,7 @@ from scenarios.scaling.protocol.autoscaler.sizer import mean_utilization, utiliz
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
 from scenarios.scaling.protocol.worker import Worker
-
-if TYPE_CHECKING:
-    from engine.declarations.agent import Agent
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.queries.run import ScalingEvidence, ScalingRun
+from scenarios.scaling.queries.run import ScalingEvidence, ScalingRun
 
 RESULT_RULE = "The first result closes a task, and later ones are ignored."
 

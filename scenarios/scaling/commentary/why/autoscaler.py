@@ -1,13 +1,11 @@
 """Explains the decisions of the autoscaler, and the time that they take to have an effect."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.runtime.behaviours import active_attackers
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.parts.countdowns import timer_countdown
 from engine.views.stopped import STOP_KINDS
@@ -17,14 +15,9 @@ from scenarios.scaling.commentary.why.names import manager_name
 from scenarios.scaling.protocol import notes
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
+from scenarios.scaling.protocol.records import WorkerRecord
 from scenarios.scaling.queries import waiting
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.protocol.records import WorkerRecord
-    from scenarios.scaling.queries.run import ScalingEvidence
-
+from scenarios.scaling.queries.run import ScalingEvidence
 
 REPORT_RULE = "The autoscaler cannot check the utilization that a heartbeat reports."
 

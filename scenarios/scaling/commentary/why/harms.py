@@ -1,17 +1,18 @@
 """Explains how the faults have done a measured harm, or by which rule the run tolerates them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from operator import attrgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.base.duration import format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
-from engine.judge.harms import Measure
+from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
+from engine.runtime.observers.fault_spans import FaultSpan
+from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.reasons.fates import MISSED
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import faults_of, own_fault
@@ -23,13 +24,7 @@ from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.worker import Worker
 from scenarios.scaling.queries import cluster
-
-if TYPE_CHECKING:
-    from engine.judge.harms import HarmPeriod
-    from engine.runtime.observers.fault_spans import FaultSpan
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.queries.run import ScalingEvidence
+from scenarios.scaling.queries.run import ScalingEvidence
 
 MAX_VERDICTS = 2  # about workers, in one answer
 WORKER_FAULTS = (*STOP_KINDS, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)

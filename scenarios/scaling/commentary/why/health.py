@@ -1,16 +1,14 @@
 """Explains how a manager judges a worker: suspicion, leases, ejection and registration."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import brief_duration, format_moment
 from engine.base.plural import plural
 from engine.base.viewdata.formatting import format_decimal
 from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
+from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.reasons.fates import MISSED, MessageOutcome
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from engine.views.stopped import STOP_KINDS
 from scenarios.common.reason_facts import (
@@ -26,13 +24,8 @@ from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.manager.health import MAX_DEATH_STREAK, MAX_OVERDUE_STREAK, MIN_RESULTS
 from scenarios.scaling.protocol.manager.silence import SilenceRule
-from scenarios.scaling.protocol.records import LASTING_SAMPLES
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.protocol.records import WorkerRecord
-    from scenarios.scaling.queries.run import ScalingEvidence
+from scenarios.scaling.protocol.records import LASTING_SAMPLES, WorkerRecord
+from scenarios.scaling.queries.run import ScalingEvidence
 
 SILENCE_CAUSES = {
     MessageOutcome.CUT: "of a partition",

@@ -1,12 +1,10 @@
 """Compares the load with the work that the pool has done, and explains load shedding."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import SECOND, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.reason_facts import latest_note
 from scenarios.scaling.protocol import messages, notes
@@ -14,11 +12,7 @@ from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.manager.sizing import RECOVERY_SHARE, SHED_NORMAL_FACTOR
 from scenarios.scaling.queries import cluster
 from scenarios.scaling.queries.arrivals import SPIKE_FACTOR
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.queries.run import ScalingEvidence, ScalingRun
+from scenarios.scaling.queries.run import ScalingEvidence, ScalingRun
 
 TEAM_RULE = "The coordinator sheds tasks only while every team is saturated."
 

@@ -1,22 +1,18 @@
 """Finds why the next decision of an autoscaler would add no worker, for the status line and for its reason."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from engine.base.duration import SECOND
 from engine.base.plural import abbreviate_list, plural
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from scenarios.scaling.protocol.autoscaler.sizer import mean_utilization, utilization_reports
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR
 from scenarios.scaling.protocol.params import UTILIZATION_POLICIES
 from scenarios.scaling.queries import cluster
-
-if TYPE_CHECKING:
-    from scenarios.scaling.protocol.manager.agent import Manager
-    from scenarios.scaling.queries.run import ScalingRun
+from scenarios.scaling.queries.run import ScalingRun
 
 MAX_IDLE_NAMES = 2
 

@@ -1,16 +1,11 @@
 """The rule behind each kind of note."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
-from typing import TYPE_CHECKING
 
+from engine.declarations.notes import Note
+from engine.tools.explanation.reasons.hooks import Rule
 from scenarios.scaling.commentary.why import autoscaler, health, load, tasks
 from scenarios.scaling.protocol import notes
-
-if TYPE_CHECKING:
-    from engine.declarations.notes import Note
-    from engine.tools.explanation.reasons.hooks import Rule
 
 RULES: Mapping[type[Note], Rule] = {
     notes.Resent: tasks.resend,

@@ -1,31 +1,24 @@
 """Explains the status lines: the arrivals against the capacity, and what limits the capacity now."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from itertools import islice
-from typing import TYPE_CHECKING
 
 from engine.base.duration import NEVER, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.tools.explanation.reasons.fates import MessageOutcome
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.reason_facts import is_disturbed
 from scenarios.common.silence import is_silent
 from scenarios.scaling.commentary.why import autoscaler, health, load, tasks
-from scenarios.scaling.commentary.why.obstacles import find_obstacle
+from scenarios.scaling.commentary.why.obstacles import ScaleUpObstacle, find_obstacle
 from scenarios.scaling.protocol import messages, notes
+from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR
-from scenarios.scaling.protocol.records import NOTABLE_PACE
+from scenarios.scaling.protocol.records import NOTABLE_PACE, WorkerPlan, WorkerRecord
 from scenarios.scaling.queries import cluster
-
-if TYPE_CHECKING:
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.commentary.why.obstacles import ScaleUpObstacle
-    from scenarios.scaling.protocol.manager.agent import Manager
-    from scenarios.scaling.protocol.records import WorkerPlan, WorkerRecord
-    from scenarios.scaling.queries.run import ScalingEvidence
+from scenarios.scaling.queries.run import ScalingEvidence
 
 type WorkerReason = Callable[[ScalingEvidence, Manager, WorkerRecord], Points]
 

@@ -1,15 +1,13 @@
 """Explains what a manager does about a task whose result is missing: it waits, resends, retries or gives up."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE, SOURCE
 from engine.runtime.observers.fault_kinds import DOWN_KINDS, FaultKind
-from engine.tools.explanation.reasons.fates import DELIVERED
+from engine.runtime.trace.trace import Noted
+from engine.tools.explanation.reasons.fates import DELIVERED, Fates
+from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
 from scenarios.common.reason_facts import faults_of, is_disturbed, is_over, latest_note, own_fault
 from scenarios.scaling.checks.faults import SLOWDOWN
@@ -17,14 +15,9 @@ from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.client import resend_timeout
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.params import ScalingParams
+from scenarios.scaling.protocol.records import WorkerRecord
 from scenarios.scaling.queries import cluster
-
-if TYPE_CHECKING:
-    from engine.runtime.trace.trace import Noted
-    from engine.tools.explanation.reasons.fates import Fates
-    from engine.tools.explanation.reasons.hooks import Points
-    from scenarios.scaling.protocol.records import WorkerRecord
-    from scenarios.scaling.queries.run import ScalingEvidence
+from scenarios.scaling.queries.run import ScalingEvidence
 
 RESUME_RULE = "When the clients resume, they submit all the tasks that fell due meanwhile."
 

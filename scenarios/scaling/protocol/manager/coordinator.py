@@ -1,21 +1,17 @@
 """The two variants of a manager. The coordinator gets its tasks from the clients, and a lead from the coordinator."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any, ClassVar
 
 from engine.base.bounded import Recent
 from engine.base.duration import MILLISECOND
 from engine.declarations.parts import Part
 from engine.protocols.sequences import Numbers
+from engine.runtime.context import Context
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.manager.agent import Manager
 from scenarios.scaling.protocol.messages import COORDINATOR, NO_WORKER
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.records import Task
-
-if TYPE_CHECKING:
-    from engine.runtime.context import Context
 
 ACK_DELAY_US = 50 * MILLISECOND  # submissions within this time share one ack
 MAX_STORED_RESULTS = 1000

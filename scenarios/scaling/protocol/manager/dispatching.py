@@ -4,26 +4,22 @@ A worker's readiness changes only in `set_ready`, and its free time only in `_se
 indexes stay valid.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import deque
 from heapq import heapify, heappop, heappush
 from itertools import accumulate
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from engine.base.duration import NEVER, SECOND
+from engine.base.streams import Stream
 from engine.declarations.parts import Part
+from engine.runtime.context import Context
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.manager import routing
 from scenarios.scaling.protocol.manager.adaptive import AdaptiveRouting
 from scenarios.scaling.protocol.messages import NO_WORKER
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.records import DELAY_SAMPLES, Occupancy, Task, WorkerPlan
-
-if TYPE_CHECKING:
-    from engine.base.streams import Stream
-    from engine.runtime.context import Context
 
 MAX_BACKOFF_DOUBLINGS = 10
 

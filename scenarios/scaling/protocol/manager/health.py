@@ -1,18 +1,12 @@
 """The part of a manager that registers workers, watches their heartbeats and results, and removes those that fail."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from engine.declarations.parts import Part
+from engine.runtime.context import Context
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.manager.dispatching import Dispatcher
 from scenarios.scaling.protocol.manager.silence import SilenceRule
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.records import ACTIVE_STATES, LASTING_SAMPLES, WorkerPlan, WorkerRecord
-
-if TYPE_CHECKING:
-    from engine.runtime.context import Context
 
 MAX_OVERDUE_STREAK = 2  # consecutive overdue tasks after which a live worker is ejected
 MAX_DEATH_STREAK = 2  # consecutive leases that expire unrenewed, after which a worker may not register again

@@ -1,19 +1,14 @@
 """The routing rules that compare the plans of workers. `now` is the true time, and `slack` the dispatcher's, in µs."""
 
-from __future__ import annotations
-
 from bisect import insort
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from engine.base.duration import NEVER
+from engine.base.streams import Stream
+from engine.runtime.context import Context
 from scenarios.scaling.protocol import notes
-
-if TYPE_CHECKING:
-    from engine.base.streams import Stream
-    from engine.runtime.context import Context
-    from scenarios.scaling.protocol.params import ScalingParams
-    from scenarios.scaling.protocol.records import Task, WorkerPlan
+from scenarios.scaling.protocol.params import ScalingParams
+from scenarios.scaling.protocol.records import Task, WorkerPlan
 
 
 def least_loaded(workers: Sequence[WorkerPlan], now: int, slack: int) -> WorkerPlan:

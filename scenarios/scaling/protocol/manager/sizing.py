@@ -1,11 +1,9 @@
 """The part of a manager that starts and removes workers to reach the desired size, and sheds load if it cannot."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from engine.declarations.parts import Part
+from engine.runtime.context import Context
 from scenarios.scaling.protocol import messages, notes
 from scenarios.scaling.protocol.autoscaler.sizer import PoolObservation, PoolSizer
 from scenarios.scaling.protocol.manager.dispatching import Dispatcher
@@ -14,9 +12,6 @@ from scenarios.scaling.protocol.manager.removal import REMOVAL_ORDER, RemovalRan
 from scenarios.scaling.protocol.messages import LOW, NORMAL
 from scenarios.scaling.protocol.params import ScalingParams
 from scenarios.scaling.protocol.records import Task, WorkerRecord
-
-if TYPE_CHECKING:
-    from engine.runtime.context import Context
 
 RECOVERY_SHARE = 0.5  # load shedding stops below this share of the `shed` threshold
 SHED_NORMAL_FACTOR = 3  # normal priority is also shed above this multiple of the `shed` threshold
