@@ -38,12 +38,9 @@ def totals(sim: Simulation, workers: int, until: int) -> tuple[int, int]:
     """
     lifecycle = sim.lifecycle
     departures = [time for agent, time in lifecycle.departures.items() if lifecycle.roles[agent] == "worker"]
-    joined = [lifecycle.joined.get(agent, 0) for agent in range(_first_worker(sim) + workers, len(sim.agents))]
+    first_newcomer = lifecycle.roles.index("worker") + workers
+    joined = [lifecycle.joined.get(agent, 0) for agent in range(first_newcomer, len(sim.agents))]
     available = workers * until
     available += sum(max(0, until - time) for time in joined) - sum(max(0, until - time) for time in departures)
     busy = _TOTAL.value(sim) + sum(max(0, until - row[0]) for row in busy_since(sim).values())
     return busy, available
-
-
-def _first_worker(sim: Simulation) -> int:
-    return sim.lifecycle.roles.index("worker")

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from engine.declarations.decorators import one_of
 from engine.simulation import Simulation
 from engine.views.memoize import memoize
 from scenarios.finality.protocol.payments import Client, PayingMiner, PayingValidator, Payment, payment_schedule
@@ -90,8 +91,7 @@ def _payment_state(depth: int, required: int, was_reverted: bool) -> int:
 def pbft_states(sim: Simulation) -> PaymentStates:
     """Return the payment states under PBFT, where a payment is pending until it is executed."""
     payments = payment_schedule(sim.seed, sim.params.rate, sim.params.replicas).recent_payments(sim.now)
-    client = sim.agents[sim.params.replicas]
-    assert isinstance(client, Client)
+    client = one_of(Client, sim, sim.params.replicas)
     timestamps = [client.request_timestamps.get(payment.number, 1 << 60) for payment in payments]
     last_executed = [replica.bank.last_timestamp(client.id) for replica in cluster.replicas(sim)]
     rows = [bytes([SETTLED if timestamp <= last else PENDING for timestamp in timestamps]) for last in last_executed]

@@ -9,6 +9,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import MatrixCell, MessageKind, OrgChart, OrgMessage, OrgNode, StageView, Wait
 from engine.base.viewdata.panes import AgentRow, Column, Headline
 from engine.declarations.agent import Agent
+from engine.declarations.decorators import one_of
 from engine.runtime.events import KIND, MESSAGE, SOURCE, TARGET, TIME, Kind
 from engine.views.messages.traffic import in_flight, spacetime
 from engine.views.parts.countdowns import status_texts
@@ -87,8 +88,7 @@ def _reassignment(sim: HierarchyRun) -> Iterator[Headline]:
 
 def _timeout(sim: HierarchyRun, member: Member) -> tuple[str, Wait] | None:
     """Return the name of `member` or of its lead if that one is silent, with the other's timeout."""
-    lead = sim.agents[member.lead]
-    assert isinstance(lead, Delegator)
+    lead = one_of(Delegator, sim, member.lead)
     share = lead.team.get(member.id)
     observer: Agent
     if lead.id != ROOT and sim.is_up(member.id) and is_silent(sim, lead.id, member.id):

@@ -43,7 +43,6 @@ COLUMNS = (
         "ballot",
         "ballot",
         align="right",
-        width=8,
         help="a proposer's ballot, or an acceptor's promise in its newest slot",
         is_pinned=True,
     ),

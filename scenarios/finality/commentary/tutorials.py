@@ -26,7 +26,6 @@ CUT = Experiment(
         f"{DEFAULT_FORK_CHOICE.words.less} reverts its blocks after the heal. The hybrid also forks, but settles "
         "nothing meanwhile, so it reverts no settled payment."
     ),
-    params={},
     script="at 60s partition node-[1-4] | node-[5-7]\nat 150s heal",
     keys="{partition} partitions, {heal} heals; select a block with the arrow keys to see when each node received it",
     strict=True,
@@ -83,7 +82,6 @@ MINORITY = Experiment(
         "and nothing is reverted. In proof of work, the two keep mining slowly on their own, and all their blocks "
         "become stale after the heal."
     ),
-    params={},
     script="at 60s partition node-[1-5] | node-6,node-7\nat 180s heal",
     keys="{heal} heals earlier; watch the tips of node-6 and node-7",
     strict=True,
@@ -138,7 +136,6 @@ CRASH = Experiment(
         "All three protocols continue with two of seven nodes down. When a third node crashes at 120 s, PBFT is one "
         "vote short and waits for a restart. Proof of work needs no quorum, so it only slows down."
     ),
-    params={},
     script="at 60s crash node-6,node-7\nat 120s crash node-5\nat 240s restart node-5",
     keys="{crash} crashes the selected node, {restart} restarts it",
     strict=True,

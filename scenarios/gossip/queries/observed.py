@@ -4,7 +4,7 @@ from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Repeated
 from scenarios.gossip.protocol.membership import ADVERT_FORWARDS, INITIAL_GREETINGS
-from scenarios.gossip.protocol.notes import UPDATE_NAME
+from scenarios.gossip.protocol.notes import UPDATE_NAME, Distrusts
 
 DISCOVERY_RULE = (
     f"A new agent greets up to {INITIAL_GREETINGS} neighbours at once, and then another in each cycle. Each agent "
@@ -219,10 +219,7 @@ class FirstDistrust(Note):
     tone = "warn"
     shown_if = "trust"
 
-    display = NoteDisplay(
-        Field("peer", "the peer with a bad reputation", "other", "agent"),
-        Field("unresponsive", "it did not reply", "silent"),
-    )
+    display = Distrusts.display
 
     def get_event_text(self) -> str:
         reason = "did not reply" if self.silent else "sent a conflicting update"

@@ -7,6 +7,7 @@ from engine.base.tone import Tone
 from engine.base.viewdata.main_view import BookOrder, Curve, OrderBook, Plot, StageView, TapeTrade, Words, at_least
 from engine.base.viewdata.panes import AgentRow, Headline
 from engine.declarations.agent import Agent
+from engine.declarations.decorators import one_of
 from engine.views.rows import row_of
 from engine.views.stopped import stopped_label
 from scenarios.market.commentary import stories
@@ -115,8 +116,7 @@ def _trade_details(sim: MarketRun, trade: history.PastTrade) -> Words:
 
 
 def _private_limit(sim: MarketRun, agent: int) -> str:
-    trader = sim.agents[agent]
-    assert isinstance(trader, Trader)
+    trader = one_of(Trader, sim, agent)
     return f"{trader.name} has a {'value' if trader.side == 'bid' else 'cost'} of {trader.limit}"
 
 

@@ -8,6 +8,7 @@ from engine.base.duration import SECOND
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import Journey, Stay
 from engine.base.viewdata.passages import DROPPED, Passage
+from engine.declarations.decorators import one_of
 from engine.runtime.events import MESSAGE
 from engine.views.messages.drops import mark_past_drops
 from engine.views.stopped import running_until, stopped_label
@@ -86,8 +87,7 @@ def _unacked_period(sim: MessagingRun, hop: Hop, passages: list[Passage], traffi
     if sim.params.delivery == "at-most-once":
         return None
     source, target, id = hop
-    sender = sim.agents[source]
-    assert isinstance(sender, MessagingAgent)
+    sender = one_of(MessagingAgent, sim, source)
     start = passages[0].sent
     if (target, id) in sender.unacked:
         return _until_stop(sim, Stay(start, ONGOING, tone="warn"), source)

@@ -166,8 +166,7 @@ def allocations(sim: NegotiationRun, configuration: Configuration) -> Allocation
 
 
 def _allocation_row(sim: NegotiationRun, resource: str, owner_id: int) -> AllocationRow:
-    owner = sim.agents[owner_id]
-    assert isinstance(owner, Owner)
+    owner = one_of(Owner, sim, owner_id)
     table, capacity = owner.table, owner.capacity[resource]
     sessions = sorted(table.holders(resource), key=lambda session: session.process)
     queue = [sim.names[process] for process in table.queue if resource in table.sessions[process].wanted]
@@ -235,8 +234,7 @@ def _share_bars(sim: NegotiationRun) -> Bars:
 
 def _banker_table(sim: NegotiationRun, configuration: Configuration) -> Words:
     """Build the banker's table, as textbooks show it, with a safe order of completion."""
-    banker = sim.agents[configuration.processes]
-    assert isinstance(banker, Banker)
+    banker = one_of(Banker, sim, configuration.processes)
     table, resources = banker.table, configuration.resources
     sessions = sorted(table.sessions.values(), key=lambda session: session.process)
     rows: list[tuple[tuple[str, ...], Tone]] = [(("/".join(resources), "holds", "needs", "requests"), "dim")]

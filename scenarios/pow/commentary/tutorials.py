@@ -497,7 +497,6 @@ CATCH_UP = Experiment(
         "miner-5 is down from 40 s to 240 s. After the restart it loads its blocks from disk, asks a peer for the "
         "later headers, verifies them and fetches the blocks. Within seconds it mines on the same tip as the others."
     ),
-    params={},
     script="at 40s crash miner-5\nat 240s restart miner-5",
     keys="{crash} crashes and {restart} restarts the selected miner; the log of Messages shows getheaders and headers",
     seed=6,

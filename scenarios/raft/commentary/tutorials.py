@@ -48,7 +48,6 @@ LEADER = Experiment(
         "300 ms a follower becomes a candidate and starts a new term, with every committed entry in its log. At 3 s "
         "the old leader restarts as a follower."
     ),
-    params={},
     script="at 2s crash leader\nat 3s restart *",
     keys="{crash} crashes the selected server; the crown marks the leader",
     strict=True,
@@ -118,7 +117,6 @@ MINORITY = Experiment(
         "cannot commit, while the other four servers elect a new leader. After the heal at 3 s, the old leader sees "
         "the higher term, steps down and discards its uncommitted entries."
     ),
-    params={},
     script="at 1s partition leader,c-1 | *\nat 3s heal",
     keys="{partition} partitions the network, {heal} heals it",
     strict=True,

@@ -7,6 +7,7 @@ from typing import Any, ClassVar
 from msgspec import Struct
 
 from engine.base.bounded import Recent
+from engine.declarations.decorators import one_of
 from scenarios.real_programs.blind_spots import BlindSpot, Watcher
 from scenarios.real_programs.observed import Participant
 from scenarios.real_programs.otlp.run import OtlpRun
@@ -139,6 +140,4 @@ class Receiver(Watcher, Participant):
 
 
 def receiver_of(sim: OtlpRun) -> Receiver:
-    receiver = sim.agents[sim.ids[RECEIVER]]
-    assert isinstance(receiver, Receiver)
-    return receiver
+    return one_of(Receiver, sim, sim.ids[RECEIVER])

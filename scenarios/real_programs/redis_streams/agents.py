@@ -7,6 +7,7 @@ from msgspec import Struct
 
 from engine.base.bounded import Recent
 from engine.base.duration import SECOND, brief_duration
+from engine.declarations.decorators import one_of
 from scenarios.real_programs.blind_spots import BlindSpot, Watcher
 from scenarios.real_programs.observed import Participant
 from scenarios.real_programs.redis_streams.notes import Stuck, WorkerStarts
@@ -114,6 +115,4 @@ class Worker(Participant):
 
 
 def server_of(sim: RedisRun) -> Server:
-    server = sim.agents[sim.ids[SERVER]]
-    assert isinstance(server, Server)
-    return server
+    return one_of(Server, sim, sim.ids[SERVER])

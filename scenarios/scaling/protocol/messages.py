@@ -27,6 +27,9 @@ TASK_NAME = "task {task}"
 TASK = Field("task", "the number of the task")
 WORK = Field("work", "the run time on a worker of normal speed", format="duration")
 PRIORITY = Field("priority", "a saturated pool sheds low priority first", format=lambda value, _: PRIORITY_NAMES[value])
+SPEED = Field(
+    "speed", "relative to a normal worker", format=lambda value, formatter: formatter.text(value / 1000, "percent")
+)
 KIND = Field("taskType", "workers that specialize in this type are preferred", "kind", optional=True)
 SESSION = Field("registrationNumber", "counts the worker's registrations", "session")
 
@@ -173,11 +176,7 @@ class Hello(Message):
         "RegisterWorker",
         SESSION,
         Field("justStarted", "the worker has just started, and holds no earlier tasks", "afresh"),
-        Field(
-            "speed",
-            "relative to a normal worker",
-            format=lambda value, formatter: formatter.text(value / 1000, "percent"),
-        ),
+        SPEED,
         KIND,
         short_label="Register",
         rule="Add the worker to the pool with a new lease, and reclaim its tasks if it has restarted. Tell it to "

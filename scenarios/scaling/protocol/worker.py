@@ -30,11 +30,7 @@ class Worker(messages.PoolAgent):
         ),
         Field("queued", "assigned tasks that have not started", "waiting", count=True),
         Field("completed", "tasks finished since its start", "done"),
-        Field(
-            "speed",
-            "relative to a normal worker",
-            format=lambda value, formatter: formatter.text(value / 1000, "percent"),
-        ),
+        messages.SPEED,
         Field("manager", "the agent that assigns its tasks"),
         Field("registrationNumber", "counts its registrations", "session"),
         timers={"heartbeat": "heartbeat interval", "done": "task work", "ready": "start-up"},

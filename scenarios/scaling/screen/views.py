@@ -24,6 +24,7 @@ from engine.base.viewdata.main_view import (
 )
 from engine.base.viewdata.panes import AgentRow
 from engine.declarations.agent import Agent
+from engine.declarations.decorators import one_of
 from engine.declarations.normal_case import TITLE
 from engine.declarations.sampled_metrics import measure_sampled
 from engine.runtime.observers.fault_kinds import FaultKind
@@ -281,8 +282,7 @@ def _row_label(sim: ScalingRun, agent: int) -> tuple[str, Tone]:
     entry = cluster.find_record(sim, agent)
     if entry is None and agent in sim.lifecycle.departures:
         return "terminated", "dim"
-    worker = sim.agents[agent]
-    assert isinstance(worker, Worker)
+    worker = one_of(Worker, sim, agent)
     health, text, tone, _ = worker_status(sim, worker)
     if entry is None:
         return text if sim.is_up(agent) else "declared dead", "dim"

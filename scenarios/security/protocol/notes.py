@@ -2,7 +2,6 @@
 
 from typing import Literal
 
-from engine.base.tone import Tone
 from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet, Repeated
 from scenarios.security.protocol.decisions import Decision
@@ -117,6 +116,7 @@ class Alarm(Note):
 class Attacked(Note):
     how: Interference
     victim: AgentId
+    tone = "violet"
 
     display = NoteDisplay(Field("attack", "what the adversary did to the message", "how"))
 
@@ -128,9 +128,6 @@ class Attacked(Note):
             "forged": "The adversary forges a task from {victim}.",
             "intercepted": "The adversary answers a handshake from {victim} itself.",
         }[self.how]
-
-    def get_tone(self) -> Tone:
-        return "violet"
 
 
 class Injected(Quiet):

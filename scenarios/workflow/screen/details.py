@@ -12,7 +12,7 @@ from scenarios.workflow.checks.report import duration_of
 from scenarios.workflow.commentary.headlines import activity
 from scenarios.workflow.protocol.asl import history, model
 from scenarios.workflow.protocol.asl.execution import SUCCEEDED, Execution
-from scenarios.workflow.protocol.asl.values import to_text
+from scenarios.workflow.protocol.asl.values import as_text
 from scenarios.workflow.protocol.notes import long_duration
 from scenarios.workflow.protocol.orchestrator import Orchestrator
 from scenarios.workflow.protocol.results import Summary
@@ -31,8 +31,7 @@ _NESTED_FIELDS = ("Type", *model.BRANCH_FIELDS)
 
 
 def _brief(value: object) -> str:
-    text = value if isinstance(value, str) else to_text(value)
-    return abbreviate(text, MAX_VALUE_LENGTH)
+    return abbreviate(as_text(value), MAX_VALUE_LENGTH)
 
 
 def execution_list(sim: WorkflowRun) -> Words:

@@ -26,6 +26,7 @@ from scenarios.common.reason_facts import (
     own_fault,
     true_time,
 )
+from scenarios.common.silence import is_separated
 
 MAX_FAILED_AWARDS = 2  # that one answer explains
 AGENT_FAULTS = (*STOP_KINDS, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)
@@ -263,7 +264,6 @@ def _partition(evidence: AuctionEvidence) -> Points:
         if (leader := waiting.working_leader(sim, managers)) is None:
             yield from leadership.no_leader(evidence, managers)
             continue
-        blocks = sim.network.blocks
-        if cut := [one.id for one in cluster.workers(sim) if blocks(leader.id, one.id) or blocks(one.id, leader.id)]:
+        if cut := [one.id for one in cluster.workers(sim) if is_separated(sim, leader.id, one.id)]:
             yield by_rule(_window_rule(evidence), f"{leader.name} can get no reply from {evidence.names(cut)}.")
         yield by_rule(leadership.ACK_RULE, f"{leader.name} can still renew its lease.")

@@ -3,6 +3,7 @@
 from msgspec import field
 
 from engine.declarations.display import Formatter
+from scenarios.crdt.protocol.clocks import ahead_of
 from scenarios.crdt.protocol.datatypes.base import Operation, Payload, Request
 
 
@@ -30,8 +31,8 @@ class PnCounter(Payload):
         totals[operation.replica] = totals.get(operation.replica, 0) + abs(operation.amount)
 
     def merge(self, other: PnCounter) -> None:
-        self.increments |= _greater_totals(other.increments, self.increments)
-        self.decrements |= _greater_totals(other.decrements, self.decrements)
+        self.increments |= ahead_of(other.increments, self.increments)
+        self.decrements |= ahead_of(other.decrements, self.decrements)
 
     def delta(self, operation: Increment) -> PnCounter:
         """Return the replica's new total. Unlike the amount, it can be merged twice."""
@@ -41,16 +42,10 @@ class PnCounter(Payload):
         return PnCounter(decrements={replica: self.decrements[replica]})
 
     def new_part(self, delta: PnCounter) -> PnCounter:
-        return PnCounter(
-            _greater_totals(delta.increments, self.increments), _greater_totals(delta.decrements, self.decrements)
-        )
+        return PnCounter(ahead_of(delta.increments, self.increments), ahead_of(delta.decrements, self.decrements))
 
     def copy(self) -> PnCounter:
         return PnCounter(dict(self.increments), dict(self.decrements))
 
     def values(self) -> list[str]:
         return [str(sum(self.increments.values()) - sum(self.decrements.values()))]
-
-
-def _greater_totals(totals: dict[int, int], than: dict[int, int]) -> dict[int, int]:
-    return {replica: total for replica, total in totals.items() if total > than.get(replica, 0)}

@@ -3,6 +3,7 @@
 from collections.abc import Collection
 
 from engine.base.duration import brief_duration
+from engine.declarations.decorators import one_of
 from engine.protocols.replicated import Request
 from engine.tools.explanation.reasons.fate_sentences import describe_fates
 from engine.tools.explanation.reasons.fates import Fates
@@ -88,8 +89,7 @@ def lag(evidence: PbftEvidence, replica: Replica) -> Points:
 
 def request_fates(evidence: PbftEvidence, request: Request, to: int | None = None) -> Fates:
     """Return the fates of the copies of `request` that were sent before the present moment, by anyone."""
-    client = evidence.sim.agents[request.client]
-    assert isinstance(client, Client)
+    client = one_of(Client, evidence.sim, request.client)
     fates = evidence.fates(
         Request,
         since=client.sent_at if client.timestamp == request.timestamp else 0,

@@ -32,7 +32,7 @@ def explain_note(evidence: PowEvidence, noted: Noted[Any]) -> Points:
 def _found(evidence: PowEvidence, noted: Noted[notes.Found]) -> Points:
     sim, node = evidence.sim, miner(evidence.sim, noted.agent)
     if noted.data.hidden:
-        yield _describe_private_block(node, noted)
+        yield _describe_private_block(node)
         return
     target = _latest_block(node).body.header.target
     yield by_rule(
@@ -44,7 +44,7 @@ def _found(evidence: PowEvidence, noted: Noted[notes.Found]) -> Points:
 def _fork(evidence: PowEvidence, noted: Noted[notes.Fork]) -> Points:
     sim, node, fork = evidence.sim, miner(evidence.sim, noted.agent), noted.data
     if fork.hidden:
-        yield _describe_private_block(node, noted)
+        yield _describe_private_block(node)
         return
     trees = [
         other.tree for other in running_miners(sim) if short_id(other.tree.id_at(fork.height) or b"") == fork.rival
@@ -61,7 +61,7 @@ def _fork(evidence: PowEvidence, noted: Noted[notes.Fork]) -> Points:
             yield from explain_delay(evidence, node, first, noted.time)
 
 
-def _describe_private_block(node: Miner, noted: Noted[Any]) -> Statement:
+def _describe_private_block(node: Miner) -> Statement:
     if isinstance(node.strategy, faults.Withholder):
         return by_rule(attacks.WITHHOLDER_RULE, f"{node.name} then had {plural(len(node.hidden), 'withheld block')}.")
     if isinstance(node.strategy, faults.Selfish):

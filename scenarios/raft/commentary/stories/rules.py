@@ -1,10 +1,8 @@
 """The rules by which Raft absorbs a fault without an election or a repair of a log."""
 
-from collections.abc import Callable
-
 from engine.base.duration import MILLISECOND, NEVER, format_span
 from engine.base.plural import plural
-from engine.declarations.stories import Effect, Rule, StoryStop
+from engine.declarations.stories import Effect, StoryStop
 from engine.runtime.observers.fault_kinds import NORMAL_SLOWNESS
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
@@ -108,25 +106,21 @@ def _repair(sim: RaftRun, change: FaultOrRepair, leader: Server) -> StoryStop:
     return StoryStop(f"{GUARANTEE}, because {STORED_BY_QUORUM}. {led}.", f"{GUARANTEE}: {STORED_BY_QUORUM}.")
 
 
-def _with_leader(rule: Callable[[RaftRun, FaultOrRepair, Server], StoryStop | None]) -> Rule:
-    """Return a rule that applies only while a leader runs."""
-
-    def apply(sim: RaftRun, change: FaultOrRepair) -> StoryStop | None:
-        leader = cluster.current_leader(sim)
-        if leader is None or not sim.is_up(leader.id):
-            return StoryStop(f"{GUARANTEE}: {STORED_BY_QUORUM}.", tone="warn")
-        return rule(sim, change, leader)
-
-    return apply
-
-
 RULES = {
-    Effect.SILENCE: _with_leader(_silence),
-    Effect.LOSS: _with_leader(_loss),
-    Effect.DELAY: _with_leader(_delay),
-    Effect.DUPLICATES: _with_leader(_duplicates),
-    Effect.CLOCK: _with_leader(_clock),
-    Effect.PACE: _with_leader(_delay),
-    Effect.LIES: _with_leader(_lies),
-    Effect.REPAIR: _with_leader(_repair),
+    Effect.SILENCE: _silence,
+    Effect.LOSS: _loss,
+    Effect.DELAY: _delay,
+    Effect.DUPLICATES: _duplicates,
+    Effect.CLOCK: _clock,
+    Effect.PACE: _delay,
+    Effect.LIES: _lies,
+    Effect.REPAIR: _repair,
 }
+
+
+def absorbing_rule(sim: RaftRun, change: FaultOrRepair) -> StoryStop | None:
+    """Return the rule for the effect of `change`. The `RULES` apply only while a leader runs."""
+    leader = cluster.current_leader(sim)
+    if leader is None or not sim.is_up(leader.id):
+        return StoryStop(f"{GUARANTEE}: {STORED_BY_QUORUM}.", tone="warn")
+    return RULES[change.effect](sim, change, leader)

@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from engine.base.streams import Stream
 from scenarios.workflow.protocol.asl.values import (
     PLACEHOLDER,
+    as_text,
     check_nesting,
     from_text,
     is_number,
@@ -62,11 +63,7 @@ def _formatted(value: Any) -> str:
     """Return `value` as States.Format writes it. Objects and arrays have Java's notation, not that of JSON."""
     if isinstance(value, dict):
         return "{" + ", ".join([f"{key}={_formatted(member)}" for key, member in value.items()]) + "}"
-    return f"[{', '.join(map(_formatted, value))}]" if isinstance(value, list) else _as_string(value)
-
-
-def _as_string(value: Any) -> str:
-    return value if isinstance(value, str) else to_text(value)
+    return f"[{', '.join(map(_formatted, value))}]" if isinstance(value, list) else as_text(value)
 
 
 def _string_to_json(text: str) -> Any:
@@ -124,7 +121,7 @@ def hash_of(data: Any, algorithm: str) -> str:
         raise ValueError(f"the algorithm must be one of {', '.join(HASH_ALGORITHMS)}")
     check_nesting(data)
     name = algorithm.replace("-", "").lower()
-    return hashlib.new(name, _as_string(data).encode(), usedforsecurity=False).hexdigest()
+    return hashlib.new(name, as_text(data).encode(), usedforsecurity=False).hexdigest()
 
 
 def _merge(first: dict[str, Any], second: dict[str, Any], is_deep: bool) -> dict[str, Any]:

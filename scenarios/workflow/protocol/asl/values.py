@@ -40,6 +40,11 @@ def to_text(value: Any) -> str:
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
+def as_text(value: Any) -> str:
+    """Return a string as it is, and any other value as JSON."""
+    return value if isinstance(value, str) else to_text(value)
+
+
 def from_text(text: str) -> Any:
     """Parse the JSON `text`. Raises ValueError."""
     try:

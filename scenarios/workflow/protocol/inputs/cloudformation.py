@@ -4,7 +4,14 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from scenarios.workflow.protocol.asl.values import MAX_DEPTH, MAX_PAYLOAD_BYTES, PLACEHOLDER, is_placeholder, to_text
+from scenarios.workflow.protocol.asl.values import (
+    MAX_DEPTH,
+    MAX_PAYLOAD_BYTES,
+    PLACEHOLDER,
+    as_text,
+    is_placeholder,
+    to_text,
+)
 
 MAX_TEXT_LENGTH = 8 * MAX_PAYLOAD_BYTES  # characters that the functions of one state machine may produce
 
@@ -203,11 +210,6 @@ def is_function(value: Any) -> bool:
 def as_object(value: Any) -> dict[str, Any]:
     """Return `value` if it is an object, and otherwise an empty one."""
     return value if isinstance(value, dict) else {}
-
-
-def as_text(value: Any) -> str:
-    """Return `value` as a parameter or a substitution holds it."""
-    return value if isinstance(value, str) else to_text(value)
 
 
 def _default_of(parameter: Mapping[str, Any]) -> str | list[str] | None:

@@ -14,9 +14,9 @@ from scenarios.workflow.protocol.asl.errors import DocumentError
 from scenarios.workflow.protocol.asl.json_reader import parse_json
 from scenarios.workflow.protocol.asl.rewriting import with_typed_settings
 from scenarios.workflow.protocol.asl.source import Document
-from scenarios.workflow.protocol.asl.values import PLACEHOLDER, is_placeholder
+from scenarios.workflow.protocol.asl.values import PLACEHOLDER, as_text, is_placeholder
 from scenarios.workflow.protocol.inputs import stacks
-from scenarios.workflow.protocol.inputs.cloudformation import ResolutionError, Resolver, as_object, as_text, is_function
+from scenarios.workflow.protocol.inputs.cloudformation import ResolutionError, Resolver, as_object, is_function
 from scenarios.workflow.protocol.inputs.loading import DEFINITION_FILE, definition_name, load_definition
 
 _EVALUATED_FUNCTIONS = ("Ref", "Fn::GetAtt", "Fn::Sub", "Fn::Join", "Fn::If", "Fn::ToJsonString")
