@@ -80,7 +80,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
         Pattern("broadcast", _demo("pattern=broadcast"), "Each message goes to all other endpoints."),
         Pattern("request/response", _demo("pattern=request"), "A requester retries until it has the response."),
         Pattern(
-            "message routing", _demo("steps=yes"), "A router sends each line of an order to that product's translator.", "router"
+            "message routing", _demo("steps=yes"), "A router picks a translator for each line of an order.", "router"
         ),
         Pattern(
             "message transformation", _demo("steps=yes"), "A translator rewrites “2 tea” as “tea x2”.", "translator"
@@ -202,7 +202,7 @@ PATTERNS: dict[str, tuple[Pattern, ...]] = {
         Pattern(
             "predictive load balancing",
             _demo("routing=predictive", "spread=4", "policy=fixed", "workers=4", "arrivals=poisson", "arrival_rate=7"),
-            "Each task goes to the worker that is predicted to finish it first. The Events pane compares the predictions.",
+            "Each task goes to the worker that is predicted to finish it first. The Events pane shows why.",
             "predictive routing",
         ),
         Pattern("predictive scaling", _tutorial("wave"), "A forecast starts workers before the load rises."),
