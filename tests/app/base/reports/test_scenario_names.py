@@ -5,6 +5,7 @@ import json
 import pytest
 
 from app.base.reports.scenario_names import scenario_names
+from engine.declarations.parts import parts_of_agent
 from engine.runtime.events import KIND, Kind
 from engine.runtime.execution.conditions import read_condition
 from engine.runtime.execution.matching import pattern_of_timer
@@ -46,3 +47,10 @@ def test_every_timer_of_the_demo_is_listed(name):
         sim.run(events=300)
         timers = [event for event in sim.trace.ring if event[KIND] == Kind.TIMER]
         assert {pattern_of_timer(sim, timer).name for timer in timers} <= set(listed["timers"])
+
+
+def test_the_attribute_of_a_part_is_listed_under_the_roles_that_have_the_part():
+    sim, listed = launch("auction", {}, 0), scenario_names(find("auction"))["attributes"]
+    manager = next(agent for agent in sim.agents if agent.role == "manager")
+    names = listed.keys() & vars(parts_of_agent(manager)["leadership"])
+    assert names and {listed[name].partition(":")[0] for name in names} == {"manager, standby"}
