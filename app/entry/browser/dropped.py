@@ -1,10 +1,7 @@
 """Opens a recording that the user dropped on the page, or chose in the file picker."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
@@ -18,10 +15,8 @@ from app.runs.recordings.loader import open_recording
 from app.runs.recordings.recording import RecordingError
 from app.runs.recordings.source import is_same_source
 from app.runs.recordings.trust import Trust
+from engine.declarations.scenario import Scenario
 from scenarios.registry import WATCH_SCENARIOS, find, is_file_name, read_file
-
-if TYPE_CHECKING:
-    from engine.declarations.scenario import Scenario
 
 
 class _SiteTrust(Trust):

@@ -13,6 +13,7 @@ from app.entry.commandline.options import (
     json_option,
     parse_param_options,
     preset_option,
+    print_json,
     print_warnings,
     scenario_argument,
     settings_option,
@@ -83,7 +84,6 @@ def check(
         check_exercise(try_exercise(scenario, None, settings, preset, seed), as_json=as_json)
         return 0
 
-    from app.base.reports import output
     from app.entry.commandline.check.checks import run_checks
     from app.entry.commandline.check.report import check_result_data, format_check_result
     from app.entry.commandline.check.subject import Subject
@@ -105,7 +105,7 @@ def check(
     has_passed = all(entry["passed"] for entry in reports)
     evidence = subject.evidence
     if as_json:
-        print_text(output.as_json({"scenario": scenario_class.name, "checks": reports, "evidence": evidence.as_data()}))
+        print_json({"scenario": scenario_class.name, "checks": reports, "evidence": evidence.as_data()})
     elif has_passed:
         print_text("\n" + evidence.report("✓ All checks passed."))
     if not has_passed or evidence.evaluation_error:
@@ -120,9 +120,7 @@ def list_scenarios(as_json: bool) -> None:
     from app.base.reports.scenario_list import format_scenario_list, scenario_list_data
 
     if as_json:
-        from app.base.reports import output
-
-        print_text(output.as_json(scenario_list_data()))
+        print_json(scenario_list_data())
     else:
         print_text(format_scenario_list())
 
@@ -138,7 +136,7 @@ def describe(scenario: str, as_json: bool) -> None:
     scenario_class = find(SCENARIO if is_definition_file(scenario) else scenario)
     if as_json:
         data = output.scenario_description_data(scenario_class)
-        print_text(output.as_json({**data, "experiments": list(map(_with_default_keys, data["experiments"]))}))
+        print_json({**data, "experiments": list(map(_with_default_keys, data["experiments"]))})
     else:
         print_text(output.format_scenario_description(scenario_class))
 
@@ -176,7 +174,6 @@ def paths(as_json: bool) -> None:
     from platformdirs import user_state_path
 
     from app.base.config.settings_file import settings_file
-    from app.base.reports import output
     from app.base.reports.formatting import format_table
     from app.runs.live.saving.recent import autosave_folder
     from app.ui.settings.themes import THEMES_FOLDER
@@ -188,6 +185,6 @@ def paths(as_json: bool) -> None:
         "state": user_state_path(PROGRAM),
     }
     if as_json:
-        print_text(output.as_json({name: str(path) for name, path in locations.items()}))
+        print_json({name: str(path) for name, path in locations.items()})
     else:
         print_text(format_table([(name, str(path)) for name, path in locations.items()]))

@@ -8,9 +8,17 @@ from typing import TYPE_CHECKING, Any
 import click
 
 from app.base.reports.plaintext import print_text
-from app.entry.commandline.options import allow_changed_option, json_option, scenario_file_option, side_option
+from app.entry.commandline.options import (
+    allow_changed_option,
+    json_option,
+    print_json,
+    scenario_file_option,
+    side_option,
+)
 from app.entry.commandline.recordings import read_and_check_recording
 from app.entry.commandline.types import UserPath
+from engine.base.duration import brief_duration
+from engine.base.plural import plural
 
 if TYPE_CHECKING:
     from app.runs.recordings.recording import Recording
@@ -39,14 +47,13 @@ def analyze(
 
     Exit status: 0 on success, with or without findings; 2 if the recording cannot be read.
     """
-    from app.base.reports import output
 
     recording, number = read_and_check_recording(file, allow_changed, "analyze", scenario_file)
     sides = range(len(recording.runs)) if side is None else [recording.side_index(side)]
     results = {recording.runs[index].label: _analyze(recording, number, index, every_event) for index in sides}
     if as_json:
         data = {label: _result_data(recording, *result) for label, result in results.items()}
-        print_text(output.as_json(data if len(data) > 1 else data.popitem()[1]))
+        print_json(data if len(data) > 1 else data.popitem()[1])
     else:
         print_text("\n\n".join([_format_result(recording, label, *result) for label, result in results.items()]))
 
@@ -107,8 +114,6 @@ def _result_data(recording: Recording, sim: Simulation, findings: Sequence[Findi
 def _format_result(recording: Recording, label: str, sim: Simulation, findings: Sequence[Finding], costs: Costs) -> str:
     from app.base.reports.formatting import format_table
     from app.runs.real_programs.watch.coverage import describe_coverage
-    from engine.base.duration import brief_duration
-    from engine.base.plural import plural
     from scenarios.real_programs.continuation.scenario import history_start
 
     title = (

@@ -12,6 +12,7 @@ from app.entry.commandline.options import (
     expand_definition,
     json_option,
     preset_option,
+    print_json,
     print_warnings,
     resolve_run_options,
     scenario_argument,
@@ -63,9 +64,7 @@ def bench(
     until_s = None if until is None else seconds(until)
     results = measure(lambda: launch(scenario_class, params, seed, commands), until_s)
     if as_json:
-        from app.base.reports import output
-
-        print_text(output.as_json({"scenario": scenario_class.name, "params": params, "seed": seed, **results}))
+        print_json({"scenario": scenario_class.name, "params": params, "seed": seed, **results})
     else:
         print_text(_format_results(results))
     return 0

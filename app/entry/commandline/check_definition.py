@@ -9,11 +9,10 @@ from typing import Any, NamedTuple
 import click
 from msgspec.structs import replace
 
-from app.base.reports import output
 from app.base.reports.plaintext import print_error, print_text
 from app.base.storage.files import STDOUT, open_output, shell_quote
 from app.base.system.platforms import program_command
-from app.entry.commandline.options import check_outputs
+from app.entry.commandline.options import check_outputs, print_json
 from app.entry.commandline.strict import strict_status
 from app.program import EXIT_FAILED, EXIT_USAGE
 from engine.base.plural import abbreviate_list, plural
@@ -70,7 +69,7 @@ def check_definition(
     test_cases = [] if errors or mocks is None else _write_mocks(file, params, mocks, seed, force=force)
     if as_json:
         written = {"mocks": mocks, "test_cases": [case._asdict() for case in test_cases]} if test_cases else {}
-        print_text(output.as_json({**_as_data(file, verdicts), "evidence": evidence.as_data(), **written}))
+        print_json({**_as_data(file, verdicts), "evidence": evidence.as_data(), **written})
     else:
         _print_verdicts(file, verdicts)
         _print_problems(errors)

@@ -4,9 +4,8 @@ from collections.abc import Sequence
 
 from msgspec.structs import replace
 
-from app.base.reports import output
 from app.base.reports.plaintext import print_text
-from app.entry.commandline.options import parse_param_options, print_warnings
+from app.entry.commandline.options import parse_param_options, print_json, print_warnings
 from app.runs.exercises.fit import find_cut_texts
 from app.runs.exercises.misreads import find_unknown_timers
 from app.runs.exercises.reader import read_exercise
@@ -46,7 +45,7 @@ def check_exercise(trial: Trial, *, as_json: bool) -> None:
     ]
     if as_json:
         run = {"scenario": trial.exercise.kind.name, "seed": tutorial.seed, "digest": trial.sim.digest}
-        print_text(output.as_json({"exercise": tutorial.title, **run, "steps": steps}))
+        print_json({"exercise": tutorial.title, **run, "steps": steps})
         return
     print_text(f"✓ {tutorial.title}: {plural(len(steps), 'step')} completed with seed {tutorial.seed}")
     for number, (step, played) in enumerate(zip(steps, trial.steps, strict=True), 1):

@@ -4,7 +4,6 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from app.base.reports import output
 from app.base.reports.plaintext import print_error, print_text
 from app.base.reports.progress import ProgressLine
 from app.base.reports.run_options import parameter_options
@@ -12,7 +11,7 @@ from app.base.storage.files import FileError, shell_quote, unused_file_name
 from app.base.system.interrupts import defer_signals
 from app.base.system.platforms import program_command
 from app.base.system.worker_pool import available_cores
-from app.entry.commandline.options import print_warnings
+from app.entry.commandline.options import print_json, print_warnings
 from app.entry.commandline.search_options import SearchOptions, given_options
 from app.entry.commandline.strict import strict_status
 from app.program import EXIT_FAILED, EXIT_INTERRUPTED
@@ -63,7 +62,7 @@ class HuntCommand:
             explanation = explain_violation(counterexample, self._spec, self.transcript(counterexample))
         if as_json:
             data = {**search.as_data(file, digest), "explanation": explanation_data(explanation), **more_data}
-            print_text(output.as_json(data))
+            print_json(data)
         elif counterexample is None or explanation is None:
             advice = self._spec.fault_advice
             hints = [] if advice in search.evidence.inconclusive else [advice[0].upper() + advice[1:]]

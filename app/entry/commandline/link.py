@@ -5,9 +5,11 @@ import time
 import click
 
 from app.base.reports.plaintext import print_error, print_text
+from app.base.storage.link_address import site_address
 from app.entry.commandline.options import allow_changed_option, scenario_file_option
 from app.entry.commandline.recordings import read_and_check_recording
 from app.entry.commandline.types import UserPath, VirtualTime
+from engine.base.duration import NEVER, format_duration
 
 
 @click.command()
@@ -22,12 +24,10 @@ def link(file: str, site: str | None, at: int | None, allow_changed: bool, scena
     The link holds one branch: the one that you left, or the second with FILE#2. `swarmscope replay LINK` opens it in a
     terminal.
     """
-    from app.base.storage.link_address import site_address
     from app.runs.links.writer import write_link
     from app.runs.live.launch import combine_runs
     from app.runs.recordings.replay import start_all_replays
     from app.ui.settings.settings import read_settings
-    from engine.base.duration import NEVER, format_duration
 
     settings = read_settings()
     address = settings.site if site is None else site_address(site)

@@ -10,7 +10,6 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 import click
-from click.core import ParameterSource
 
 from app.base.reports.plaintext import print_error
 from app.base.storage.files import STDOUT
@@ -19,6 +18,7 @@ from app.entry.commandline import screen
 from app.entry.commandline.options import (
     RECORDING_NEEDS_FILE,
     SCRIPT_NEEDS_FILE,
+    Decorator,
     check_outputs,
     force_option,
     print_warnings,
@@ -26,7 +26,7 @@ from app.entry.commandline.options import (
     script_option,
     viewing_options,
 )
-from app.entry.commandline.search_options import SearchOptions, search_options
+from app.entry.commandline.search_options import SearchOptions, is_given, search_options
 from app.entry.commandline.types import ParameterValue, Seed, UserPath, VirtualTime, once_option
 from engine.base.duration import seconds
 from engine.base.numbers import MAX_SEED
@@ -77,7 +77,7 @@ class _NodeCount(ParameterValue):
         return super().convert(value, click.Option(["--node-count", "nodes"]), ctx)
 
 
-def _parameter(*names: str, metavar: str, help: str) -> Callable[[Callable[..., int]], Callable[..., int]]:
+def _parameter(*names: str, metavar: str, help: str) -> Decorator:
     """Return an option that sets the scenario's parameter of the same name."""
     return click.option(*names, type=PARAMETER, metavar=metavar, help=help)
 
@@ -277,9 +277,8 @@ def _check_mode(*, hunt: bool, virtual_time: bool, real_time: bool) -> None:
     """Raise UsageError for an option that would have no effect."""
     if virtual_time and real_time:
         raise click.UsageError("--virtual-time and --real-time select different clocks; keep one of them")
-    ctx = click.get_current_context()
-    for option in ctx.command.params:
-        if ctx.get_parameter_source(option.name or "") != ParameterSource.COMMANDLINE:
+    for option in click.get_current_context().command.params:
+        if not is_given(option.name or ""):
             continue
         flag = option.opts[0]
         if option.name in SearchOptions._fields and option.name != "strict" and not hunt:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -10,7 +10,7 @@ import click
 from click.core import ParameterSource
 
 from app.base.storage.files import STDOUT, FileError, check_new_file
-from app.entry.commandline.options import check_outputs
+from app.entry.commandline.options import Decorator, check_outputs, option_group
 from app.entry.commandline.strict import strict_option
 from app.entry.commandline.types import VirtualTime, once_option
 from engine.base.duration import format_duration
@@ -39,9 +39,9 @@ class BudgetType(click.ParamType["Budget"]):
             self.fail(str(error), param, ctx)
 
 
-def search_options(*, faults_help: str) -> Callable[[Callable[..., int]], Callable[..., int]]:
+def search_options(*, faults_help: str) -> Decorator:
     """Return a decorator that adds an option for each field of `SearchOptions`."""
-    options = [
+    return option_group(
         once_option("--invariant", metavar="NAME", default="", help="Check only this invariant. Default: all."),
         click.option(
             "--budget",
@@ -68,14 +68,7 @@ def search_options(*, faults_help: str) -> Callable[[Callable[..., int]], Callab
             help="With --exhaustive, place no fault after this virtual time. `hunt` also stops each run there.",
         ),
         strict_option,
-    ]
-
-    def add_options(command: Callable[..., int]) -> Callable[..., int]:
-        for option in reversed(options):
-            command = option(command)
-        return command
-
-    return add_options
+    )
 
 
 class SearchOptions(NamedTuple):

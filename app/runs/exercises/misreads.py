@@ -1,10 +1,7 @@
 """Finds the lines of a valid exercise that probably do not mean what their author intended."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from app.base.system.platforms import program_command
 from app.runs.exercises.syntax import COMMAND, STEP_FIELDS, Line, LineGroup
@@ -16,9 +13,7 @@ from engine.base.errors import abbreviate
 from engine.declarations.labels import fold_name
 from engine.runtime.events import KIND, TARGET, Kind
 from engine.runtime.execution import matching
-
-if TYPE_CHECKING:
-    from engine.simulation import Simulation
+from engine.simulation import Simulation
 
 _STEP_HEADING = re.compile(r"##+[\s*]*step\b|#[\s*]*step\s*[0-9]*[\s*]*(:|$)", re.IGNORECASE)
 _FIELD_HEADING = re.compile(rf"##+[\s*]*({'|'.join(STEP_FIELDS[1:])})[\s*]*:", re.IGNORECASE)

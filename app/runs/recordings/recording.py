@@ -1,21 +1,17 @@
 """The contents of a recording, as plain data."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from app.runs.rewinding.branches import DigestMark
+from app.runs.rewinding.results import BranchResults
 from app.version import __version__
+from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.errors import SwarmscopeError
 from engine.base.viewdata.attachments import Attachment
-
-if TYPE_CHECKING:
-    from app.runs.rewinding.results import BranchResults
-    from engine.base.commands.vocabulary import ScheduledCommand
-    from engine.declarations.scenario import Scenario
+from engine.declarations.scenario import Scenario
 
 
 class RecordingError(SwarmscopeError):

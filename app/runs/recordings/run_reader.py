@@ -1,10 +1,8 @@
 """Parse the body of a recording: the branches, commands, digests and results of one run."""
 
-from __future__ import annotations
-
 import json
 import re
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from app.runs.recordings.format import MARK_WORDS, NOTHING_LATER, remove_executed
 from app.runs.recordings.recording import RecordedBranch, RecordedRun
@@ -14,9 +12,7 @@ from engine.base.commands.grammar import parse
 from engine.base.commands.vocabulary import ScheduledCommand, Stop
 from engine.base.duration import parse_duration
 from engine.base.errors import CommandError, ParameterError
-
-if TYPE_CHECKING:
-    from engine.declarations.scenario import Scenario
+from engine.declarations.scenario import Scenario
 
 MARK = re.compile(r"(?:digest|end) ([0-9]{1,18}) (\S+) ([0-9a-f]{32})")
 MAX_SHARED_COMMANDS = 60_000_000

@@ -3,13 +3,10 @@
 A recording alone never causes code to run. The user must name the file, keep it in a trusted folder, or confirm.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Callable, Collection
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import click
 
@@ -18,10 +15,8 @@ from app.runs.recordings.recording import RecordingError
 from app.runs.recordings.source import is_same_source
 from engine.base.errors import SwarmscopeError, abbreviate
 from engine.base.printable import clean
+from engine.declarations.scenario import Scenario
 from scenarios.registry import BUILT_IN, find, is_file_name, load_file, read_file
-
-if TYPE_CHECKING:
-    from engine.declarations.scenario import Scenario
 
 MAX_NAME_LENGTH = 200  # Longer names are truncated in messages.
 

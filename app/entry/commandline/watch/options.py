@@ -25,6 +25,7 @@ from app.entry.commandline.options import (
     SCRIPT_NEEDS_FILE,
     check_outputs,
     force_option,
+    option_group,
     print_warnings,
     read_script,
     script_option,
@@ -38,7 +39,6 @@ if TYPE_CHECKING:
     from app.runs.real_programs.realtime.run import RealTimeRun, Source
     from engine.base.commands.vocabulary import ScheduledCommand
 
-Callback = Callable[..., int]
 ScriptCheck = Callable[[Sequence["ScheduledCommand"]], None]
 
 _BYTES_PER_UNIT = {"": 1, "b": 1, "k": 1_000, "kb": 1_000, "kib": 1 << 10, "m": 10**6, "mb": 10**6, "mib": 1 << 20}
@@ -102,7 +102,7 @@ record_option = click.option("--record", metavar="FILE", type=UserPath(), help="
 seed_option = click.option(
     "--seed", type=Seed(), metavar="N", default=0, show_default=True, help="Seed of the faults that apply to a share."
 )
-_WATCH_OPTIONS = (
+watch_options = option_group(
     click.option(
         "--time-limit", type=VirtualTime(), metavar="T", help="Stop after this time (default: at Ctrl+C or SIGTERM)."
     ),
@@ -113,7 +113,8 @@ _WATCH_OPTIONS = (
     click.option("--json", "as_json", is_flag=True, help="Run headless, and print JSON at the end."),
     viewing_options,
 )
-_LISTENER_OPTIONS = (
+# The arguments of `Listener`.
+listener_options = option_group(
     click.option("--host", default="127.0.0.1", metavar="ADDRESS", help="Address to listen on (default: 127.0.0.1)."),
     click.option(
         "--allow-origin",
@@ -144,20 +145,6 @@ class WatchOptions(NamedTuple):
     @property
     def is_headless(self) -> bool:
         return self.headless or self.as_json or not screen.has_terminal()
-
-
-def watch_options(command: Callback) -> Callback:
-    """Add the options that fill `WatchOptions` to `command`."""
-    for option in reversed(_WATCH_OPTIONS):
-        command = option(command)
-    return command
-
-
-def listener_options(command: Callback) -> Callback:
-    """Add `host` and `allowed_origins`, the arguments of `Listener`, to `command`."""
-    for option in reversed(_LISTENER_OPTIONS):
-        command = option(command)
-    return command
 
 
 def launch_watch(
