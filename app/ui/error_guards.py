@@ -17,7 +17,7 @@ from textual.strip import Strip
 from textual.widget import Widget
 
 from app.ui.textual_internals import catch_handler_errors, disable_markup
-from widgets.kit.text import clean, is_clean
+from widgets.kit.text import clean
 
 DRAW_ERROR = "✗ drawing failed"
 
@@ -58,7 +58,7 @@ def _guard_dismiss(screen: Screen[Any]) -> None:
 
 
 def _without_control_characters(strip: Strip) -> Strip:
-    if is_clean(strip.text):  # one check for the whole line is faster than one for each segment
+    if strip.text.isprintable():  # one check for the whole line is faster than one for each segment
         return strip
     return Strip([Segment(clean(text), style) for text, style, _ in strip], strip.cell_length)
 

@@ -16,11 +16,6 @@ _ESCAPE_SEQUENCE = re.compile(
 _JOINERS = "\u200c\u200d"  # the zero-width non-joiner and joiner, as in Persian words and emoji
 
 
-def is_clean(text: str) -> bool:
-    """Return whether `text` has only printable characters."""
-    return text.isprintable()
-
-
 @lru_cache(maxsize=4096)
 def clean(text: str) -> str:
     """Replace the unprintable characters of `text`: whitespace by a space, and all others by U+FFFD.

@@ -48,7 +48,8 @@ class AgentsTable(LineList):
         self._lines: tuple[Any, Sequence[int]] = (None, ())  # cache key, and the index of the row on each line
         self.is_zoomed = False
         self._filter = ""
-        self._selected_id: int | None = None
+        self.selected_id: int | None = None
+        """The id of the agent under the cursor."""
         self._table_layout = TableLayout()
         self.throttle = LayoutThrottle()
         self._widths = ColumnWidths()
@@ -56,11 +57,6 @@ class AgentsTable(LineList):
         self._summary: tuple[Any, Line] = (None, [])  # cache key and line
         self._update_count = 0
         self._peak_rows = 0  # keeps the header from flickering as agents join and leave
-
-    @property
-    def selected_id(self) -> int | None:
-        """The id of the agent under the cursor."""
-        return self._selected_id
 
     def show(self, view: AgentsView) -> None:
         """Draw `view`, keeping the selection."""
@@ -74,7 +70,7 @@ class AgentsTable(LineList):
 
     def select(self, agent: int | None) -> None:
         """Move the cursor to `agent` without posting a message."""
-        self._selected_id = agent
+        self.selected_id = agent
         self._update_rows()
         if self.cursor is not None:
             self.move_cursor(self.cursor, announce=False)
@@ -91,8 +87,8 @@ class AgentsTable(LineList):
         self._concerns = [concerns.get(row.id, Concern.NONE) for row in self._shown_rows] if concerns else []
         self._update_count += 1
         self._measure()
-        if self._selected_id is None and self._shown_rows:
-            self._selected_id = self._shown_rows[0].id
+        if self.selected_id is None and self._shown_rows:
+            self.selected_id = self._shown_rows[0].id
         self._restore_cursor()
         self.rows_changed()
 
@@ -117,12 +113,12 @@ class AgentsTable(LineList):
     def _restore_cursor(self) -> None:
         """Move the cursor to the selected agent's row. If that agent has left, select its successor."""
         rows, cursor = self._shown_rows, self.cursor
-        if cursor is not None and cursor < len(rows) and rows[cursor].id == self._selected_id:
+        if cursor is not None and cursor < len(rows) and rows[cursor].id == self.selected_id:
             return
-        position = next((index for index, row in enumerate(rows) if row.id == self._selected_id), None)
+        position = next((index for index, row in enumerate(rows) if row.id == self.selected_id), None)
         if position is None and rows and not self._filter:
             position = min(cursor or 0, len(rows) - 1)
-            self._selected_id = rows[position].id
+            self.selected_id = rows[position].id
         self.cursor = position
         if position is not None:
             self.reveal(position)
@@ -130,7 +126,7 @@ class AgentsTable(LineList):
     def move_cursor(self, index: int, announce: bool = True) -> None:
         """Select the agent in row `index`."""
         if self.rows:
-            self._selected_id = self._shown_rows[max(0, min(index, self.rows - 1))].id
+            self.selected_id = self._shown_rows[max(0, min(index, self.rows - 1))].id
         super().move_cursor(index, announce)
         self._measure()
         self.rows_changed()

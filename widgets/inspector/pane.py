@@ -9,7 +9,7 @@ from engine.base.duration import spaced_duration
 from engine.base.tone import Health
 from engine.base.viewdata.panes import AgentRow, Inspection, Item
 from widgets.inspector.value_diff import format_differences, format_state_change, pair_items, preview_contents
-from widgets.kit.glyphs import CLOSED, DIFFERS, DURABLE, EVENT_TONE, HEALTH, HEALTH_TONE, OPEN, event_glyph
+from widgets.kit.glyphs import CLOSED, DIFFERS, DURABLE, EVENT_TONE, HEALTH, HEALTH_TONE, LOST, OPEN, event_glyph
 from widgets.kit.line_list import LineList
 from widgets.kit.palette import text_ink
 from widgets.kit.text import (
@@ -32,7 +32,6 @@ _MEANING_GAP = 3
 
 STATE, OTHER_STATE, LAST_CHANGE = "State", "Other state", "Last change"
 TIMERS, MESSAGES, LAST_EVENTS = "Timers", "Messages", "Last events"
-LOST = "✕"
 _DOWN = (Health.CRASHED, Health.FAILED)
 
 Path = tuple[str, ...]

@@ -7,7 +7,6 @@ from functools import lru_cache
 from rich.cells import cell_len, chop_cells, set_cell_size
 
 from engine.base.printable import clean as clean
-from engine.base.printable import is_clean as is_clean
 from widgets.kit.glyphs import ELLIPSIS
 
 Line = list[tuple[str, str]]

@@ -82,7 +82,9 @@ class MainViewBody(CachedDrawing, can_focus=True):
 
     @viewport.setter
     def viewport(self, viewport: Viewport) -> None:
-        self._set_viewport(viewport)
+        if viewport != self._viewport:
+            self._viewport = viewport
+            self.redraw_changed()
 
     @property
     def selection_owner(self) -> int | None:
@@ -140,7 +142,7 @@ class MainViewBody(CachedDrawing, can_focus=True):
 
     def select(self, key: str) -> None:
         """Select the item with this key without posting a message."""
-        self._set_viewport(self._viewport._replace(selected=key))
+        self.viewport = self._viewport._replace(selected=key)
 
     def select_match(self, text: str, direction: int) -> bool:
         """Select the next item whose key contains `text`, or the previous one if `direction` is -1.
@@ -154,10 +156,6 @@ class MainViewBody(CachedDrawing, can_focus=True):
     def action_move(self, dx: int, dy: int) -> None:
         """Move the selection in direction (dx, dy)."""
         self._navigate(self._navigator.move, dx, dy)
-
-    def action_scroll_back(self, columns: int) -> None:
-        """Scroll `columns` towards older data."""
-        self._navigate(self._navigator.scroll_back, columns)
 
     def action_page(self, pages: int) -> None:
         """Scroll `pages` towards newer data."""
@@ -187,7 +185,7 @@ class MainViewBody(CachedDrawing, can_focus=True):
         if event.ctrl:
             self.action_zoom_by(1)
         else:
-            self.action_scroll_back(SCROLL_COLUMNS)
+            self._navigate(self._navigator.scroll_back, SCROLL_COLUMNS)
 
     def on_mouse_scroll_down(self, event: events.MouseScrollDown) -> None:
         """Scroll forward, or zoom out if Ctrl is held."""
@@ -195,7 +193,7 @@ class MainViewBody(CachedDrawing, can_focus=True):
         if event.ctrl:
             self.action_zoom_by(-1)
         else:
-            self.action_scroll_back(-SCROLL_COLUMNS)
+            self._navigate(self._navigator.scroll_back, -SCROLL_COLUMNS)
 
     def _navigate(self, step: Callable[..., Viewport | None], *args: int | str) -> bool:
         """Call a method of the navigator, and show the viewport that it returns. Return whether there is one."""
@@ -210,14 +208,9 @@ class MainViewBody(CachedDrawing, can_focus=True):
     def _go_to(self, viewport: Viewport) -> None:
         """Show `viewport`, and post a message if it has another selection."""
         is_new_selection = viewport.selected != self.selected
-        self._set_viewport(viewport)
+        self.viewport = viewport
         if is_new_selection:
             self.post_message(self.Selected(viewport.selected))
-
-    def _set_viewport(self, viewport: Viewport) -> None:
-        if viewport != self._viewport:
-            self._viewport = viewport
-            self.redraw_changed()
 
     @property
     def _navigator(self) -> Navigator[Any]:

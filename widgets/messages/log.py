@@ -51,7 +51,7 @@ class LogPane(LineList):
     def __init__(self, *, id: str | None = None) -> None:
         super().__init__(follows=True, id=id)
         self._view = _EMPTY
-        self._filter = ""
+        self.filter = ""
         self._matches: deque[LogLine] = deque()
         self._newest_filtered: LogLine | None = None  # the filter has checked the lines up to this one
         self._oldest_filtered: LogLine | None = None  # if set, the lines before it are still unchecked
@@ -65,16 +65,6 @@ class LogPane(LineList):
         self._time_width = 0
         self._index_width = 0
         self._kind_width = 0
-
-    @property
-    def filter(self) -> str:
-        """The filter text, or ""."""
-        return self._filter
-
-    @property
-    def line_and_event_counts(self) -> tuple[int, int]:
-        """The number of lines shown, and the number of events since the start of the run."""
-        return self.rows, self._view.total
 
     @property
     def selected_event(self) -> int | None:
@@ -92,9 +82,9 @@ class LogPane(LineList):
             self._selected = None
             self.cursor = None
         top = None if self.following or not self.rows else self._line_at(self.top, old)
-        if self._filter:
+        if self.filter:
             self._filter_new_lines()
-        self.rows = len(self._matches) if self._filter else len(view.lines)
+        self.rows = len(self._matches) if self.filter else len(view.lines)
         if top is not None:
             self.top = _index_of_line(self._lines, top)
         self._restore_cursor()
@@ -103,9 +93,9 @@ class LogPane(LineList):
     def set_filter(self, text: str) -> None:
         """Show only the lines that have `text` in their kind, agents, summary or message kind, ignoring case."""
         text = text.strip().casefold()
-        if text == self._filter:
+        if text == self.filter:
             return
-        self._filter = text
+        self.filter = text
         self.following = True
         self._restart_filter()
         self.clear_cache()
@@ -145,7 +135,7 @@ class LogPane(LineList):
     def _filter_older_lines(self) -> None:
         """Apply the filter to the next batch of older lines, and schedule the batch after it."""
         self._scanning = False
-        if not self._filter or self._oldest_filtered is None:
+        if not self.filter or self._oldest_filtered is None:
             return
         lines = self._view.lines
         end = _index_of_line(lines, self._oldest_filtered)
@@ -157,16 +147,16 @@ class LogPane(LineList):
 
     def _matches_filter(self, line: LogLine) -> bool:
         texts = (line.kind, line.agent, line.peer, line.message_kind, line.short_label, line.summary, *line.fields)
-        return self._filter in " ".join(texts).casefold() or self._filter in line.words.casefold()
+        return self.filter in " ".join(texts).casefold() or self.filter in line.words.casefold()
 
     # Rows
 
     @property
     def _lines(self) -> Sequence[LogLine]:
-        return self._matches if self._filter else self._view.lines
+        return self._matches if self.filter else self._view.lines
 
     def _line_at(self, index: int, view: LogView) -> LogLine | None:
-        lines = self._matches if self._filter else view.lines
+        lines = self._matches if self.filter else view.lines
         return lines[index] if 0 <= index < len(lines) else None
 
     def _restore_cursor(self) -> None:
@@ -197,7 +187,7 @@ class LogPane(LineList):
             self.scroll_rows(self.rows)
 
     def placeholder(self) -> str:
-        return f'No events match "{self._filter}".' if self._filter else "No events yet."
+        return f'No events match "{self.filter}".' if self.filter else "No events yet."
 
     def _line_keys(self) -> list[Any]:
         """Widen the columns to fit the visible rows first. Columns never shrink, so they do not move."""

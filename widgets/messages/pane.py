@@ -1,5 +1,7 @@
 """The Messages pane, which switches between five views of the same traffic."""
 
+from collections.abc import Callable
+from functools import partial
 from typing import ClassVar
 
 from textual.binding import Binding, BindingType
@@ -46,11 +48,7 @@ class MessagesPane(Pane):
     ]
 
     class ViewChanged(Message):
-        """Posted when the set of visible views changes. `view_name` is the active one."""
-
-        def __init__(self, view_name: str) -> None:
-            super().__init__()
-            self.view_name = view_name
+        """Posted when the set of visible views changes."""
 
     view_name: reactive[str] = reactive(VIEWS[0], repaint=False, init=False)
     """The active view: one of `VIEWS`."""
@@ -64,10 +62,7 @@ class MessagesPane(Pane):
         self.event_log.display = False
         self.pending = PendingPane()
         self.pending.display = False
-        self._deferred_network: NetworkView | None = None
-        self._deferred_exchanges: ExchangesView | None = None
-        self._deferred_sequence: SequenceView | None = None
-        self._deferred_log: LogView | None = None
+        self._deferred: dict[str, Callable[[], None]] = {}  # draws the latest data of a hidden view
         bodies = (self.network, self.exchanges, self.sequence, self.event_log, self.pending)
         self._bodies = dict(zip(VIEWS, bodies, strict=True))
         self._views_layout = _ViewsLayout()
@@ -105,7 +100,7 @@ class MessagesPane(Pane):
             self.network.show(view)
             self._update_corner()
         else:
-            self._deferred_network = view
+            self._deferred["network"] = partial(self.network.show, view)
 
     def show_exchanges(self, view: ExchangesView) -> None:
         """Draw the exchanges, or keep `view` until they are visible."""
@@ -113,7 +108,7 @@ class MessagesPane(Pane):
             self.exchanges.selected_agent = self.network.selected
             self.exchanges.show(view)
         else:
-            self._deferred_exchanges = view
+            self._deferred["exchanges"] = partial(self.exchanges.show, view)
 
     def show_sequence(self, view: SequenceView) -> None:
         """Draw the sequence diagram, or keep `view` until it is visible."""
@@ -121,7 +116,7 @@ class MessagesPane(Pane):
             self.sequence.show(view)
             self._update_corner()
         else:
-            self._deferred_sequence = view
+            self._deferred["sequence"] = partial(self.sequence.show, view)
 
     def show_log(self, view: LogView) -> None:
         """Draw the log, or keep `view` until it is visible."""
@@ -129,7 +124,7 @@ class MessagesPane(Pane):
             self.event_log.show(view)
             self._update_corner()
         else:
-            self._deferred_log = view
+            self._deferred["log"] = partial(self.event_log.show, view)
 
     def show_pending(self, view: PendingView) -> None:
         """Draw the pending messages and timers."""
@@ -167,24 +162,21 @@ class MessagesPane(Pane):
         """Request a new frame if a second view appears or disappears."""
         if len(self.visible_views) != self._visible_count:
             self._visible_count = len(self.visible_views)
-            self.post_message(self.ViewChanged(self.view_name))
+            self.post_message(self.ViewChanged())
 
     def _update_corner(self) -> None:
-        if self.view_name == "sequence":
-            self.corner = self.sequence.corner
-            return
-        if self.view_name == "network":
-            self.set_corner(*self.network.captions)
-            return
         text = self.event_log.filter
-        if self.view_name == "pending":
-            self.corner = "  ".join(filter(None, (text and f"/{text}", self.pending.corner)))
-            return
-        self.corner = (
-            f"/{text}  {format_count(self.event_log.line_and_event_counts[0])} found"
-            if text and self.view_name == "log"
-            else ""
-        )
+        match self.view_name:
+            case "sequence":
+                self.corner = self.sequence.corner
+            case "network":
+                self.set_corner(*self.network.captions)
+            case "pending":
+                self.corner = "  ".join(filter(None, (text and f"/{text}", self.pending.corner)))
+            case "log" if text:
+                self.corner = f"/{text}  {format_count(self.event_log.rows)} found"
+            case _:
+                self.corner = ""
 
     def on_network_pane_caption_changed(self, event: NetworkPane.CaptionChanged) -> None:
         """Update the window and the total in the title bar."""
@@ -208,23 +200,14 @@ class MessagesPane(Pane):
         self.sequence.display = view_name == "sequence"
         self.event_log.display = view_name == "log"
         self.pending.display = view_name == "pending"
-        if "exchanges" in self.visible_views and self._deferred_exchanges is not None:
-            self.exchanges.show(self._deferred_exchanges)
-            self._deferred_exchanges = None
-        if view_name == "network" and self._deferred_network is not None:
-            self.network.show(self._deferred_network)
-            self._deferred_network = None
-        elif view_name == "sequence" and self._deferred_sequence is not None:
-            self.sequence.show(self._deferred_sequence)
-            self._deferred_sequence = None
-        elif view_name == "log" and self._deferred_log is not None:
-            self.event_log.show(self._deferred_log)
-            self._deferred_log = None
+        for name in self.visible_views:
+            if name in self._deferred:
+                self._deferred.pop(name)()
         self._update_corner()
         self.set_active_view(view_name)
         if focused:
             self.focus()
-        self.post_message(self.ViewChanged(view_name))
+        self.post_message(self.ViewChanged())
 
     def action_next_view(self) -> None:
         """Switch to the next view."""

@@ -119,7 +119,7 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
         if is_new_subject and not self.following:
             self._resume_following()
         anchor = None if self.following else self._scroll_anchor()
-        if anchor is not None and not self._contains(view, anchor):
+        if anchor is not None and anchor not in map(item_key, view.items):
             return
         self._view = view
         self._lay_out()
@@ -135,15 +135,16 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
             return None
         return item.target if isinstance(item, SequenceArrow) else item.agent
 
+    @property
+    def _selected_key(self) -> ItemKey | None:
+        return None if self._selected_item is None else item_key(self._selected_item)
+
     def _scroll_anchor(self) -> ItemKey | None:
         """Return the key of the item to keep in place: the selected one, or else the topmost."""
         if self._selected_item is not None:
             return item_key(self._selected_item)
         rows = self._diagram.rows
         return item_key(rows[self.top].items[0]) if self.top < len(rows) else None
-
-    def _contains(self, view: SequenceView, key: ItemKey) -> bool:
-        return any(item_key(item) == key for item in view.items)
 
     def select(self, index: int) -> None:
         """Select the arrow or mark of event `index`, if it is shown, without posting a message."""
@@ -159,22 +160,15 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
             self._view, choose_lanes(self._view, width, shown), width, max(2, self.visible_rows // 4)
         )
         self.rows = len(self._diagram.rows)
-        if self._selected_item is not None:
-            key = item_key(self._selected_item)
-            self._selected_item = next(
-                (candidate for candidate in self._diagram.items if item_key(candidate) == key), None
-            )
-        self._emphasis = self._diagram.emphasis(
-            self._path, None if self._selected_item is None else item_key(self._selected_item)
-        )
+        if (key := self._selected_key) is not None:
+            self._selected_item = next((item for item in self._diagram.items if item_key(item) == key), None)
+        self._emphasis = self._diagram.emphasis(self._path, self._selected_key)
         self._lane_counts = (len(self._diagram.lanes), self._view.agents)
         if self._lane_counts != before:
             self.post_message(self.LanesChanged())
 
     def _update_emphasis(self) -> None:
-        self._emphasis = self._diagram.emphasis(
-            self._path, None if self._selected_item is None else item_key(self._selected_item)
-        )
+        self._emphasis = self._diagram.emphasis(self._path, self._selected_key)
         self._refresh_changed()
 
     # Selection
@@ -193,10 +187,9 @@ class SequencePane(LineList, can_focus=True, inherit_bindings=False):
         items = self._diagram.items
         if not items:
             return
-        if self._selected_item is None:
+        if (key := self._selected_key) is None:
             target = self._last_visible_index()
         else:
-            key = item_key(self._selected_item)
             position = next(
                 (position for position, candidate in enumerate(items) if item_key(candidate) == key), len(items) - 1
             )

@@ -8,6 +8,7 @@ A label that does not fit on its arrow goes to its right, else to its left, else
 
 from collections.abc import Collection
 from functools import lru_cache
+from operator import attrgetter
 from typing import NamedTuple
 
 from engine.base.viewdata.panes import SequenceArrow, SequenceItem, SequenceLane, SequenceMark, SequenceView
@@ -86,17 +87,13 @@ def choose_lanes(view: SequenceView, width: int, shown: Collection[int] = ()) ->
     """
     lanes, room = view.lanes, max_lanes(width, first_lane_column(view, width))
     if len(lanes) <= room:
-        return tuple(sorted(lanes, key=_lane_id))
+        return tuple(sorted(lanes, key=attrgetter("id")))
     chosen = [lane for rank, lane in enumerate(lanes) if rank == 0 or (lane.id in shown and rank < room * 3 // 2)][
         :room
     ]
     chosen_ids = {lane.id for lane in chosen}
     chosen += [lane for lane in lanes if lane.id not in chosen_ids][: room - len(chosen)]
-    return tuple(sorted(chosen, key=_lane_id))
-
-
-def _lane_id(lane: SequenceLane) -> int:
-    return lane.id
+    return tuple(sorted(chosen, key=attrgetter("id")))
 
 
 class SequenceLayout:

@@ -67,7 +67,7 @@ class Timeline(CachedDrawing, can_focus=True):
 
     def __init__(self, *, id: str | None = None) -> None:
         super().__init__(id=id)
-        self._view = TimelineView(0, 0, ())
+        self.view = TimelineView(0, 0, ())
         self._renderer = TimelineRenderer(self.key_of)
         self._picture: TimelinePicture | None = None
         self._height = 1
@@ -77,16 +77,11 @@ class Timeline(CachedDrawing, can_focus=True):
 
     def show(self, view: TimelineView) -> None:
         """Draw `view`. Only the lines that changed are repainted."""
-        if view == self._view:
+        if view == self.view:
             return
-        self._view = view
+        self.view = view
         self._update_height()
         self.redraw_changed()
-
-    @property
-    def view(self) -> TimelineView:
-        """The view that is drawn."""
-        return self._view
 
     def watch_max_rows(self) -> None:
         """Resize and redraw the timeline."""
@@ -102,7 +97,7 @@ class Timeline(CachedDrawing, can_focus=True):
     @property
     def has_odds(self) -> bool:
         """Whether the odds of a condition are drawn below the bars."""
-        return self._view.odds is not None
+        return self.view.odds is not None
 
     def lay_out(self, width: int, height: int) -> list[Line]:
         self._picture = None
@@ -118,12 +113,12 @@ class Timeline(CachedDrawing, can_focus=True):
         """Return the cached picture, drawing it first if necessary."""
         if self._picture is None:
             width = max(1, self.size.width)
-            self._picture = self._renderer.compose(self._view, width, self.max_rows, focused=self.has_focus)
+            self._picture = self._renderer.compose(self.view, width, self.max_rows, focused=self.has_focus)
         return self._picture
 
     def _update_height(self) -> None:
         """Set the height to one line per drawn branch, plus one for the odds."""
-        height = max(1, min(len(self._view.branches), self.max_rows)) + (self._view.odds is not None)
+        height = max(1, min(len(self.view.branches), self.max_rows)) + (self.view.odds is not None)
         if height != self._height:
             self._height = height
             self.styles.height = height
@@ -233,7 +228,7 @@ class Timeline(CachedDrawing, can_focus=True):
 
     def action_seek(self, columns: int) -> None:
         """Request the time that is `columns` columns later, or earlier if negative."""
-        view = self._view
+        view = self.view
         branch = next((candidate for candidate in view.branches if candidate.number == view.current), None)
         if branch is None:
             return
@@ -243,8 +238,8 @@ class Timeline(CachedDrawing, can_focus=True):
 
     def action_switch(self, by: int) -> None:
         """Request the branch above (-1) or below (1) the current one."""
-        numbers = [row.number for row in branch_rows(self._view, self.max_rows)]
-        if self._view.current in numbers and 0 <= (target := numbers.index(self._view.current) + by) < len(numbers):
+        numbers = [row.number for row in branch_rows(self.view, self.max_rows)]
+        if self.view.current in numbers and 0 <= (target := numbers.index(self.view.current) + by) < len(numbers):
             self.post_message(self.BranchSelected(numbers[target]))
 
     def action_leave(self) -> None:

@@ -8,7 +8,7 @@ from textual.content import Content
 from textual.strip import Strip
 from textual.widgets import Checkbox, SelectionList
 
-from app.ui.screens.form import CURSOR
+from widgets.kit.glyphs import CURSOR
 
 TICKED = "✓"
 EMPTY = " "

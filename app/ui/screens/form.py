@@ -12,10 +12,10 @@ from textual.widget import Widget
 from textual.widgets import Label, OptionList, Select, Static
 from textual.widgets.select import NoSelection
 
+from widgets.kit.glyphs import CURSOR
 from widgets.kit.text import cells
 
 LABEL_CELLS = 14
-CURSOR = "▸"
 
 
 class FocusMark(Static):

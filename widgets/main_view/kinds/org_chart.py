@@ -190,13 +190,9 @@ def _bar(node: OrgNode, width: int) -> list[tuple[str, str]]:
     return [("█" * filled, node.tone), (PROGRESS_REMAINING * (width - filled), f"{node.tone}~3")]
 
 
-def _length(pieces: list[tuple[str, str]]) -> int:
-    return sum(len(text) for text, _ in pieces)
-
-
 def _put_centred(sheet: Sheet, place: _Place, y: int, pieces: list[tuple[str, str]]) -> tuple[int, int]:
     """Write `pieces` around the node's middle column, and return their first column and their width."""
-    length = _length(pieces)
+    length = sum(len(text) for text, _ in pieces)
     left = max(0, place.x - length // 2 + (length % 2 == 0 and length < place.width))
     for (text, ink), x in zip(pieces, accumulate((len(text) for text, _ in pieces), initial=left), strict=False):
         sheet.put(x, y, text, ink)

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 
 from engine.base.tone import Health
-from engine.base.viewdata.panes import NetworkView, Side
+from engine.base.viewdata.panes import NetworkView
 from widgets.kit.routing import Point
 from widgets.kit.text import Line, clean, format_count
 from widgets.messages.traffic.nodes import RUNNING, WALL
@@ -11,12 +11,9 @@ from widgets.messages.traffic.nodes import RUNNING, WALL
 
 def partition_summary(view: NetworkView) -> Line:
     """Count the agents on each side of the partition."""
-    *first, last = [format_count(len(side.members)) for side in sorted(view.layout.sides, key=_lowest_member)]
+    sides = sorted([side.members for side in view.layout.sides], key=min)
+    *first, last = [format_count(len(side)) for side in sides]
     return [(f"{WALL} partition: {', '.join(first)} and {last} agents", "bad")]
-
-
-def _lowest_member(side: Side) -> int:
-    return min(side.members)
 
 
 def informed_summary(view: NetworkView, positions: Mapping[int, Point]) -> Line:

@@ -43,7 +43,6 @@ from scenarios.catalog import FEATURED
 from widgets.kit.pane import Pane
 
 if TYPE_CHECKING:
-    from app.runs.live.session import Session
     from app.ui.screens.menu.details import EntryDetails
     from app.ui.screens.menu.item_grid import ItemGrid
 
@@ -394,14 +393,11 @@ class MenuScreen(SizedScreen):
             return
         if self._is_typing_search:
             self.focus_default()
-        if not self._play(session):
+        if not app_services(self.app).play(session):
             return
         self._close_form()
         if introduction := launcher.introduction:
             self.app.notify(introduction.text, title=introduction.title, timeout=15)
-
-    def _play(self, session: Session) -> bool:
-        return app_services(self.app).play(session)
 
     # Other screens. Each is imported on first use, to keep the first paint fast.
 
