@@ -13,7 +13,6 @@ from engine.analysis.findings import Finding, FindingKind
 from engine.base.duration import seconds
 from engine.base.tone import Health
 from engine.declarations.describe import kind_of
-from engine.declarations.envelope import Envelope
 from engine.runtime.events import CAUSE, KIND, MESSAGE, NOBODY, SENT, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.trace.ring import CAPACITY
 
@@ -81,17 +80,6 @@ class Window:
     def numbered(self) -> Iterator[tuple[int, Event]]:
         """Yield each event with its index."""
         return enumerate(self.events, self.start.event)
-
-    def deliveries(self) -> Iterator[tuple[TracePoint, int, int, Any]]:
-        """Yield the moment, source, target and body of each delivered message, except the engine's own acks."""
-        for index, event in self.numbered():
-            if event[KIND] < LOST:
-                message = event[MESSAGE]
-                if isinstance(message, Envelope):
-                    if message.purpose == "ack":
-                        continue
-                    message = message.body
-                yield TracePoint(index, event[TIME]), event[SOURCE], event[TARGET], message
 
     @cached_property
     def messages(self) -> list[Event]:

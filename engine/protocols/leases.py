@@ -66,7 +66,8 @@ class Leases[K: Hashable]:
 
     def end_expired(self, now: int) -> list[tuple[K, Lease]]:
         """Remove and return the leases that have expired by `now`, in order of expiry."""
-        ended = sorted(((key, lease) for key, lease in self.held.items() if lease.expires <= now), key=_by_expiry)
+        ended = [(key, lease) for key, lease in self.held.items() if lease.expires <= now]
+        ended.sort(key=lambda entry: entry[1].expires)
         for key, _ in ended:
             del self.held[key]
         return ended
@@ -79,7 +80,3 @@ class Leases[K: Hashable]:
         """Return the remaining fraction of the lease on `key`, from 0 to 1; 0 if there is none."""
         lease = self.held.get(key)
         return 0.0 if lease is None else max(0.0, min(1.0, (lease.expires - now) / self.length))
-
-
-def _by_expiry(entry: tuple[object, Lease]) -> int:
-    return entry[1].expires

@@ -5,7 +5,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import NamedTuple
 
-from engine.base.errors import ScenarioError
+from engine.base.errors import ScenarioError, abbreviate
 from engine.base.module_names import PACKAGES, ROOT
 
 OWN_FOLDERS = tuple([str(ROOT / package) for package in PACKAGES])
@@ -29,9 +29,7 @@ def describe_error(error: BaseException) -> ErrorReport:
     """Return the report for `error`. For a ScenarioError, report the exception that the scenario raised."""
     if isinstance(error, ScenarioError) and error.__cause__ is not None:
         error = error.__cause__
-    text = " ".join(str(error).split())
-    if len(text) > MAX_MESSAGE_CHARACTERS:
-        text = text[: MAX_MESSAGE_CHARACTERS - 1] + "…"
+    text = abbreviate(" ".join(str(error).split()), MAX_MESSAGE_CHARACTERS)
     message = f"{type(error).__name__}: {text}" if text else type(error).__name__
     return ErrorReport(message, _describe_location(error.__traceback__), "".join(traceback.format_exception(error)))
 

@@ -55,9 +55,12 @@ def _resolve_colour(name: str) -> RGB | None:
         share = FADE_SHARES[int(faded)] if len(faded) == 1 else int(faded) / 100
     if tone not in COLOURS and not share:
         return None
-    red, green, blue = (
-        round(a + (b - a) * share) for a, b in zip(COLOURS.get(tone, FOREGROUND), BACKGROUND, strict=True)
-    )
+    return blend(COLOURS.get(tone, FOREGROUND), BACKGROUND, share)
+
+
+def blend(start: RGB, end: RGB, share: float) -> RGB:
+    """Return the colour that is `share` of the way from `start` to `end`."""
+    red, green, blue = (round(a + (b - a) * share) for a, b in zip(start, end, strict=True))
     return red, green, blue
 
 

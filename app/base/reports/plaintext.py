@@ -1,17 +1,15 @@
 """Writes text and JSON without control characters, so that users' data cannot send commands to a terminal."""
 
 import json
-import re
 import sys
 from contextlib import suppress
 from typing import Any
 
 from app.base.reports.glyphs import for_stream
 from app.program import PROGRAM
-from engine.base.printable import clean
+from engine.base.printable import clean, escape_unprintable
 
 MAX_ERROR_CHARACTERS = 2_000
-_DELETE_OR_NON_ASCII = re.compile("[^\x00-\x7e]")
 
 
 def print_text(text: str, *, err: bool = False) -> None:
@@ -42,11 +40,4 @@ def to_json(data: Any, *, ascii_only: bool = False, indent: int | None = None) -
     Unprintable characters, such as control characters, bidirectional marks and lone surrogates, become `\\u` escapes.
     """
     text = json.dumps(data, indent=indent, allow_nan=False, ensure_ascii=ascii_only)
-    return _DELETE_OR_NON_ASCII.sub(_escape_if_unprintable, text)
-
-
-def _escape_if_unprintable(match: re.Match[str]) -> str:
-    character = match[0]
-    if character.isprintable():
-        return character
-    return "\\u007f" if character == "\x7f" else json.dumps(character)[1:-1]
+    return escape_unprintable(text, keep="\n")

@@ -15,7 +15,7 @@ from contextlib import contextmanager, suppress
 from itertools import islice
 from multiprocessing.connection import Connection, wait
 from multiprocessing.process import BaseProcess
-from types import ModuleType, TracebackType
+from types import ModuleType
 from typing import NamedTuple, Self
 
 from app.base.system.platforms import IS_WINDOWS
@@ -103,9 +103,7 @@ class WorkerPool[T, R]:
             self._idle = [self._start_worker() for _ in range(self._jobs)]
         return self
 
-    def __exit__(
-        self, error_type: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
-    ) -> None:
+    def __exit__(self, *_: object) -> None:
         workers = [*self._idle, *[worker for worker, _ in self._busy.values()]]
         for worker in workers:
             worker.process.terminate()

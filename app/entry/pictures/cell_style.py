@@ -9,12 +9,9 @@ from rich.color import Color
 from rich.style import Style
 
 from app.base.reports.cells import can_draw
+from app.base.reports.chart_output import BACKGROUND, FOREGROUND, RGB, blend
 from app.entry.pictures.headless_app import Cell
 from engine.base.plural import abbreviate_list
-
-RGB = tuple[int, int, int]
-FOREGROUND = (214, 219, 227)
-BACKGROUND = (16, 19, 25)  # Used when a style sets no colour.
 
 
 class CellStyle(NamedTuple):
@@ -59,9 +56,3 @@ def with_font_warning(summary: str, characters: Iterable[str], alternative: str)
     return (
         f"{summary}\nthe font lacks {abbreviate_list(missing)}, so the image has empty boxes; use {alternative} instead"
     )
-
-
-def blend(back: RGB, fore: RGB, part: float) -> RGB:
-    """Return the colour that is the share `part` of the way from `back` to `fore`."""
-    red, green, blue = (round(b + (f - b) * part) for b, f in zip(back, fore, strict=True))
-    return red, green, blue

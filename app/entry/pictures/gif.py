@@ -12,8 +12,9 @@ from typing import BinaryIO
 from PIL import GifImagePlugin, Image
 
 from app.base.reports.cells import HEIGHT, WIDTH, character_mask
+from app.base.reports.chart_output import RGB, blend
 from app.entry.pictures.cell_changes import CellChanges
-from app.entry.pictures.cell_style import RGB, CellStyle, blend, resolve_style, with_font_warning
+from app.entry.pictures.cell_style import CellStyle, resolve_style, with_font_warning
 from app.entry.pictures.headless_app import Animation, Frame
 from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import Progress, TimeSpan

@@ -2,6 +2,7 @@
 
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import suppress
+from functools import cached_property
 from typing import NamedTuple
 
 from app.runs.cause_search.failures import ReplayFailedError, running_scenario_code
@@ -88,7 +89,6 @@ class Replays:
         self._branch = history.branch
         self._commands = list(history.sim.series.latest_commands)
         self._checkpoints: dict[tuple[int, int], Checkpoint] = {}  # by the arguments of `_seek`
-        self._copies: tuple[History, Simulation] | None = None
         self.count = 0
         """The number of replays so far."""
         self.events_left = MAX_EVENTS
@@ -98,7 +98,7 @@ class Replays:
     @property
     def sim(self) -> Simulation:
         """The simulation of the latest replay."""
-        return self._get_copies()[1]
+        return self._copies[1]
 
     @property
     def earliest_event(self) -> int:
@@ -116,7 +116,7 @@ class Replays:
 
     def record_run(self, first: int, last: int) -> Steps[RecordedMessages]:
         """Repeat the user's run unchanged from the event `first` to the event `last`, and record its messages."""
-        run = self._get_copies()[0]
+        run = self._copies[0]
         yield
         yield from self._seek(first - 1)
         recorded = RecordedMessages(run.sim)
@@ -128,7 +128,7 @@ class Replays:
 
     def start(self, plan: ReplayPlan) -> Steps[None]:
         """Put `sim` at the start of `plan`."""
-        run, sim = self._get_copies()
+        run, sim = self._copies
         self.count += 1
         yield
         position = (plan.fault.start_event - 1, NEVER) if plan.starts_with_fault else (NEVER, plan.start - 1)
@@ -153,18 +153,17 @@ class Replays:
                 raise ReplayLimitError
             yield
 
-    def _get_copies(self) -> tuple[History, Simulation]:
-        """Return the unchanged copy of the run, which supplies the checkpoints, and the simulation of the replays."""
-        if self._copies is None:
-            with running_scenario_code():
-                run, sim = self._history.clone(), self._history.new_simulation()
-            run.sim.record = sim.record = False  # chart samples would take most of the time
-            self._copies = run, sim
-        return self._copies
+    @cached_property
+    def _copies(self) -> tuple[History, Simulation]:
+        """The unchanged copy of the run, which supplies the checkpoints, and the simulation of the replays."""
+        with running_scenario_code():
+            run, sim = self._history.clone(), self._history.new_simulation()
+        run.sim.record = sim.record = False  # chart samples would take most of the time
+        return run, sim
 
     def _seek(self, index: int, now: int = NEVER) -> Steps[None]:
         """Move the unchanged copy of the run to the event `index` or the time `now` (µs), whichever comes first."""
-        run = self._get_copies()[0]
+        run = self._copies[0]
         with running_scenario_code():
             run.seek_start(self._branch, index=index, now=now)
         yield
@@ -173,7 +172,7 @@ class Replays:
 
     def _advance_run(self, until: int, max_events: int) -> int:
         """Advance the unchanged copy of the run, and return the number of its new events."""
-        run = self._get_copies()[0]
+        run = self._copies[0]
         with running_scenario_code():
             return run.advance(until, max_events)
 

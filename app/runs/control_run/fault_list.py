@@ -5,7 +5,7 @@ from collections.abc import Iterator, Sequence
 from itertools import groupby
 
 from engine.base.commands.in_words import selectors_in_words
-from engine.base.plural import plural
+from engine.base.plural import join_with_and, plural
 
 MAX_LISTED_FAULTS = 20
 
@@ -20,7 +20,7 @@ def list_faults(faults: Sequence[str]) -> str:
     names = [f"“{fault}”" + (f" ({count:,} times)" if count > 1 else "") for fault, count in counts.items()]
     if rest := len(faults) - sum(counts.values()):
         names.append(plural(rest, "more fault"))
-    return " and ".join(filter(None, (", ".join(names[:-1]), names[-1])))
+    return join_with_and(names)
 
 
 def _with_ranges(command: str) -> str:

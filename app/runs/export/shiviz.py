@@ -16,6 +16,7 @@ from collections.abc import Iterable, Mapping
 from typing import TextIO
 
 from app.base.reports.plaintext import to_json
+from app.runs.export.event_stream import DELIVERED
 from app.runs.export.request import ExportRequest
 from app.runs.export.time_span import CHUNK_EVENTS, Progress, TimeSpan
 from engine.base.duration import format_duration, seconds
@@ -31,10 +32,7 @@ PARSER = r"(?<host>\S*) (?<clock>{.*})\n(?<event>.*)"
 
 DELIMITER = "=== (?<trace>.*) ==="
 COMMANDS = "commands"
-_HANDLED_KINDS = frozenset(
-    {Kind.DELIVER, Kind.ENVELOPE, Kind.TIMER, Kind.START}
-)  # Events that their target agent handles.
-_DELIVERY_KINDS = frozenset({Kind.DELIVER, Kind.ENVELOPE})
+_HANDLED_KINDS = DELIVERED | {Kind.TIMER, Kind.START}  # Events that their target agent handles.
 
 Step = tuple[int, int]
 """The index of an event and the id of an agent that acted in it. NOBODY stands for the `commands` host."""
@@ -131,7 +129,7 @@ class ShivizLog:
         is_handler = event is not None and _handler_step(index, event) == step
         host = self._host_name(agent)
         clock = VectorClock(self._clocks.get(host, {}))
-        if event is not None and is_handler and event[KIND] in _DELIVERY_KINDS:
+        if event is not None and is_handler and event[KIND] in DELIVERED:
             clock.merge(self._carried_clocks.get((event[CAUSE], event[SOURCE]), {}))
         elif event is not None and not is_handler:
             handler = _handler_step(index, event)

@@ -1,4 +1,4 @@
-"""Formats metric values for display."""
+"""Formats the values of metrics and parameters for display."""
 
 import math
 from collections.abc import Mapping
@@ -38,6 +38,13 @@ def format_metric(value: Any, *, percent: bool = False) -> str:
     if not math.isfinite(value):
         return NO_VALUE
     return f"{value:.2g}" if 0 < abs(value) < 0.01 else format_decimal(value, 2)
+
+
+def format_setting(value: Any) -> str:
+    """Format the `value` of a parameter as a user would type it after `-p NAME=`."""
+    if isinstance(value, bool):
+        return "yes" if value else "no"
+    return f"{value:g}" if isinstance(value, float) else str(value)
 
 
 def format_decimal(value: float, places: int = 1) -> str:

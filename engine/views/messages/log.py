@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from engine.base.tone import Tone
 from engine.base.viewdata.panes import LogLine
+from engine.base.viewdata.passages import DROPPED
 from engine.declarations.describe import kind_of
 from engine.declarations.message_words import words_of
 from engine.declarations.notes import Note
@@ -22,8 +23,6 @@ from engine.views.summaries import Summary
 
 if TYPE_CHECKING:
     from engine.simulation import Simulation
-
-_LOST_KINDS = frozenset({"lost", "cut", "dropped"})
 
 
 class LogLines(Sequence[LogLine]):
@@ -88,7 +87,7 @@ def engine_label(kind: str) -> str:
 
 
 def _tone(event: TraceEvent) -> Tone:
-    if event.kind in (BAD_NOTES if event.note else _LOST_KINDS):
+    if event.kind in (BAD_NOTES if event.note else DROPPED):
         return "bad"
     if event.note or event.kind == "command":
         return "accent"

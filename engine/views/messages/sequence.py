@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from heapq import nsmallest
 from itertools import islice
+from operator import itemgetter
 from typing import TYPE_CHECKING
 
 from engine.base.commands.vocabulary import Command, DeliverMatching, DeliverMessage
@@ -200,17 +201,13 @@ def _latest_entries(sim: Simulation, lanes: frozenset[int], chosen: frozenset[in
             break
         if (note.agent in lanes or note.agent == NOBODY) and not repeats_command(note):
             entries.append((note.index, note.serial, note))
-    entries.sort(key=_trace_order)
+    entries.sort(key=itemgetter(0, 1))
     return [(index, entry) for index, _, entry in entries[-ITEMS:]]
 
 
 def _delivers_now(command: Command) -> bool:
     """Return whether `command` delivers a message at once. It needs no row, since the message has its arrow."""
     return isinstance(command, (DeliverMatching, DeliverMessage)) and not command.delay
-
-
-def _trace_order(item: tuple[int, int, Event | Noted]) -> tuple[int, int]:
-    return item[0], item[1]
 
 
 def _downtimes(

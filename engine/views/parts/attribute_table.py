@@ -6,13 +6,14 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
 from typing import TYPE_CHECKING
 
+from engine.base.errors import abbreviate
 from engine.base.tone import Tone
 from engine.base.viewdata.main_view import TableCell, TextTable
 from engine.base.viewdata.panes import Item
 from engine.declarations.agent import Agent, flat_state
 from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.runtime.trace.value_text import ValueFormatter, is_shown
-from engine.views.parts.collection_text import CollectionText, shorten
+from engine.views.parts.collection_text import CollectionText
 from engine.views.state import state_of, value_item
 
 if TYPE_CHECKING:
@@ -87,7 +88,7 @@ class AttributeTable:
                 empty = [name for name in names if all(one[name](room) == EMPTY for one in values if name in one)]
                 wanted |= {name: max(len(name), len(EMPTY)) for name in empty}
             widths = _share(wanted, room)
-            headings = "".join([shorten(name, width).ljust(width + GAP) for name, width in widths.items()])
+            headings = "".join([abbreviate(name, width).ljust(width + GAP) for name, width in widths.items()])
             yield TableCell(((role, "dim"),)), TableCell(((headings.rstrip(), "dim"),))
             for (agent, _), own in zip(states, values, strict=True):
                 yield self._name_cell(agent), self._value_cell(agent, own, widths, has_names=False)
@@ -100,9 +101,9 @@ class AttributeTable:
                 contents = CollectionText(formatter, state[item.attribute], formatter.format_of(item.attribute))
                 values[item.name] = cache(contents.fit)
             elif item.parts and not item.is_summarized:  # a record
-                values[item.name] = partial(shorten, formatter.text(state[item.attribute]))
+                values[item.name] = partial(abbreviate, formatter.text(state[item.attribute]))
             else:
-                values[item.name] = partial(shorten, item.text)
+                values[item.name] = partial(abbreviate, item.text)
         return values
 
     def _name_cell(self, agent: Agent) -> TableCell:

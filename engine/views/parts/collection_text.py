@@ -8,6 +8,7 @@ from typing import Any
 
 from msgspec.structs import replace
 
+from engine.base.errors import abbreviate
 from engine.runtime.trace.value_text import SCALARS, ValueFormatter, is_ordered_set, mapping_formats, ordered_items
 
 MAX_COUNTED = 10_000  # entries; the values of a larger collection are not counted in each frame
@@ -53,7 +54,7 @@ class CollectionText:
                 return words
         start = "" if size == 1 else f"{total}: …, "
         has_room_for_entry = width > 2 * len(total) + len(start)
-        return shorten(f"{start}{self._entry(size - 1)}" if has_room_for_entry else total, width)
+        return abbreviate(f"{start}{self._entry(size - 1)}" if has_room_for_entry else total, width)
 
     def _entry(self, position: int) -> str:
         value = self._formatter.text(self._values[position], self._value_format)
@@ -88,11 +89,6 @@ class CollectionText:
                 break
             texts[position] += suffix
         return ", ".join(texts)
-
-
-def shorten(text: str, width: int) -> str:
-    """Return `text`, or its start and an ellipsis if it has more than `width` characters."""
-    return text if len(text) <= width else f"{text[: width - 1]}…"
 
 
 def _fitting(texts: Iterable[str], width: int) -> list[str]:

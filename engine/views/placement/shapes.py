@@ -39,7 +39,7 @@ def ellipse_points(count: int, inset: float = 0.0) -> list[Point]:
             at += 1
         part = (goal - lengths[at]) / (lengths[at + 1] - lengths[at])
         (x0, y0), (x1, y1) = outline[at], outline[at + 1]
-        points.append(_point_from_centre(x0 + part * (x1 - x0), y0 + part * (y1 - y0)))
+        points.append(_offset_point(CENTRE, x0 + part * (x1 - x0), y0 + part * (y1 - y0)))
     return points
 
 
@@ -118,7 +118,3 @@ def closest_distance(points: Iterable[Point]) -> float:
 
 def _offset_point(centre: Point, east: float, south: float) -> Point:
     return round(centre[0] + east / ASPECT, 6), round(centre[1] + south, 6)
-
-
-def _point_from_centre(east: float, south: float) -> Point:
-    return _offset_point(CENTRE, east, south)

@@ -6,6 +6,8 @@ from engine.analysis import analyzer
 from engine.analysis.analyzer import Analyzer
 from engine.analysis.detector import TraceDetector
 from engine.analysis.sampling import FULLY_READ
+from engine.runtime.events import KIND
+from engine.runtime.execution.matching import ARRIVING
 from swarmscope import MILLISECOND, Agent, Message, Recommendation, Role, Scenario, metric, simulate
 from tests.engine.analysis.support import analyzed, named
 from tests.support.demos import demo
@@ -194,7 +196,7 @@ def test_a_detector_can_see_every_delivery_of_a_sampled_run(monkeypatch):
 
     class Sampled(TraceDetector):
         def read(self, window):
-            seen[self.reads_every_window] += [moment.event for moment, *_ in window.deliveries()]
+            seen[self.reads_every_window] += [index for index, event in window.numbered() if event[KIND] in ARRIVING]
             return ()
 
     class Complete(Sampled):

@@ -3,7 +3,7 @@
 from collections.abc import Collection, Sequence
 
 from engine.base.duration import brief_duration
-from engine.base.plural import abbreviate_list, plural
+from engine.base.plural import abbreviate_list, join_with_and, plural
 from engine.declarations.envelope import Envelope
 from engine.runtime.events import CAUSE, KIND, MESSAGE, SOURCE, TARGET, TIME, Event, Kind
 from engine.runtime.messaging import Retry
@@ -59,7 +59,7 @@ def describe_actions(
         phrases.append("retires")
     if not (sent or phrases or stops or is_brief) and (log.is_idle(index) or (is_whole and log.is_message(index))):
         phrases.append("sends nothing")
-    return [f"{log.sim.name_of(agent)} {_joined(phrases)}"] if phrases else []
+    return [f"{log.sim.name_of(agent)} {join_with_and(phrases)}"] if phrases else []
 
 
 def is_ack(message: Event) -> bool:
@@ -77,7 +77,7 @@ def describe_recovery(log: RunLog, agent: int, crash: int, restart: int) -> list
     sent = [message for message in log.sent_during(restart) if message[SOURCE] == agent] if restart else []
     is_alone = sum(note.kind == "restart" for note in log.notes_of(restart)) == 1
     if phrases := _sending(log, sent, sent) + (_spawning(log, restart) if is_alone else []):
-        sentences.append(f"On restart, {name} {_joined(phrases)}")
+        sentences.append(f"On restart, {name} {join_with_and(phrases)}")
     return sentences
 
 
@@ -107,7 +107,3 @@ def _names(log: RunLog, receivers: set[int]) -> str:
 def _spawning(log: RunLog, index: int) -> list[str]:
     names = list(map(log.sim.name_of, log.spawned_by(index)))
     return [f"spawns {abbreviate_list(names)}"] if names else []
-
-
-def _joined(phrases: Sequence[str]) -> str:
-    return " and ".join(filter(None, [", ".join(phrases[:-1]), phrases[-1]]))
