@@ -79,6 +79,7 @@ class MutationRun:
             pytest.exit("a test file has an error, or no test is quick; run pytest on the files", returncode=2)
         results = self.arguments.results
         killed: dict[str, bool] = json.loads(results.read_text(encoding="utf-8")) if results.exists() else {}
+        gc.unfreeze()  # `mutants_of` finds functions through the collector, which skips frozen objects
         mutants = self.select_mutants()
         pending = [mutant for mutant in mutants if not (self.arguments.survivors and killed.get(mutant.name))]
         print(f"Running {len(pending)} mutants against {len(session.items)} tests. Survivors:")
