@@ -79,3 +79,9 @@ def test_agents_and_reasons_follow_a_change_of_the_rule(monkeypatch):
     sim = run_of(k=3)
     assert mean_contacts(sim, rumours=1) == 7
     assert "after 7 contacts" in interest_rule(sim)
+
+
+@pytest.mark.parametrize("removal", stopping.REMOVALS)
+def test_the_rule_of_a_blind_agent_has_no_condition_on_what_its_peers_knew(removal):
+    blind, informed = (interest_rule(run_of(removal=removal, feedback=feedback)) for feedback in (False, True))
+    assert blind != informed and informed.startswith(blind.removesuffix("."))

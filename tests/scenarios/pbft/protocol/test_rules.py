@@ -42,6 +42,14 @@ def test_the_thresholds_are_those_of_the_paper():
     assert [str(one) for one in (rules.GROUP, rules.PREPARE_MESSAGES, rules.REPLY)] == ["3f+1", "2f", "f+1"]
 
 
+@pytest.mark.parametrize("replicas", [4, 5, 6])
+def test_two_quorums_share_a_correct_replica_in_a_group_of_any_size(replicas):
+    f = 1
+    quorums = rules.quorums_of(f, replicas)
+    for size in (quorums.prepare, quorums.commit, quorums.checkpoint, quorums.view_change):
+        assert 2 * size - replicas > f and size <= replicas - f
+
+
 def test_the_formula_of_the_primary_gives_the_primary():
     for view in range(9):
         assert eval(rules.PRIMARY.replace("mod", "%"), {"v": view, "n": 4}) == rules.primary_of(view, 4)
