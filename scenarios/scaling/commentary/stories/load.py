@@ -15,6 +15,7 @@ from scenarios.scaling.queries.run import ScalingRun
 
 MIN_BACKLOG = 3  # tasks; a shorter queue is common at any load
 QUEUE_GROWTH_US = 3 * SECOND // 2  # of a burst, after which the chart shows its queue
+NOTICEABLE_LAG_US = 150_000  # between an event and its stop
 
 
 def can_shed(sim: ScalingRun) -> bool:
@@ -51,8 +52,12 @@ def tell_scale_up(sim: ScalingRun, grows: Noted[notes.Grows]) -> StoryStop:
 
 def _tell_shedding(sim: ScalingRun, saturated: Noted[notes.Degraded]) -> StoryStop:
     workers, limit = plural(saturated.data.workers, "worker"), int(sim.params.shed * max(1, saturated.data.workers))
+    lag = sim.now - saturated.time  # the story may have had to tell other stops first
+    event = "began to shed (drop) low-priority tasks"
+    if lag > NOTICEABLE_LAG_US:
+        event = f"had shed low-priority tasks for {format_span(lag)}"
     return StoryStop(
-        f"The coordinator began to shed (drop) low-priority tasks: over {limit:,} waited, at a limit of {workers}.",
+        f"The coordinator {event}: over {limit:,} waited, at a limit of {workers}.",
         "Overloaded, the coordinator began to drop low-priority tasks.",
         saturated,
         "warn",

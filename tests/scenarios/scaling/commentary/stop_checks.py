@@ -2,6 +2,7 @@
 
 from math import ceil
 
+from engine.base.duration import format_span
 from engine.declarations.responses import MAX_STOPS
 from scenarios.scaling.commentary.stories.load import Burst
 from scenarios.scaling.commentary.stories.network import LostTasks, SlowNetwork
@@ -28,8 +29,9 @@ def checked(sim, arrivals):
     for one in checked_stops(sim, arrivals, STAGE_CHECKS):
         told, note = one.told, one.stop.note
         assert told.number <= MAX_STOPS
-        if note and not told.is_last:
-            assert told.time - note.time <= MAX_LAG_INTERVALS * sim.fault_log.stories.interval, one
+        lag = told.time - note.time if note and not told.is_last else 0
+        if lag > MAX_LAG_INTERVALS * sim.fault_log.stories.interval:
+            assert format_span(lag) in one.text, one
         if note and (check := NOTE_CHECKS.get(type(note.data))):
             check(sim, note.data, one.text)
         if one.stop.tone == "good":
@@ -93,7 +95,8 @@ def check_lost_work(sim, story, stop):
 
 
 def check_suspicion(sim, story, stop):
-    tasks = cluster.coordinator(sim).plans[story.worker].tasks
+    plan = cluster.coordinator(sim).plans.get(story.worker)  # a short lease expires at the same check
+    tasks = plan.tasks if plan else ()
     assert stop.note.data.worker == story.name and story.name in stop.text
     assert len(tasks) > MAX_NAMES or set(numbers_in(stop.text)) <= set(tasks)
 
