@@ -79,7 +79,7 @@ def _new_view(sim, story, stop):
 def _result(sim, story, stop):
     request = stop.note.agent, stop.note.data.timestamp
     executions = [note for note in notes_of(sim, notes.Executed) if request in [one[:2] for one in note.data.requests]]
-    view = next(note.data.view for note in executions if sim.agents[note.agent].mode == "honest")
+    view = next(note.data.view for note in executions if note.agent not in sim.lifecycle.misbehaved)
     if stop.is_ending:
         assert_gives(stop.text, view, format_span(story.timeouts[view]))
     else:

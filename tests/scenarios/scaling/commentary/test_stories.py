@@ -264,7 +264,10 @@ def test_the_suggested_burst_is_what_makes_the_pool_grow(seed):
     states = [(len(cluster.ready_workers(sim)), cluster.count_queued(sim)) for _ in stops]
     ready, queued = zip(*states, strict=True)
     story = sim.fault_log.stories.latest
-    assert len(states) == MAX_STOPS and not arrivals.has_periodic_spike(sim, story.start, story.end)
+    sizer = cluster.coordinator(sim).sizer
+    stays_large = arrivals.has_periodic_spike(sim, sim.now, sizer.window.expiry_of(sim.now + sizer.interval))
+    assert len(states) == MAX_STOPS or (stays_large and len(states) == MAX_STOPS - 1)
+    assert not arrivals.has_periodic_spike(sim, story.start, story.end)
     assert story.first(notes.Grows).data.before == ready[0] == ready[1] == ready[2] < max(ready)
     control, control_queue = launch("scaling", with_preset(find("scaling"), DEMO, {}), seed), 0
     for time in range(max(0, story.start - views.TIMELINE_WINDOW_US), sim.now, SECOND // 2):
