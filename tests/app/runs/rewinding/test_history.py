@@ -261,18 +261,17 @@ def assert_checkpoint_is_due_after(history: History, seconds: float) -> None:
 
 
 @pytest.mark.parametrize(
-    ("last_cost", "usual_cost", "interval"),
+    ("last_cost", "cost_before", "interval"),
     [
         pytest.param(0.0001, 0.0001, 0.02, id="the minimum interval"),
-        pytest.param(0.01, 0.01, 0.18, id="18 times the cost"),
-        pytest.param(0.012, 0.01, 0.216, id="while the cost grows"),
-        pytest.param(0.5, 0.0, 9.0, id="after the first checkpoint"),
-        pytest.param(0.5, 0.01, 0.27, id="after one slow checkpoint"),
+        pytest.param(0.01, 0.01, 0.16, id="16 times the cost"),
+        pytest.param(0.5, 0.0, 8.0, id="after the first checkpoint"),
+        pytest.param(0.5, 0.01, 0.16, id="after one slow checkpoint"),
     ],
 )
-def test_the_checkpoint_interval_depends_on_the_cost(last_cost: float, usual_cost: float, interval: float) -> None:
+def test_the_checkpoint_interval_depends_on_the_cost(last_cost: float, cost_before: float, interval: float) -> None:
     history = History(run(), Clock())
-    history.spent, history.usually_spent = last_cost, usual_cost
+    history.spent, history.spent_before = last_cost, cost_before
     assert_checkpoint_is_due_after(history, interval)
 
 
