@@ -1,7 +1,7 @@
 """Takes extra checkpoints in idle time, so that rewinding is fast without slowing the run.
 
 First all existing checkpoints are compressed. Then a second simulation replays the branch, from its longest gap to the
-shortest, and adds compressed checkpoints. This work stops once it has cost somewhat more than the run itself.
+shortest, and adds compressed checkpoints. This work stops once it has cost twice as much as the run.
 """
 
 from bisect import bisect_left, bisect_right
@@ -15,7 +15,7 @@ from engine.runtime.checkpoints.encoding import Checkpoint
 
 TARGET_SEEK_S = 0.015  # a seek of this duration is not noticeable
 MEMORY = 180_000_000  # no extra checkpoints are taken above this total size
-MAX_TIME_SHARE = 1.5  # of the time that the run took; enough to divide each of its gaps into ten
+MAX_TIME_SHARE = 2.0  # of the time that the run took; enough to divide each of its gaps into ten
 SIZE_MARGIN = 1.04  # allows for checkpoints that are larger than estimated
 UNNOTICEABLE_S = 0.008  # a pause of this length between frames is not noticeable
 MIN_SPACING = 256  # the minimum number of events between two checkpoints
