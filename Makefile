@@ -41,7 +41,7 @@ test-external: $(VENV)/.external ## test with real SDKs, servers and a browser; 
 	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable tests/external $(ARGS)
 
 test-scenario: $(VENV)/.dev ## run every quick and integration test that uses one scenario: NAME=raft
-	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable --scenario="$(NAME)" $(ARGS)
+	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable --scenario="$(NAME)" -m "$(NOT_LONG) and not codebase" $(ARGS)
 
 test-all: $(VENV)/.dev ## run the quick, integration, slow, fidelity and terminal tests
 	$(PY) -m pytest -n auto --dist worksteal --benchmark-disable -m "" $(ARGS)

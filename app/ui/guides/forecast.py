@@ -57,6 +57,8 @@ class Forecast:
             if not has_time():
                 return False
             self._copies = [history.copy_at_position().sim for history in self._runs.histories]
+            for copy in self._copies:
+                copy.sampler.reads_only_work = True  # the samples for charts would take most of the time
             self._lead_ins, self._past, self._start, self._now = lead_ins, self._commands, now, now
             self._ready = {title: [] for title in lead_ins}
         while self._now < self.deadline + virtual_duration(self._kind, MARGIN_S):
