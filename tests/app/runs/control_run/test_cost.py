@@ -204,3 +204,12 @@ def test_a_short_pause_at_the_end_leaves_a_longer_outage_exact():
         for end in (20, 22)
     ]
     assert [(cost["outage"], cost["outage_lasts"]) for cost in costs] == [(costs[1]["outage"], False)] * 2
+
+
+@pytest.mark.parametrize(("second_fault", "is_known"), [(1.5, True), (4, False)])
+def test_a_fault_after_the_end_of_the_comparison_has_no_known_cost(second_fault, is_known, monkeypatch):
+    monkeypatch.setattr("engine.judge.judge.MAX_STEPS", 40)  # two seconds in Raft
+    script = f"at 1s crash s5\nat {second_fault}s crash s1,s2,s3"
+    cost = swarmscope.fault_cost(swarmscope.simulate("raft", preset="demo", until=6, script=script))
+    assert cost["outage"] > 1 if is_known else cost["outage"] is None
+    assert ("unknown" in cost["verdicts"][-1]["text"]) != is_known
