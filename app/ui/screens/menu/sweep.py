@@ -7,6 +7,7 @@ from textual.app import ComposeResult
 from textual.binding import Binding
 
 from app.runs.live.session import Session
+from app.runs.recordings.old_inputs import with_stored_times
 from app.runs.sweeps.folder import SweepFolder
 from app.runs.sweeps.report import summarize
 from app.runs.sweeps.results import plan_stored_sweep, read_results
@@ -22,6 +23,7 @@ from engine.tools.sweep.charts import chart_point
 from engine.tools.sweep.plan import Job
 from engine.tools.sweep.ranges import format_value
 from engine.tools.sweep.samples import PointSummary, Samples
+from scenarios.old_values import with_old_values
 from widgets.kit.line_list import LineList
 from widgets.kit.pane import Pane
 from widgets.sweep.points import ChartDrawing, PointList
@@ -75,10 +77,13 @@ class SweepScreen(SizedScreen):
         spec = self._results.spec
         try:
             sweep = plan_stored_sweep(self._results.folder, spec)
+            params, variables = split_variables(sweep.scenario_class.Params, job.params)
+            params = with_stored_times(sweep.scenario_class, params, str(self._results.folder.path))
         except SwarmscopeError as error:
             self.notify(str(error), title="Cannot open this run", severity="error", timeout=15)
             return
-        params, variables = split_variables(sweep.scenario_class.Params, job.params)
+        if spec.has_old_values:
+            params = with_old_values(sweep.scenario_class, params)
         script = tuple(sweep.script.read(sweep.scenario_class, variables))
         app_services(self.app).play(Session(spec.scenario, params, job.seed, script))
 

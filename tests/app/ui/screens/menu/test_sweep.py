@@ -6,6 +6,7 @@ import pytest
 from textual.widgets import Input
 
 import swarmscope
+from app.runs.sweeps.spec import SPEC_FILE, VERSION
 from app.ui.screens.menu.open_dialog import OpenDialog
 from app.ui.screens.menu.sweep import SweepScreen
 from tests.support.app import live, open_menu, press, screen_text, settle, toasts
@@ -64,3 +65,14 @@ async def test_a_point_shows_the_cost_of_its_fault(tmp_path: Path) -> None:
         await settle(pilot)
         for name in ("outage", "caught_up_after"):
             assert f"{rows[0]['fault_cost'][name]:.2f}" in screen_text(menu.app)
+
+
+async def test_a_point_of_an_earlier_release_opens_with_the_values_that_ran(tmp_path: Path) -> None:
+    swarmscope.sweep("pbft", {"latency": 0.1, "timeout": 0.3}, seeds=1, until=1, jobs=1, out=tmp_path)
+    spec = tmp_path / SPEC_FILE
+    spec.write_text(spec.read_text(encoding="utf-8").replace(f"version = {VERSION}", "version = 1"), encoding="utf-8")
+    async with open_menu() as (menu, pilot):
+        await menu.app.push_screen(SweepScreen(str(tmp_path)))
+        await settle(pilot)
+        await press(pilot, "enter")
+        assert live(menu.app).sim.params.timeout == 0.8
