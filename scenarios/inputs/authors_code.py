@@ -21,7 +21,7 @@ _MODULES_THAT_OPEN_NO_FILE = frozenset(
     }
 )
 """Except through the `_READING_NAMES`."""
-_NAMES_THAT_REACH_ANY_FIELD = frozenset({"asdict", "astuple", "to_builtins", "attrgetter", "__struct_fields__"})
+_FUNCTIONS_THAT_TAKE_ALL_FIELDS = frozenset({"asdict", "astuple", "to_builtins"})
 
 _modules_of = lru_cache(maxsize=16)(modules_of)  # Each run of a sweep asks.
 
@@ -54,16 +54,28 @@ def _can_open_files(module: UserModule, own: dict[str, UserModule]) -> bool:
 
 def _takes(nodes: Sequence[ast.AST], name: str) -> bool:
     harmless = {part for node in nodes for part in _parts_that_open_nothing(node)}
+    aliases = [node for node in nodes if isinstance(node, ast.Assign) and "params" in _identifiers([node.value])]
+    holders = {"params", *_identifiers([target for node in aliases for target in node.targets])}
     for node in nodes:
         match node:
             case ast.Attribute(attr=attribute) if attribute == name and node not in harmless:
                 return True
             case ast.MatchClass(kwd_attrs=attributes) if name in attributes:
                 return True
-            case ast.Call(func=ast.Name(id="getattr"), args=[_, argument, *_]):
-                if not isinstance(argument, ast.Constant) or argument.value == name:
+            case ast.Attribute(attr="__struct_fields__"):
+                return True
+            case ast.Call(func=ast.Name(id=function) | ast.Attribute(attr=function), args=arguments):
+                if _call_takes(function, arguments, name, holders):
                     return True
-    return not _NAMES_THAT_REACH_ANY_FIELD.isdisjoint(_identifiers(nodes))
+    return False
+
+
+def _call_takes(function: str, arguments: Sequence[ast.expr], name: str, holders: set[str]) -> bool:
+    """Return whether a call may take the attribute `name`. The variables `holders` have the parameters."""
+    if function in _FUNCTIONS_THAT_TAKE_ALL_FIELDS:
+        return any(not holders.isdisjoint(_identifiers([*ast.walk(argument)])) for argument in arguments)
+    paths = {"getattr": arguments[1:2], "attrgetter": arguments}.get(function, ())
+    return any(not isinstance(path, ast.Constant) or name in str(path.value).split(".") for path in paths)
 
 
 def _parts_that_open_nothing(node: ast.AST) -> list[ast.AST]:

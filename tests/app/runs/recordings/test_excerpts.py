@@ -211,6 +211,8 @@ WITH_ADDRESSES = {
         ("print(f'{self.params.trace} on {self.params.topology}')", "import math"),
         ("read_trace(self.params) if self.params.trace else open", ""),
         ("open, read_trace(self.params), sim.trace, sim.topology", "import networkx"),
+        ("read_trace(self.params), attrgetter('time')", "import logging\nfrom operator import attrgetter"),
+        ("read_trace(self.params), msgspec.to_builtins([1])", "import logging, msgspec"),
     ],
 )
 def test_a_users_scenario_stores_only_what_the_built_in_readers_used(write, statement, top):
@@ -228,6 +230,7 @@ def test_a_users_scenario_stores_only_what_the_built_in_readers_used(write, stat
         ("open(self.params.NAME, 'rb').close()", ""),
         ("path = f'{self.params.NAME}'; Path(path).read_bytes()", "from pathlib import Path"),
         ("Path(getattr(self.params, 'NAME')).read_bytes()", "from pathlib import Path"),
+        ("open(attrgetter('params.NAME')(self), 'rb').close()", "from operator import attrgetter"),
         ("linecache.getline(self.params.NAME, 1)", "import linecache"),
         ("pass", "def later(params):\n    import pandas\n    return pandas.read_csv(params.NAME)"),
     ],
@@ -238,6 +241,12 @@ def test_a_file_that_the_author_also_reads_stays_whole_and_has_no_ignored_column
     whole = [one for one, content in stored_inputs(sim).items() if content == WITH_ADDRESSES[one].encode()]
     [warning] = [text for text in sim.input_warnings if "ignored column" in text]
     assert whole == [name] and not warning.startswith(name)
+
+
+def test_a_file_stays_whole_if_the_author_takes_all_parameters_at_once(write):
+    source = own_scenario("p = self.params; open(msgspec.to_builtins(p)['trace'], 'rb').close()", "import msgspec")
+    sim = launch(write("mine.py", source), {"trace": write("t.csv", WITH_ADDRESSES["trace"])}, 1)
+    assert stored_inputs(sim)["trace"] == WITH_ADDRESSES["trace"].encode()
 
 
 def test_an_attribute_called_open_reads_no_file(write):
