@@ -117,7 +117,8 @@ class LostTask(TaskStory):
             return failure
         if violation := violation_stop(sim):
             return violation
-        if can_exchange(sim, self.contractor, paid.agent) or not cluster.has_tasks_left(sim):
+        is_awaited = self.contractor not in sim.lifecycle.left and not can_exchange(sim, self.contractor, paid.agent)
+        if not (is_awaited and cluster.has_tasks_left(sim)):
             self.omit("later_rounds")
         winner, delivered = sim.names[paid.data.to], self.subject.latest(notes.Delivered)
         done = f"{winner} {'redid' if self.subject.leases[0].renewals else 'completed'} {self.task}"
@@ -129,7 +130,7 @@ class LostTask(TaskStory):
                 delivered,
             )
         return StoryStop(
-            f"{done} for {paid.data.amount:.2f}. The task's leases never overlapped, because the first had expired.",
+            f"{done} for {paid.data.amount:.2f}. The task's leases never overlapped, because the first had ended.",
             f"{done}, after the first task lease had ended.",
             delivered,
             "good",
@@ -250,6 +251,12 @@ class MissingReply(TaskStory):
 
     def open(self, sim: AuctionRun) -> StoryStop:
         absence = sentences.absence(sim, self.contractor, self.manager)
+        if self.contractor in sim.lifecycle.left:
+            return StoryStop(
+                f"{absence} while it had no task. A manager learns of that, unlike a crash, so no round waited for it.",
+                f"{absence}, and the manager knew, so no round waited.",
+                is_ending=True,
+            )
         return StoryStop(
             f"{absence} while it had no task. A manager is not told, and keeps asking for bids.",
             f"{absence}, but nobody told the manager.",

@@ -109,9 +109,9 @@ class Election(RaftStory):
         self.server = self.candidate = stands.agent
         self.term = stands.data.term
         if self.silence is Silence.NO_LEADER:
-            is_blocked = self.old != NOBODY and not sim.network.is_open(self.old, stands.agent)
-            old = server_of(sim, self.old) if is_blocked else None
-            self.silence = silence_of(sim, server_of(sim, stands.agent), old)
+            candidate = server_of(sim, stands.agent)
+            if self.old != NOBODY and (candidate.ctx.drift > 0 or not sim.network.is_open(self.old, candidate.id)):
+                self.silence = silence_of(sim, candidate, server_of(sim, self.old))
         duration, end = self.timers.get(stands.agent, (0, 0))
         return tell_timeout(sim, stands, self.silence, duration if end <= sim.now else 0)
 

@@ -26,12 +26,12 @@ class Silence(StrEnum):
 
 def silence_of(sim: RaftRun, candidate: Server, leader: Server | None) -> Silence:
     """Return why `candidate` timed out. `leader` is the server that sent heartbeats until then, if any did."""
-    if candidate.ctx.drift > 0:
-        return Silence.FAST_CLOCK
     if leader is None or leader is candidate or not sim.is_up(leader.id):
         return Silence.NO_LEADER
     if not sim.network.is_open(leader.id, candidate.id):
         return Silence.BLOCKED
+    if candidate.ctx.drift > 0:
+        return Silence.FAST_CLOCK
     return Silence.LOST if sim.network.link_settings(leader.id, candidate.id).loss else Silence.LATE
 
 

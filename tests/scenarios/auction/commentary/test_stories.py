@@ -339,3 +339,9 @@ def test_the_stories_follow_another_trust_factor(monkeypatch):
     _, stops = played("at 5s crash 1 of state:working; at 12s restart *", 13)
     assert_gives(play_to(stops, "LostTask.lease_ends").text, "40%")
     assert_gives(play_to(stops, "HolderRestart.open").text, "40%", "2.50")
+
+
+@pytest.mark.parametrize(("contractor", "last"), [("c-01", "LostTask.result"), ("c-02", "MissingReply.open")])
+def test_no_round_is_said_to_wait_for_a_contractor_that_has_left(contractor, last):
+    _, stops = played(f"at 8s leave {contractor}", 25, seed=1)
+    assert [one.source for one in stops if one.told.is_last] == [last]

@@ -299,3 +299,9 @@ def test_the_view_marks_the_server_and_the_entry_of_the_stop(size):
     tile = next(item for item in picture.items if (item.y, item.key) == (row, f"entry {index}"))
     assert lines[row][tile.x - 1] + lines[row][tile.x + tile.width] == "[]"
     assert lines[-1][tile.x] == "▲" and f"entry {index}: {commit.story.entry_label}" in lines[-1]
+
+
+def test_a_fast_clock_is_not_blamed_for_the_crash_of_the_leader():
+    driver = start_demo("raft", 1, "at 1s skew * +1%; at 2s crash leader")
+    list(true_stops(driver.sim, play_through(driver, 2.5)))
+    assert driver.sim.fault_log.stories.latest.silence is Silence.NO_LEADER
