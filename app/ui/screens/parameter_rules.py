@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from msgspec.structs import replace
 
-from app.ui.screens.fields import SEED
+from app.runs.live.seed_spec import SEED
 from engine.base.errors import SwarmscopeError
 from engine.declarations.authoring.validation import check_population
 from engine.declarations.ignored_params import ignored_names

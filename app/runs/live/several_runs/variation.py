@@ -7,6 +7,7 @@ from msgspec.structs import replace
 
 from app.runs.control_run.controls import has_control_runs
 from app.runs.live.pacing.driver import Driver
+from app.runs.live.seed_spec import SEED
 from app.runs.live.session import Session
 from app.runs.live.several_runs.compared_costs import ComparedCosts
 from app.runs.live.several_runs.comparison import TwoBranches
@@ -15,6 +16,7 @@ from app.runs.rewinding.history import History
 from engine.base.commands.vocabulary import ScheduledCommand
 from engine.base.duration import NEVER, brief_duration, format_duration
 from engine.base.errors import abbreviate
+from engine.declarations.params import read_value
 from engine.declarations.scenario import Scenario
 from scenarios.launch import launch, read_script
 from scenarios.presets import with_changes
@@ -74,8 +76,9 @@ def vary_parameter(
     """Return the variation with the seed, or the parameter `name` of the scenario `kind`, set to `value`."""
     before = _standalone_session(session, [command.timed for command in commands])
     after = _standalone_session(session, [command.scheduled_by_time for command in commands])
-    if name == "seed":
-        return Variation(before, replace(after, seed=int(value)), f"seed {value}")
+    if name == SEED.name:
+        seed = read_value(SEED, value)
+        return Variation(before, replace(after, seed=seed), f"seed {seed}")
     params = with_changes(kind, after.params, {name: value})
     return Variation(before, replace(after, params=params), abbreviate(f"{name}={value}", MAX_LABEL_LENGTH))
 

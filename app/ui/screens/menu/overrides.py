@@ -2,7 +2,7 @@
 
 from collections.abc import Mapping
 
-from app.ui.screens.fields import SEED
+from app.runs.live.seed_spec import SEED
 from app.ui.screens.menu.launchers import UNCHANGED, Launcher, Overrides
 from engine.base.errors import SwarmscopeError
 from engine.declarations.params import read_value, specs

@@ -9,8 +9,9 @@ from msgspec.structs import replace
 from app.runs.live.commands.command_forms import CommandForm
 from app.runs.live.pacing.driver import MAX_SPEED, MIN_SPEED
 from app.runs.live.search.query import Query
+from app.runs.live.seed_spec import SEED
 from app.ui.bindings.entries import ActionEntry
-from app.ui.screens.fields import SEED, choices_of
+from app.ui.screens.fields import choices_of
 from app.ui.screens.parameter_rules import FormParameters
 from engine.base.duration import format_duration, parse_duration
 from engine.base.errors import ParameterError

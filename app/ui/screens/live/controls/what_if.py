@@ -5,10 +5,11 @@ from functools import cached_property, partial
 from msgspec.structs import replace
 
 from app.runs.control_run.controls import has_control_runs
+from app.runs.live.seed_spec import SEED
 from app.runs.live.session import EarlierRun
 from app.runs.live.several_runs.compared_costs import ComparedCosts
 from app.runs.live.several_runs.variation import check_commands, timed_commands, vary_parameter
-from app.ui.screens.fields import SEED, format_value
+from app.ui.screens.fields import format_value
 from app.ui.screens.live.controls.lifecycle import LifecycleController
 from app.ui.screens.live.host import ScreenHost
 from app.ui.screens.live.shown_run import ShownRun
