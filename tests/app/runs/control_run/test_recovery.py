@@ -77,13 +77,20 @@ def check_tree(demo):
 
 
 def check_late_warning(verdict):
-    """Check that a run shows no symptom if it has kept pace for four windows, and no work has failed or stopped."""
+    """Check that a run that has kept pace for four windows, without a failure, shows only a true delay."""
     readings = [state.reading for state in verdict.states[-41:]]
     gaps = [reading.gap for reading in readings]
     keeps_pace = max(gaps) - min(gaps) <= 2 and readings[-1].own.done > readings[-5].own.done
     has_failed = readings[0].own.harms != readings[-1].own.harms or verdict.violations
     has_stopped = any(state.present_outage for state in verdict.states[-42:])
-    if keeps_pace and not has_failed and not has_stopped:
+    if not keeps_pace or has_failed or has_stopped:
+        return
+    first, last = readings[0], readings[-1]
+    if last.own.longest_open > last.time - first.time and verdict.condition is RunCondition.DELAYED:
+        assert {state.condition for state in verdict.states[-20:]} == {RunCondition.DELAYED}, "it does not flicker"
+    elif verdict.condition is RunCondition.SLOWER:  # a lasting delay costs no throughput
+        assert last.latency_ratio(first) > 1.1 and verdict.faults.active_at(last.time)
+    else:
         assert not verdict.is_harmed or verdict.condition is RunCondition.HINDERED
 
 
