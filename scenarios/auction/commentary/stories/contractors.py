@@ -253,8 +253,8 @@ class MissingReply(TaskStory):
         absence = sentences.absence(sim, self.contractor, self.manager)
         if self.contractor in sim.lifecycle.left:
             return StoryStop(
-                f"{absence} while it had no task. A manager learns of that, unlike a crash, so no round waited for it.",
-                f"{absence}, and the manager knew, so no round waited.",
+                f"{absence} while it had no task. A manager learns of that, unlike a crash, and stops asking it.",
+                f"{absence}, so later rounds do not ask it for a bid.",
                 is_ending=True,
             )
         return StoryStop(
