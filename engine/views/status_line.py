@@ -27,6 +27,7 @@ from engine.declarations.normal_case import TITLE, normal_case_of, wordings_of
 from engine.judge.harms import Measure, ReportedHarm
 from engine.judge.sentences import SEPARATOR, VerdictKind
 from engine.runtime.liveness.stalls import stall_of, stuck_invariant, unmet_invariants
+from engine.runtime.stories.harm import has_stopped_work
 from engine.runtime.stories.log import ToldStop
 from engine.views.fault_notes import fault_index
 from engine.views.frame_inputs import FrameInputs
@@ -80,6 +81,8 @@ def compose_status_line(
         live = highest_ranking(candidates)
     if isinstance(live, ViolationHeadline | FailureHeadline | CommandHeadline):
         is_stop_bold = False
+    if isinstance(live, CommandHeadline) and live.tone == "good" and has_stopped_work(sim):
+        live = replace(live, tone="plain")  # a repair is no good news yet
     if inputs.guide_stop and live.rank <= COMMANDED:
         stop, is_stop_bold = inputs.guide_stop, True
         live = highest_ranking([one for one in candidates if not isinstance(one, CommandHeadline)])

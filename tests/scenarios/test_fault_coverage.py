@@ -44,6 +44,11 @@ def test_no_stop_of_a_sample_with_second_faults_is_green_while_work_has_stopped(
     check_harm(told)
 
 
+@pytest.mark.integration
+def test_the_answer_to_a_repair_is_not_green_while_work_has_stopped():
+    check_harm(fault_and_repair("scaling", 111, "partition coordinator > *", "byzantine 1 of worker slow"))
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("name", DEMOS)
 def test_every_fault_reaches_a_conclusion_with_ten_seeds(name):
