@@ -597,7 +597,7 @@ async def test_frames_are_rarer_at_max_speed_while_the_user_is_typing(world: Cal
     here = world(endless(), speed=None)
     here.cost = 0.0001
     here.driver.yield_to_input()
-    await here.advance(1.0)
+    await here.advance(driving.MAX_FRAME_GAP_S + 0.2)
     assert here.frames[1] - here.frames[0] == pytest.approx(driving.MAX_FRAME_GAP_S, abs=0.01)
     assert here.frames[-1] - here.frames[-2] == pytest.approx(1.5 * FRAME, abs=LONG_SLICE)
 
