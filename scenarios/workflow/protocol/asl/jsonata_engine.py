@@ -1,13 +1,13 @@
 """Runs JSONata with jlens, within limits and on the execution's clock, and adds the functions that AWS has."""
 
+from __future__ import annotations
+
 import math
 import re
 from collections.abc import Callable, Mapping
 from functools import lru_cache
 from importlib import import_module
-from typing import Any
-
-import jlens
+from typing import TYPE_CHECKING, Any
 
 from engine.base.install import missing_package
 from engine.base.portable_math import power
@@ -17,6 +17,9 @@ from scenarios.workflow.protocol.asl.errors import ExpressionError
 from scenarios.workflow.protocol.asl.scope import MISSING, Environment
 from scenarios.workflow.protocol.asl.timestamps import unix_millis
 from scenarios.workflow.protocol.asl.values import MAX_PAYLOAD_BYTES, from_text, is_number
+
+if TYPE_CHECKING:
+    import jlens
 
 # AWS limits the running time of an expression. These limits give the same result on every machine.
 MAX_STEPS = 200_000  # backtracking in a regular expression counts too
