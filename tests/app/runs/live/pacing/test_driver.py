@@ -1,6 +1,7 @@
 """The driver: how fast virtual time goes, when frames are due, when it stops. Real time is a number here: it passes
 when the driver sleeps, when it works, and when a frame is drawn."""
 
+import asyncio
 import itertools
 from collections.abc import Callable, Iterator
 from functools import partial
@@ -395,6 +396,26 @@ async def test_a_paused_run_draws_only_one_frame(world: Callable[..., World]) ->
     await here.advance(10.0)
     assert len(here.frames) == 1
     assert (here.slept, here.sim.events) == ([], 0)
+
+
+@pytest.mark.parametrize("starts", ["skip", "play"])
+async def test_a_frame_of_a_paused_run_can_set_it_going(world, starts) -> None:
+    here = world(endless(), paused=True)
+    here.cost = 1e-3  # so that the skip does not end within the frame
+    here._end, start = here.clock.now + 60, here.sim.now
+
+    def frame() -> None:
+        if here.sim.now >= start + SECOND:
+            raise TimeIsUp
+        if here.sim.now == start and starts == "skip":
+            here.driver.skip_ahead(lambda _: start + SECOND)
+            assert here.driver.is_seeking
+        elif here.sim.now == start:
+            here.driver.paused = False
+
+    with pytest.raises(TimeIsUp):
+        await asyncio.wait_for(here.driver.run(frame), 5)
+    assert here.sim.now >= start + SECOND
 
 
 async def test_resuming_and_pausing_at_once_does_not_advance_time(world: Callable[..., World]) -> None:
