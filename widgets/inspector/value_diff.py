@@ -61,6 +61,8 @@ def format_state_change(change: StateChange) -> Line:
         return [("+ ", "title"), (clean(change.after), "title")]
     if not change.after:
         return [("− ", "title"), (clean(change.before), "dim")]
+    if change.before == change.after:
+        return [(clean(change.after), "title"), (" (changed slightly)", "dim")]
     return [(f"{clean(change.before)} ", "dim"), ("→ ", "dim"), (clean(change.after), "title")]
 
 

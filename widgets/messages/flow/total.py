@@ -19,6 +19,6 @@ def total_captions(lanes: Sequence[Lane], window: RateWindow) -> tuple[str, ...]
     if not whole.has_rates:
         return (f"{count:,} so far",) if count and not whole.retained_from else ("",)
     if not count:
-        return f"none arrived in the {span}", f"none in the {span}", ""
+        return f"none arrived in the {span}", f"0 arrived, {span}", ""
     rate = whole.format_amount(count)
     return f"{rate} in the {span}", f"{rate}, {span}", rate
