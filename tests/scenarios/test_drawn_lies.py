@@ -5,6 +5,8 @@ import pytest
 from engine.declarations.stories import obstacle_of
 from engine.views.messages.traffic import message_of
 from scenarios.paxos import screen as paxos_views
+from scenarios.paxos.protocol.notes import Promised, Votes
+from scenarios.paxos.queries.lies import false_replies
 from tests.support.countdowns import drawn_lines
 from tests.support.demos import demo
 from tests.widgets.main_view.support import text_lines
@@ -61,3 +63,22 @@ def test_paxos_blames_a_missing_quorum_and_not_a_duel():
     sim.run(until=4)
     assert not list(sim.scenario.headlines(sim))
     assert obstacle_of(sim).texts()[0] == "No quorum: a proposer gets replies from at most 2 acceptors and needs 3"
+
+
+@pytest.mark.parametrize("variant", ["multi", "flexible"])
+def test_a_paxos_promise_to_a_stable_leader_binds_every_slot(variant):
+    sim = demo("paxos", variant=variant)
+    sim.apply("byzantine a-1 lax")
+    sim.run(until=2)
+    sim.apply("loss 30%")
+    sim.run(until=20)
+    promised, broken = (0, 0), set()
+    for noted in sim.trace.notes:
+        note = noted.data
+        if noted.agent != sim.ids["a-1"]:
+            continue
+        if isinstance(note, Promised):
+            promised = max(promised, (note.ballot, note.owner))
+        elif isinstance(note, Votes) and (note.ballot, note.owner) < promised:
+            broken.add((noted.agent, note.slot, note.ballot, note.owner))
+    assert broken and broken <= false_replies(sim).keys()

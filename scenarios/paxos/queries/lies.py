@@ -20,7 +20,7 @@ def false_replies(sim: PaxosRun) -> dict[Reply, type[Promise | Accepted]]:
         note = noted.data
         if noted.agent not in faulty or not isinstance(note, (notes.Promised, notes.Votes)):
             continue
-        covers_all_slots = sim.params.variant == "multi"
+        covers_all_slots = sim.params.has_stable_leader
         subject, ballot = (noted.agent, 0 if covers_all_slots else note.slot), (note.ballot, note.owner)
         is_vote = isinstance(note, notes.Votes)
         if ballot < promised.get(subject, ballot):
