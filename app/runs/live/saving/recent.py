@@ -7,6 +7,7 @@ import os
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
+from datetime import date
 from enum import IntEnum
 from pathlib import Path
 from typing import Any
@@ -234,7 +235,7 @@ def _autosaved_size(run: RecentRun, folder: str) -> int:
 
 def format_age(at: float, now: float) -> str:
     """Describe how long before `now` the Unix time `at` was: `today`, `yesterday` or `3 days ago`."""
-    days = (int(now) - time.timezone) // 86_400 - (int(at) - time.timezone) // 86_400
-    if days <= 0:
+    days = (date.fromtimestamp(now) - date.fromtimestamp(min(max(at, 0), now))).days
+    if not days:
         return "today"
     return "yesterday" if days == 1 else f"{days} days ago"

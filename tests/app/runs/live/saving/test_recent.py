@@ -1,5 +1,6 @@
 """Tests of how the menu lists and opens recent runs and recordings."""
 
+import time
 from pathlib import Path
 
 import pytest
@@ -97,3 +98,14 @@ async def test_a_recording_is_saved_at_home_and_opened_from_the_menu(monkeypatch
         await press(pilot, "enter")
         history = live(menu.app).driver.history
         assert (history.sim.seed, history.branch.end_seek_target[0]) == (7, 50)
+
+
+@pytest.mark.skipif(not hasattr(time, "tzset"), reason="Windows cannot change the time zone of a process")
+def test_a_day_begins_at_midnight_in_summer_time(monkeypatch):
+    with monkeypatch.context() as patch:
+        patch.setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3")
+        time.tzset()
+        midnight = time.mktime((2026, 7, 1, 0, 0, 0, 0, 0, -1))
+        ages = [format_age(midnight + seconds, midnight + 9 * 3600) for seconds in (-60, 60)]
+    time.tzset()
+    assert ages == ["yesterday", "today"]
