@@ -2,6 +2,8 @@
 
 from collections.abc import Callable, Iterable, Sequence
 
+from engine.base.plural import plural
+
 Names = Callable[[int], str]
 """Returns the name of the agent with an id."""
 
@@ -41,7 +43,7 @@ def format_sides(groups: Sequence[Iterable[int]], names: Names) -> str:
         sides = [group for group in sides if len(group) > 1]
     parts = [f"{{{format_agents(group, names)}}}" for group in sides[:_MAX_GROUPS]]
     if len(sides) > _MAX_GROUPS:
-        parts.append(f"{len(sides) - _MAX_GROUPS:,} more groups")
+        parts.append(plural(len(sides) - _MAX_GROUPS, "more group"))
     if alone:
         parts.append(f"each alone: {format_agents(alone, names)}")
     return " | ".join(parts)

@@ -6,5 +6,4 @@ Writing: `recorder` follows a run, `header` describes its setup and `writer` wri
 Reading: `loader` is the entry point. It uses `reader` to parse the file into a `Recording`, `trust` to find the
 scenario, `inputs` to restore input files and `check` to compare a replay with what was recorded.
 Comparing: `diff` compares two recordings, `divergence` finds their first different event, and `contents` its field.
-`coverage` says which part of a long session a file holds.
 """

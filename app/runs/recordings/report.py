@@ -9,6 +9,7 @@ from app.runs.rewinding.results import BranchResults
 from app.version import __version__
 from engine.base.duration import format_duration
 from engine.base.errors import abbreviate
+from engine.base.plural import plural
 
 DIFFERS = "differs from the recorded run"
 MAX_WARNINGS = 10
@@ -124,7 +125,7 @@ class ReplayReport(NamedTuple):
             )
         sentences += self.warnings[:MAX_WARNINGS]
         if len(self.warnings) > MAX_WARNINGS:
-            sentences.append(f"{len(self.warnings) - MAX_WARNINGS:,} more warnings are not shown.")
+            sentences.append(f"The list leaves out {plural(len(self.warnings) - MAX_WARNINGS, 'more warning')}.")
         return sentences
 
 

@@ -191,11 +191,9 @@ class Reachability:
             for silent, target in receivers.items()
         ]
         more = len(clauses) - _MAX_CLAUSES
-        return (
-            clauses
-            if more <= 0
-            else [*clauses[:_MAX_CLAUSES], f"{more} more groups receive from only some of the others"]
-        )
+        if more <= 1:
+            return clauses
+        return [*clauses[:_MAX_CLAUSES], f"{more} more groups receive from only some of the others"]
 
 
 def strong_components(

@@ -85,7 +85,7 @@ class HeardCertificate(Note):
     origin: int
 
     display = NoteDisplay(
-        Field("origin", "the agent that deleted the update", format="agent"), label="certificate-received"
+        Field("origin", "the agent that published the update", format="agent"), label="certificate-received"
     )
 
 

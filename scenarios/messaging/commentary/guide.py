@@ -63,7 +63,7 @@ GUIDE = Guide(
         "╱": "a partition",
         "▄ ░": "in a queue: a worker has the task, or it waits",
         "✎ ·": "among the receivers: the sender, and an agent that is not addressed",
-        "○ ■ ▣ ✕": "among the receivers: in flight, delivered, duplicate, dead letter",
+        "○ ■ ▣ ✕": "among the receivers: in flight, delivered, duplicate, given up (expired or a dead letter)",
     },
     faults_for=faults_to_try,
 )

@@ -38,15 +38,15 @@ LEGEND = (
     MatrixCell("○", "in flight", "plain"),
     MatrixCell("■", "delivered", "good"),
     MatrixCell("▣", "duplicate", "warn"),
-    MatrixCell("✕", "dead letter", "bad"),
+    MatrixCell("✕", "given up", "bad"),
 )
-NOT_ADDRESSED, SENDER, IN_FLIGHT, DELIVERED, DUPLICATE, DEAD_LETTER = range(len(LEGEND))
+NOT_ADDRESSED, SENDER, IN_FLIGHT, DELIVERED, DUPLICATE, GIVEN_UP = range(len(LEGEND))
 CELL_OF_NOTE = {
     "sent": IN_FLIGHT,
     "delivered": DELIVERED,
     "duplicate": DUPLICATE,
-    "expired": DEAD_LETTER,
-    "given-up": DEAD_LETTER,
+    "expired": GIVEN_UP,
+    "given-up": GIVEN_UP,
 }
 UNACKED_RANK = 50  # ranks order the candidates for the status line
 BACKLOG_RANK = 45
@@ -194,8 +194,8 @@ def delivery_matrix(sim: MessagingRun, traffic: Traffic) -> Matrix:
         if cell == DELIVERED:
             topics[id] = note.data.message.topic
         by_receiver = states.setdefault(id, {})
-        if cell == DEAD_LETTER:
-            by_receiver.setdefault(note.data.to, DEAD_LETTER)
+        if cell == GIVEN_UP:
+            by_receiver.setdefault(note.data.to, GIVEN_UP)
         else:
             by_receiver[note.data.to] = max(cell, by_receiver.get(note.data.to, NOT_ADDRESSED))
     columns = {id: {id[0]: SENDER, **states[id]} for id in reversed(states)}
@@ -247,7 +247,7 @@ def _stuck_headline(sim: MessagingRun, stuck: Counter[int]) -> Headline:
     if 2 * count > stuck.total():
         share = "all" if len(stuck) == 1 else f"{count:,}"
         target = f", {share} to {sim.name_of(receiver)}"
-    dead_letters = counters.DEAD_LETTERS.value(sim)
+    dead_letters = counters.GIVEN_UPS.value(sim)
     dead = f"; {plural(dead_letters, 'dead letter')}" if dead_letters else ""
     texts = dict.fromkeys((f"{brief}{target}{dead}", f"{brief}{target}", brief, shortest))
     return Headline(tuple(texts), "warn", UNACKED_RANK)

@@ -143,7 +143,7 @@ class Packet(Message):
         ),
         Field(
             "nonce",
-            "counts the messages of the session, against replays",
+            "counts the messages of the session, so each is encrypted differently",
             "counter",
             when=lambda message: message.session,
         ),
