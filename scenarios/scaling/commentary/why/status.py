@@ -41,13 +41,8 @@ def stopped_manager(evidence: ScalingEvidence, manager: Manager) -> Points:
 
 def cut_off_coordinator(evidence: ScalingEvidence) -> Points:
     """Yield what a coordinator does when a partition separates it from all its workers."""
-    coordinator = cluster.coordinator(evidence.sim)
-    records = list(coordinator.records.values())
-    if not evidence.sim.is_up(COORDINATOR):
-        yield from stopped_manager(evidence, coordinator)
-        return
     yield from troubled_workers(evidence, with_details=True)
-    if not any(record.state != "starting" for record in records):
+    if all(record.state == "starting" for record in cluster.coordinator(evidence.sim).records.values()):
         yield by_rule("The autoscaler replaces lost workers, but a new one gets tasks only once it has registered.")
         yield from filter(is_disturbed, [evidence.fates(messages.Hello, since=0)])
 

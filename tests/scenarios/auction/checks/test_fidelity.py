@@ -254,7 +254,7 @@ def test_a_reserve_price(request: pytest.FixtureRequest, rule: str, n: int, r: f
         assert min(paid) >= r - 1e-12
         assert sim.metrics()["revenue_mean"] == pytest.approx(math.fsum(paid) / PER_RUN)
     predicted = theory.payment_moments(n, rule, bids, 0.2, rising=True, reserve=r)
-    assert predicted is not None and predicted[0] == pytest.approx(myerson(n, r))
+    assert predicted[0] == pytest.approx(myerson(n, r))
     rows = [mean("revenue", samples, myerson(n, r)), deviation("… standard deviation", samples, predicted[1])]
     agree(request, f"reserve {r:g}, {rule}, n={n}", rows, source="Myerson 1981")
 

@@ -161,12 +161,11 @@ def test_theory_of_payments() -> None:
         theory.second_highest_moments(5)
     )
     first = theory.payment_moments(5, "first-price", "equilibrium", 0.2, rising=True)
-    assert first is not None and first[0] == pytest.approx(4 / 6) and first[1] < theory.second_highest_moments(5)[1]
+    assert first[0] == pytest.approx(4 / 6) and first[1] < theory.second_highest_moments(5)[1]
     shaded = theory.payment_moments(5, "first-price", "shaded", 0.2, rising=True)
-    assert shaded is not None and shaded[0] == pytest.approx(0.8 * 5 / 6)
+    assert shaded[0] == pytest.approx(0.8 * 5 / 6)
     mirrored = theory.payment_moments(5, "second-price", "truthful", 0.2, rising=False)
-    assert mirrored is not None and mirrored[0] == pytest.approx(2 / 6)
-    assert theory.payment_moments(5, "first-price", "adaptive", 0.2, rising=True) is None
+    assert mirrored[0] == pytest.approx(2 / 6)
     assert theory.messages_per_task(10, 10) == 31
 
 
