@@ -9,7 +9,7 @@ from engine.judge.harms import HarmPeriod, Measure
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.trace.trace import Noted
-from engine.tools.explanation.reasons.fates import DELIVERED, Fates, MessageFate, MessageOutcome
+from engine.tools.explanation.reasons.fates import DELIVERED, MessageFate, MessageOutcome
 from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
 from engine.views.stopped import STOP_KINDS
@@ -20,6 +20,7 @@ from scenarios.auction.protocol.contractor import Contractor
 from scenarios.auction.protocol.manager.agent import Manager
 from scenarios.auction.queries import cluster, waiting
 from scenarios.auction.queries.run import AuctionEvidence
+from scenarios.common.quorum_reasons import delayed, sent_before
 from scenarios.common.reason_facts import (
     arrival,
     faults_of,
@@ -30,7 +31,6 @@ from scenarios.common.silence import is_separated
 
 MAX_FAILED_AWARDS = 2  # that one answer explains
 AGENT_FAULTS = (*STOP_KINDS, FaultKind.SLOWDOWN, FaultKind.BYZANTINE)
-DELAYED = (MessageOutcome.LATE, MessageOutcome.SLOW)
 DRIFT_RULE = "Each side times a lease on its own clock, so the holder stops first only if both run at the same rate."
 SPEED_RULE = "A manager chooses by price and not by speed, so a slow contractor still wins tasks."
 DELAY_RULE = "A task starts only after its call for proposals, the replies and the award have crossed the network."
@@ -135,11 +135,6 @@ def _failed_awards(evidence: AuctionEvidence, period: HarmPeriod) -> list[Noted[
     return list(by_faults.values())[-MAX_FAILED_AWARDS:]
 
 
-def _during(fates: Fates, period: HarmPeriod) -> Fates:
-    """Return the part of `fates` that was sent before the end of `period`."""
-    return fates._replace(messages=[message for message in fates.messages if message.sent <= period.end])
-
-
 def _lapsed_leadership(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield the longest time in `period` for which a leader that kept its role could not act."""
     sim = evidence.sim
@@ -185,8 +180,8 @@ def _slow_work(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
 def _slow_rounds(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
     """Yield how missing or late replies have lengthened the rounds of `period`."""
     window = evidence.sim.params.reply_timeout
-    calls = _during(evidence.fates(messages.Call, since=period.start), period)
-    replies = _during(evidence.fates(rounds.REPLIES, since=period.start), period)
+    calls = sent_before(evidence.fates(messages.Call, since=period.start), period.end + 1)
+    replies = sent_before(evidence.fates(rounds.REPLIES, since=period.start), period.end + 1)
     all_rounds = {(call.message.task.id, call.message.round) for call in calls.messages}
     absent = {
         (one.message.task.id, one.message.round, one.receiver) for one in calls.messages if _is_absent(one, window)
@@ -200,7 +195,7 @@ def _slow_rounds(evidence: AuctionEvidence, period: HarmPeriod) -> Points:
             _window_rule(evidence),
             f"{len(short):,} of {plural(len(all_rounds), 'round')} since {since} waited for a missing reply{who}.",
         )
-    elif late := [*calls.with_outcome(*DELAYED), *replies.with_outcome(*DELAYED)]:
+    elif late := [*delayed(calls), *delayed(replies)]:
         longest = brief_duration(max([one.delay for one in late]))
         yield by_rule(DELAY_RULE, f"Since {since}, one such message has taken up to {longest}.")
 

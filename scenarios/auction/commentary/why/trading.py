@@ -8,7 +8,7 @@ from engine.runtime.trace.trace import Noted
 from engine.tools.explanation.reasons.fates import MessageFate, MessageOutcome
 from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
-from engine.views.stopped import STOP_KINDS
+from engine.views.stopped import STOP_KINDS, running
 from scenarios.auction.protocol import messages, notes
 from scenarios.auction.protocol.params import AuctionParams
 from scenarios.auction.protocol.trader import MAX_FAILURES, OVERDUE_FACTOR, HeldTask, Trader
@@ -42,11 +42,11 @@ def running_trader(evidence: AuctionEvidence, trader: Trader) -> Points:
         held = by_state["asking"]
         silent = evidence.names(set(held.asked) - set(held.quotes))
         yield by_rule(quote_rule(trader.params), f"For {held.task.id}, {trader.name} waits for {silent}.")
-    if running := list(trader.running_tasks()):
+    if tasks := list(trader.running_tasks()):
         queued = sum([held.state == "settled" for held in trader.held.values()])
         rest = f", with {queued:,} more queued" if queued else ""
         rule = f"A trader runs the tasks for which it got no lower quote, {trader.params.capacity} at a time."
-        yield by_rule(rule, f"{trader.name} runs {abbreviate_list(running)}{rest}.")
+        yield by_rule(rule, f"{trader.name} runs {abbreviate_list(tasks)}{rest}.")
         if fault := own_fault(evidence, trader.id, evidence.sim.now, FaultKind.SLOWDOWN):
             yield by_rule(SPEED_RULE, f"{fault}.")
     elif "settled" in by_state:
@@ -95,10 +95,7 @@ def stopped_trader(evidence: AuctionEvidence, trader: Trader) -> Points:
 
 def obstacles(evidence: AuctionEvidence) -> Points:
     """Yield what holds up the traders' tasks now."""
-    traders = [agent for agent in evidence.sim.agents if isinstance(agent, Trader)]
-    for trader in traders:
-        if not evidence.sim.is_up(trader.id):
-            continue
+    for trader in running(evidence.sim, Trader):
         for held in trader.held.values():
             if held.state == "giving" and held.tries > 1:
                 yield from unanswered_transfer(evidence, trader, held)

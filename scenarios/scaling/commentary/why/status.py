@@ -6,9 +6,9 @@ from itertools import islice
 from engine.base.duration import NEVER, brief_duration, format_moment
 from engine.base.plural import plural
 from engine.runtime.observers.fault_kinds import FaultKind
-from engine.tools.explanation.reasons.fates import MessageOutcome
 from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import by_rule
+from scenarios.common.quorum_reasons import delayed
 from scenarios.common.reason_facts import is_disturbed
 from scenarios.common.silence import is_silent
 from scenarios.scaling.commentary.why import autoscaler, health, load, tasks
@@ -158,9 +158,7 @@ def network_delays(evidence: ScalingEvidence, start: int, end: int) -> Points:
         when = f"at {first}" if len(resends) == 1 else f"{len(resends):,} times from {first} on"
         yield by_rule(tasks.resend_rule(manager), f"That happened {when}.")
     messages_of_tasks = evidence.fates((messages.Assign, messages.Result), since=start)
-    delays = [
-        one.delay for one in messages_of_tasks.with_outcome(MessageOutcome.LATE, MessageOutcome.SLOW) if one.sent <= end
-    ]
+    delays = [one.delay for one in delayed(messages_of_tasks) if one.sent <= end]
     if delays and sim.fault_log.spans.between(start, end, FaultKind.LATENCY, FaultKind.BANDWIDTH, FaultKind.REORDER):
         yield by_rule(delay_rule(manager), f"Assigned tasks and results took up to {brief_duration(max(delays))}.")
 
