@@ -25,13 +25,9 @@ class ScalingMetrics(Scenario):
 
     # Observers
 
-    @hears(notes.Grows, notes.Shrinks, notes.Suspected, notes.Draining, notes.Dead, notes.Ejected)
-    def count_note(
-        self,
-        sim: ScalingRun,
-        noted: Noted[notes.Grows | notes.Shrinks | notes.Suspected | notes.Draining | notes.Dead | notes.Ejected],
-    ) -> None:
-        """Count the notes of `counters.SCALINGS` and `counters.WORKER_LOSSES`."""
+    @hears(notes.Grows, notes.Shrinks, notes.Suspected, notes.Draining, notes.Dead, notes.Ejected, notes.Resent)
+    def count_note(self, sim: ScalingRun, noted: Noted) -> None:
+        """Count the notes of `counters.SCALINGS`, `counters.WORKER_LOSSES` and `counters.RESENDS`."""
         sim.meters.count(noted.kind)
 
     @hears(notes.Suspected, notes.Dead)
@@ -39,10 +35,6 @@ class ScalingMetrics(Scenario):
         """Count the suspicion or the removal of a worker that is running and reachable."""
         if can_exchange(sim, sim.ids[noted.data.worker], noted.agent):
             (counters.FALSE_DEATHS if isinstance(noted.data, notes.Dead) else counters.FALSE_SUSPICIONS).add(sim)
-
-    @hears(notes.Resent)
-    def count_resend(self, sim: ScalingRun, noted: Noted[notes.Resent]) -> None:
-        counters.RESENDS.add(sim)
 
     @hears(notes.Shed)
     def count_shed(self, sim: ScalingRun, noted: Noted[notes.Shed]) -> None:
