@@ -66,10 +66,6 @@ class Quorums(Struct, frozen=True):
         """Return the votes that a batch needs in its present phase."""
         return self.commit if is_prepared else self.prepare
 
-    def describe_votes(self) -> str:
-        """Return the votes that a request needs, as in `3 prepare votes and as many commits`."""
-        return f"{self.prepare} prepare votes and {'as many' if self.commit == self.prepare else self.commit} commits"
-
     def describe_rounds(self, *, with_view_change: bool = False) -> str:
         """Return the votes that each round needs, as `describe_sizes` does."""
         view_change = {"view change": self.view_change} if with_view_change else {}
