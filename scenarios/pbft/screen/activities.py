@@ -35,15 +35,11 @@ def _client(sim: PbftRun, client: Client, *, is_late: bool) -> Activity:
         activity = unanswered(sim.now - client.sent_at, len(client.backlog))
     elif client.backlog:
         activity = has_queued(len(client.backlog))
-    elif _has_requests(sim, client):
+    elif client.has_work:
         activity = ordinary("sending", "sends requests")
     else:
         activity = ordinary("idle", "has no request to send")
     return cut_off(activity) if waiting.is_cut_off(sim, client.id) else activity
-
-
-def _has_requests(sim: PbftRun, client: Client) -> bool:
-    return bool(client.pending or client.backlog or (client.will_generate_more and sim.params.rate))
 
 
 def _replica(sim: PbftRun, replica: Replica, furthest: Replica, late: list[Client]) -> Activity:
@@ -128,7 +124,7 @@ def _role(sim: PbftRun, replica: Replica) -> Activity:
     if replica.is_primary:
         title = f"primary of view {replica.view}"
         clients = [client for client in cluster.clients(sim) if not is_silent(sim, client.id, replica.id)]
-        has_work = any(_has_requests(sim, client) for client in clients)
+        has_work = any(client.has_work for client in clients)
         return ordinary("primary", *([f"{title}, orders requests"] if has_work else []), title)
     primary = sim.names[replica.primary_of(replica.view)]
     return ordinary("backup", f"backup in view {replica.view}, follows {primary}", f"backup, follows {primary}")

@@ -5,8 +5,8 @@ from engine.declarations.decorators import one_of
 from engine.declarations.stories import StoryStop, fitting_brief, stage
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.pbft.commentary.stories import group
-from scenarios.pbft.commentary.stories.group import RequestId
 from scenarios.pbft.commentary.stories.subject import RequestStory, compare_logs
+from scenarios.pbft.commentary.why.ordering import knows
 from scenarios.pbft.protocol.client import Client, request_timeout
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
@@ -82,21 +82,17 @@ class LostPrimary(RequestStory):
         if request is None or group.is_moving(sim, request):
             return None
         sender = one_of(Client, sim, request.client)
+        assert sender.pending is not None
         client = sender.name
         rule = f"A client waits {_timeout(sim)} for {sim.params.quorums.reply} matching replies."
         was_resent = sim.now - sender.sent_at >= request_timeout(sim.params)
-        if was_resent or any(self._knows(sim, replica, request) for replica in self.side):
+        if was_resent or any(knows(cluster.replicas(sim)[one], sender.pending) for one in self.side):
             stuck = f"Request {request.timestamp} of {client} was held up without the primary."
             return StoryStop(f"{stuck} {rule}", stuck)
         target = cluster.primary_of(sim, sender.view)
         addressee, fate = sim.names[target], "it was lost" if sim.lifecycle.is_down(target) else "no backup had it"
         stuck = f"{client} sent request {request.timestamp} only to {addressee}, so {fate}."
         return StoryStop(f"{stuck} {rule}", stuck)
-
-    def _knows(self, sim: PbftRun, replica: int, request: RequestId) -> bool:
-        agent = cluster.replicas(sim)[replica]
-        queued = agent.pending_requests.get(request.client)
-        return request.timestamp <= max(agent.bank.last_timestamp(request.client), queued.timestamp if queued else 0)
 
     @stage("Wait for the client", "The client did not resend its request")
     def start_timers(self, sim: PbftRun) -> StoryStop | None:
