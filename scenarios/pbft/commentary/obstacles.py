@@ -17,6 +17,7 @@ from scenarios.pbft.protocol.replica import Replica
 from scenarios.pbft.queries import counters, waiting
 from scenarios.pbft.queries.cluster import (
     clients,
+    current_primary,
     current_view,
     last_active_view,
     primary_of,
@@ -53,7 +54,7 @@ def group_obstacle(sim: PbftRun) -> Obstacle | None:
     remedy, left = "heal" if sim.network.cuts else "", _connectivity(sim)
     if not left.has_quorum:
         return Obstacle(Reach.ALL, partial(_no_quorum_texts, sim), status.no_quorum, answer=remedy)
-    has_resigned = replicas(sim)[primary_of(sim, current_view(sim))].view_pending
+    has_resigned = current_primary(sim).view_pending
     can_order = left.has_primary and not has_resigned and _has_active_quorum(sim, left.voters)
     if faulty := _excess_faults(sim, left.voters):
         texts, reason = partial(_excess_faults_texts, sim, faulty), partial(status.excess_faults, faulty=faulty)

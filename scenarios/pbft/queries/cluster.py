@@ -51,6 +51,11 @@ def primary_of(sim: PbftRun, view: int) -> int:
     return cast("Replica", sim.agents[0]).primary_of(view)
 
 
+def current_primary(sim: PbftRun) -> Replica:
+    """Return the primary of `current_view`."""
+    return replicas(sim)[primary_of(sim, current_view(sim))]
+
+
 def is_primary(sim: PbftRun, agent: Agent) -> bool:
     """Return whether `agent` is the primary of `current_view`."""
     return agent.id == primary_of(sim, current_view(sim))

@@ -10,7 +10,7 @@ from scenarios.pbft.commentary.stories.repair import describe_outvoted
 from scenarios.pbft.commentary.stories.subject import tell_overlap
 from scenarios.pbft.commentary.why import attacks
 from scenarios.pbft.protocol.client import request_timeout
-from scenarios.pbft.protocol.replica import Replica, status_interval
+from scenarios.pbft.protocol.replica import status_interval
 from scenarios.pbft.queries import cluster, waiting
 from scenarios.pbft.queries.run import PbftRun
 
@@ -30,7 +30,7 @@ class IdleAttack(Story):
     def at_change(cls, sim: PbftRun, change: FaultOrRepair) -> IdleAttack | None:
         if change.effect is not Effect.LIES or len(change.agents) != 1 or cluster.byzantine_warning(sim):
             return None
-        agent, primary = sim.agents[change.agents[0]], _primary(sim)
+        agent, primary = sim.agents[change.agents[0]], cluster.current_primary(sim)
         idle_modes = {"forger"} if agent is primary else {"unfair", "colluder"} - {primary.mode}
         return cls(sim) if agent.mode in idle_modes else None
 
@@ -43,12 +43,8 @@ class IdleAttack(Story):
 
 def response_time(sim: PbftRun) -> int:
     """Return the time (µs) within which a replica times out, if the faults make one do so."""
-    is_likely = bool(sim.network.default_link.loss) or _primary(sim).mode in attacks.BLOCKING_MODES
+    is_likely = bool(sim.network.default_link.loss) or cluster.current_primary(sim).mode in attacks.BLOCKING_MODES
     return (LONG_RESPONSE_TIMEOUTS if is_likely else RESPONSE_TIMEOUTS) * sim.params.timeout_us
-
-
-def _primary(sim: PbftRun) -> Replica:
-    return cluster.replicas(sim)[cluster.primary_of(sim, cluster.current_view(sim))]
 
 
 def _quorum(sim: PbftRun) -> str:
@@ -56,7 +52,7 @@ def _quorum(sim: PbftRun) -> str:
 
 
 def _silence(sim: PbftRun, change: FaultOrRepair) -> StoryStop:
-    timeout, primary = format_span(request_timeout(sim.params)), _primary(sim).id
+    timeout, primary = format_span(request_timeout(sim.params)), cluster.current_primary(sim).id
     working, is_open = waiting.working_replicas(sim), sim.network.is_open
     clients = [one for one in cluster.clients(sim) if any(change.separates(one.id, other) for other in working)]
     if stopped := [one.name for one in clients if not sim.is_up(one.id)]:

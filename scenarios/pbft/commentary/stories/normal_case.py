@@ -42,7 +42,7 @@ class OneRequest(NormalCaseStory):
         if asked is None:
             return None
         self.request, self.pace = RequestId(asked.agent, asked.data.timestamp), MESSAGE_PACE
-        client, primary = sim.names[asked.agent], _primary_name(sim)
+        client, primary = sim.names[asked.agent], cluster.current_primary(sim).name
         return StoryStop(
             f"Client {client} sent a payment request to {primary}, the primary: the one replica that proposes the "
             "order, so that proposals do not compete.",
@@ -63,7 +63,7 @@ class OneRequest(NormalCaseStory):
     def proposed(self, sim: PbftRun) -> StoryStop | None:
         if not self._replica_with(sim, lambda slot: True):
             return None
-        primary = _primary_name(sim)
+        primary = cluster.current_primary(sim).name
         return StoryStop(
             f"{primary} proposed its place in the order, seq {self.seq}, in a pre-prepare. The others, the backups, "
             f"must check: {primary} might tell each something else.",
@@ -106,10 +106,6 @@ class OneRequest(NormalCaseStory):
         )
 
 
-def _primary_name(sim: PbftRun) -> str:
-    return sim.names[cluster.primary_of(sim, cluster.current_view(sim))]
-
-
 def _problem(sim: PbftRun) -> tuple[str, ...]:
     count, f = sim.params.replicas, sim.params.f
     lie = f"even if {f} {'lies' if f == 1 else 'lie'}"
@@ -120,7 +116,7 @@ def _problem(sim: PbftRun) -> tuple[str, ...]:
 
 
 def _status(sim: PbftRun) -> tuple[str, ...]:
-    primary, votes = _primary_name(sim), sim.params.quorums.request
+    primary, votes = cluster.current_primary(sim).name, sim.params.quorums.request
     rounds = f"{votes} of {plural(sim.params.replicas, 'replica')}"
     brief = f"Primary {primary} orders the requests, and {rounds} confirm each"
     executed = max([replica.last_executed for replica in cluster.replicas(sim)], default=0)
