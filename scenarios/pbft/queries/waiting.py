@@ -1,11 +1,13 @@
 """Finds out which replicas and clients can work together, and which votes and timers they wait for."""
 
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from typing import Any
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Countdown, Wait
 from engine.protocols.quorums import Votes
+from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import soonest, timer_countdown
 from scenarios.common.quorum_margin import quorum_margin
@@ -121,6 +123,11 @@ def count_reachable(sim: PbftRun) -> int:
     if prepared and all(len(voters & prepared) < quorum for voters in heard):
         return quorum_margin(sim, "replicas", senders, quorum, is_all_to_all=True).usable
     return max(map(len, heard), default=0)
+
+
+def is_in_flight(sim: PbftRun, test: Callable[[Any], bool]) -> bool:
+    """Return whether a message that passes `test` is in flight."""
+    return any(event[KIND] in IN_FLIGHT and test(event[MESSAGE]) for event in sim.calendar)
 
 
 def late_after(params: PbftParams) -> float:

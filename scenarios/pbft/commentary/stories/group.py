@@ -1,12 +1,11 @@
-"""Queries for the stories: which replicas can work together, what is in flight, and whether they agree."""
+"""Queries for the stories: which replicas can work together, how far a request has come, and whether they agree."""
 
-from collections.abc import Callable, Collection
+from collections.abc import Collection
 from typing import Any, NamedTuple
 
 from engine.base.plural import join_with_and, plural
 from engine.declarations.stories import StoryStop, fitting_text, violation_stop
 from engine.protocols.replicated import Request
-from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.runtime.stories.change import FaultOrRepair
 from scenarios.common.silence import stop_verb
 from scenarios.pbft.protocol import messages as m
@@ -115,11 +114,6 @@ def _has(proposal: m.PrePrepare, request: RequestId) -> bool:
     return any(RequestId.of(one) == request for one in proposal.batch)
 
 
-def is_in_flight(sim: PbftRun, test: Callable[[Any], bool]) -> bool:
-    """Return whether a message that passes `test` is in flight."""
-    return any(event[KIND] in IN_FLIGHT and test(event[MESSAGE]) for event in sim.calendar)
-
-
 def is_moving(sim: PbftRun, request: RequestId) -> bool:
     """Return whether `request`, a proposal of it, a vote for it or a reply to it is in flight."""
     digests = {slot.digest for replica in cluster.replicas(sim) if (slot := slot_of(replica, request))}
@@ -131,7 +125,7 @@ def is_moving(sim: PbftRun, request: RequestId) -> bool:
             return _has(message, request)
         return isinstance(message, (m.Prepare, m.Commit)) and message.digest in digests
 
-    return is_in_flight(sim, is_about_request)
+    return waiting.is_in_flight(sim, is_about_request)
 
 
 def has_settled(sim: PbftRun, since: int, is_moving: bool) -> bool:

@@ -63,7 +63,7 @@ class Lie(RequestStory):
         self.choose_request(sim, RequestId.of(batches["A"][0]))
 
     def _is_in_flight(self, sim: PbftRun, *kinds: type[m.PrePrepare | m.Prepare | m.Commit]) -> bool:
-        return group.is_in_flight(sim, lambda message: isinstance(message, kinds) and message.seq == self.seq)
+        return waiting.is_in_flight(sim, lambda message: isinstance(message, kinds) and message.seq == self.seq)
 
     @stage("Wait for the lie", "{primary_name} sent no conflicting proposals")
     def equivocate(self, sim: PbftRun) -> StoryStop | None:

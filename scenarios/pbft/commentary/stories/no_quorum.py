@@ -87,7 +87,7 @@ class NoQuorum(RequestStory):
         running = [one for one in cluster.replicas(sim) if sim.is_up(one.id)]
         if not waiting.changing_replicas(sim) or any(map(waiting.view_change_timer, running)):
             return None
-        if group.is_in_flight(sim, lambda message: isinstance(message, m.ViewChange)):
+        if waiting.is_in_flight(sim, lambda message: isinstance(message, m.ViewChange)):
             return None
         return _describe_failure(sim)
 

@@ -100,7 +100,7 @@ class RequestStory(Story):
         note = self.new_view
         if note is None or waiting.is_unheard(sim, note.agent):
             return None
-        is_moving = group.is_in_flight(sim, lambda message: isinstance(message, m.NewView))
+        is_moving = waiting.is_in_flight(sim, lambda message: isinstance(message, m.NewView))
         if not group.has_settled(sim, note.time, is_moving):
             return None
         view, heir, votes = note.data.view, sim.names[note.agent], sim.params.quorums.view_change
