@@ -6,7 +6,6 @@ from typing import Any
 
 from engine.base.duration import SECOND
 from engine.base.viewdata.main_view import Countdown, Wait
-from engine.protocols.quorums import Votes
 from engine.runtime.events import IN_FLIGHT, KIND, MESSAGE
 from engine.views.memoize import memoize
 from engine.views.parts.countdowns import soonest, timer_countdown
@@ -198,16 +197,11 @@ def accepted_slot(replica: Replica, seq: int, view: int) -> Slot | None:
     return slot if slot is not None and slot.view == view else None
 
 
-def _voters(votes: Votes, slot: Slot, replicas: int) -> set[int]:
-    mask = votes.get(slot.vote_key(), 0)
-    return {voter for voter in range(replicas) if mask >> voter & 1}
-
-
 def counted_voters(replica: Replica, slot: Slot) -> set[int]:
     """Return the replicas whose votes count in the phase that `slot` is in."""
-    if slot.prepared:
-        return _voters(slot.commits, slot, replica.n)
-    return {replica.primary_of(slot.view), *_voters(slot.prepares, slot, replica.n)}
+    mask = (slot.commits if slot.prepared else slot.prepares).get(slot.vote_key(), 0)
+    voters = {voter for voter in range(replica.n) if mask >> voter & 1}
+    return voters if slot.prepared else {replica.primary_of(slot.view), *voters}
 
 
 def _up_replicas(sim: PbftRun) -> list[Replica]:

@@ -280,14 +280,10 @@ class DoubleSpender(PrivateMining):
         elif deficit < 0 and not confirmations and honest > MAX_UNPAID_BLOCKS:  # the payment was lost
             miner.send_to_peers(self.payment)
 
-    def payment_height(self, miner: Miner) -> int | None:
-        """Return the height of the public block that has the payment, or None."""
-        records = miner.tree.branch_to(miner.visible_tip())  # after a public reorg, it may start below `fork_height`
-        return next((record.height for record in records if self.payment in record.body.transfers), None)
-
     def count_confirmations(self, miner: Miner) -> int:
         """Return the confirmations of the payment on the public branch, or 0 if that branch lacks the payment."""
-        paid_at = self.payment_height(miner)
+        records = miner.tree.branch_to(miner.visible_tip())  # after a public reorg, it may start below `fork_height`
+        paid_at = next((record.height for record in records if self.payment in record.body.transfers), None)
         return 0 if paid_at is None else count_confirmations(paid_at, miner.visible_tip().height)
 
     def _finish_attempt(self, miner: Miner) -> None:

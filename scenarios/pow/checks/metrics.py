@@ -151,7 +151,8 @@ class PowMetrics(Scenario):
     def stale_rate(self, sim: PowRun) -> float | None:
         """share of mined blocks that are not on the canonical chain"""
         counts = cluster.block_counts(sim)
-        return counts.stale / counts.canonical_and_stale if counts.canonical_and_stale else None
+        settled = counts.height + counts.stale  # private blocks above the tip can still become canonical or stale
+        return counts.stale / settled if settled else None
 
     @metric(
         theory="about 1 − (M/(M+x))^(M−1), M = 1/Σ s², s = a miner's share of the hash power, "
@@ -187,7 +188,8 @@ class PowMetrics(Scenario):
     )
     def mean_block_interval(self, sim: PowRun) -> float | None:
         """mean time between blocks of the canonical chain"""
-        return cluster.block_counts(sim).mean_block_interval
+        time, height = cluster.tip_time_and_height(sim)
+        return time / height if height and time else None
 
     @metric(unit="hashes", row=Row("difficulty", place=7, secondary_if=lambda params: not params.retarget))
     def difficulty(self, sim: PowRun) -> float:

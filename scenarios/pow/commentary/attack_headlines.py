@@ -14,7 +14,6 @@ from engine.views.headline import ACTED, ATTACK
 from scenarios.pow.checks import faults
 from scenarios.pow.commentary.why.attacks import explain_attack
 from scenarios.pow.commentary.why.hash_power import explain_revenue
-from scenarios.pow.commentary.why.rules import explain_note
 from scenarios.pow.protocol import notes
 from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries import counters
@@ -43,15 +42,15 @@ def attack_headlines(sim: PowRun) -> Iterator[ExplainedHeadline]:
 
 def _double_spend_outcome(sim: PowRun) -> Iterator[ExplainedHeadline]:
     since = sim.now - OUTCOME_TIME_S * type(sim.scenario).default_speed * SECOND
-    for note in takewhile(lambda note: note.time >= since, reversed(sim.trace.notes)):
-        if isinstance(note.data, notes.DoubleSpend):  # another attempt has begun
-            return
-        if isinstance(note.data, notes.DoubleSpendWins | notes.Defrauded | notes.DoubleSpendEnds):
-            text = note.data.sentence(sim.names[note.agent], sim.name_of).removesuffix(".")
-            texts = (text, text.partition(": ")[0])
-            headline = Headline(texts, note.data.tone, OUTCOME_RANK, "cause", note.index, time=note.time)
-            yield ExplainedHeadline(headline, partial(explain_note, noted=note))
-            return
+    recent = takewhile(lambda note: note.time >= since, reversed(sim.trace.notes))
+    steps = notes.DoubleSpend, notes.DoubleSpendWins, notes.Defrauded, notes.DoubleSpendEnds
+    note = next((one for one in recent if isinstance(one.data, steps)), None)
+    if note is None or isinstance(note.data, notes.DoubleSpend):  # no attempt has ended, or another has begun
+        return
+    text = note.data.sentence(sim.names[note.agent], sim.name_of).removesuffix(".")
+    texts = (text, text.partition(": ")[0])
+    headline = Headline(texts, note.data.tone, OUTCOME_RANK, "cause", note.index, time=note.time)
+    yield ExplainedHeadline(headline, lambda _: [note])  # the note stands for its rule
 
 
 def _describe_hash_power(sim: PowRun, node: Miner) -> str:

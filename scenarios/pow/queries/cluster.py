@@ -56,16 +56,6 @@ class BlockCounts(Struct, frozen=True):
     forked: int
     tip_time: int  # when the canonical tip was found, in µs
 
-    @property
-    def canonical_and_stale(self) -> int:
-        """The number of canonical and stale blocks. Private blocks above the tip can still become either."""
-        return self.height + self.stale
-
-    @property
-    def mean_block_interval(self) -> float | None:
-        """Mean time between the blocks of the canonical chain, in seconds."""
-        return self.tip_time / SECOND / self.height if self.height and self.tip_time else None
-
 
 class PrunedTotals(Struct, frozen=True):
     """Totals over the pruned blocks, for the metrics and invariants."""

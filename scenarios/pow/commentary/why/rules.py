@@ -20,12 +20,6 @@ from scenarios.pow.protocol.miner import Miner
 from scenarios.pow.queries.cluster import miner, running_miners
 from scenarios.pow.queries.run import PowEvidence
 
-
-def explain_note(evidence: PowEvidence, noted: Noted[Any]) -> Points:
-    """Yield the note that a headline quotes, which stands for its rule."""
-    yield noted
-
-
 # Blocks
 
 
