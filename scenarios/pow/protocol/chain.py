@@ -7,6 +7,7 @@ block and its parent, so results are cached.
 from collections.abc import Sequence
 from functools import lru_cache
 from hashlib import sha256
+from statistics import median_high
 from struct import Struct as Layout
 from typing import Annotated
 
@@ -304,7 +305,7 @@ def validate_header(rules: ConsensusRules, parent: BlockRecord, header: Header) 
         return "it has a different parent"
     if header.target != parent.next_target:
         return "its difficulty target is incorrect"
-    if header.time <= median(parent.times):
+    if header.time <= median_high(parent.times):
         return f"its timestamp is not after the median of the previous {len(parent.times)} blocks"
     if rules.sampled:
         if header.nonce != sampled_nonce(header):
@@ -337,11 +338,6 @@ def validate_block(rules: ConsensusRules, parent: BlockRecord, block: Block) -> 
     if block.reward_to and not is_address(block.reward_to):
         return "its reward address is invalid"
     return replace(record, transfers=parent.transfers + len(block.transfers), block=block)
-
-
-def median(times: Sequence[int]) -> int:
-    """Return the median of `times`, taking the later one if their number is even."""
-    return sorted(times)[len(times) // 2]
 
 
 def short_id(block_id: bytes) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from statistics import median_high
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
@@ -136,7 +137,7 @@ class BlockSearch(Struct):
         """Return a block template on the tip, with transfers from the mempool and nonce 0."""
         tip = miner.tree.tip
         contents = tip.height + 1, miner.id, miner.address, miner.strategy.select_transfers(miner)
-        time = max(miner.ctx.now, chain.median(tip.times) + 1)
+        time = max(miner.ctx.now, median_high(tip.times) + 1)
         last = self.candidate
         if last is not None and (last.height, last.miner, last.reward_to, last.transfers) == contents:
             merkle_root = last.header.root  # most ticks change only the time

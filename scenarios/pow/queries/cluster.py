@@ -194,7 +194,7 @@ def tip_time_and_height(sim: PowRun) -> tuple[float, int]:
 def recent_stale_rate(sim: PowRun) -> float | None:
     """Return the share of the blocks mined in the recent window that are stale; None if there are none."""
     chain, blocks = canonical_chain(sim), found_blocks(sim)
-    first = bisect_left(blocks, sim.meters.window_start(sim.now), key=_found_time)
+    first = bisect_left(blocks, sim.meters.window_start(sim.now), key=attrgetter("time"))
     settled = _settled(blocks[first:], chain.tip.height)
     return sum(not chain.holds(block.id, block.height) for block in settled) / len(settled) if settled else None
 
@@ -219,7 +219,7 @@ def rival_share(sim: PowRun, window: int) -> float | None:
     Blocks in the final window are excluded, because their window is incomplete.
     """
     blocks = found_blocks(sim)
-    complete = bisect_right(blocks, blocks[-1].time - window, key=_found_time) if blocks else 0
+    complete = bisect_right(blocks, blocks[-1].time - window, key=attrgetter("time")) if blocks else 0
     pruned = pruned_totals(sim)
     counted = complete + pruned.mined.total()
     return (_count_rivalled(blocks, complete, window) + pruned.rivalled) / counted if counted else None
@@ -228,14 +228,11 @@ def rival_share(sim: PowRun, window: int) -> float | None:
 def _count_rivalled(blocks: list[FoundBlock], count: int, window: int) -> int:
     """Return how many of the first `count` of `blocks` another miner's block followed within `window` µs."""
     rivalled = 0
+    found_time = attrgetter("time")
     for index, block in enumerate(blocks[:count]):
-        end = bisect_right(blocks, block.time + window, key=_found_time)
+        end = bisect_right(blocks, block.time + window, key=found_time)
         rivalled += any(later.miner != block.miner for later in blocks[index + 1 : end])
     return rivalled
-
-
-def _found_time(block: FoundBlock) -> int:
-    return block.time
 
 
 def count_pruned(sim: PowRun, blocks: list[FoundBlock], count: int, window: int) -> None:
