@@ -345,10 +345,8 @@ def _was_just_reported(sim: PowRun, reorg: notes.LeftBranch) -> bool:
 
 def _count_reverted_blocks(sim: PowRun, node: Miner, depth: int) -> None:
     """Count the blocks that the latest reorg of `node` has reverted, unless another node has reverted them before."""
-    seen, records = sim.meters.tables.setdefault(counters.REVERTED_BLOCKS.name, {}), node.tree.records
-    branch = [records[node.reorgs[-1].left]]
-    while len(branch) < depth and branch[-1].parent in records:
-        branch.append(records[branch[-1].parent])
+    seen = sim.meters.tables.setdefault(counters.REVERTED_BLOCKS.name, {})
+    branch = list(node.tree.ancestors(node.tree.records[node.reorgs[-1].left], depth))
     for key in [int.from_bytes(record.id, "big") for record in branch]:
         if key not in seen:
             seen[key] = (branch[-1].times[-1],)
