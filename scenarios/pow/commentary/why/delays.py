@@ -167,9 +167,8 @@ def _describe_obstacle(evidence: PowEvidence, node: Miner, finder: int, span: Fa
     if span.kind is FaultKind.SCENARIO:
         victim = node.name if span.target == f"eclipse {node.id}" else finder_name
         return by_rule(ECLIPSE_RULE, describe_span(evidence, victim, "eclipsed", span))
-    if span.kind is not FaultKind.PARTITION:
-        rule = "A stopped node receives no blocks." if span.kind in STOP_KINDS else ""
-        return by_rule(rule, describe_spans(evidence, [span]))
+    if span.kind in STOP_KINDS:
+        return by_rule("A stopped node receives no blocks.", describe_spans(evidence, [span]))
     if span.target.blocks(finder, node.id):
         link = f"The link from {finder_name} to {node.name}"
         return Statement(describe_span(evidence, link, "cut by the partition", span))
