@@ -9,6 +9,7 @@ from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.pbft.protocol import rules
 
 OWN_REQUEST = "request {timestamp} of {who}"
+TIMESTAMP = Field("timestamp", "numbers the client's requests (t)")
 
 # --- clients --------------------------------------------------------------------------------------
 
@@ -20,7 +21,7 @@ class Asked(Note, CreatesItem):
     digest: str
 
     display = NoteDisplay(
-        Field("timestamp", "numbers the client's requests (t)"),
+        TIMESTAMP,
         label="request-sent",
         about=OWN_REQUEST,
         history="{who} sends request {timestamp}.",
@@ -34,9 +35,7 @@ class AsksAll(Note):
     event_text = "{who} timed out on request {timestamp} and resends it to all replicas."
     tone = "warn"
 
-    display = NoteDisplay(
-        Field("timestamp", "numbers the client's requests (t)"), label="request-resent", about=OWN_REQUEST
-    )
+    display = NoteDisplay(TIMESTAMP, label="request-resent", about=OWN_REQUEST)
 
 
 class Answered(Note):
@@ -48,7 +47,7 @@ class Answered(Note):
     late: bool  # the latency exceeded the client's timeout
 
     display = NoteDisplay(
-        Field("timestamp", "numbers the client's requests (t)"),
+        TIMESTAMP,
         Field("latency", f"from the request to {rules.REPLY} matching replies", "waited", "duration"),
         about=OWN_REQUEST,
         history=f"{{who}} has {rules.REPLY} matching replies: {{result}}.",

@@ -8,7 +8,7 @@ from engine.declarations.notes import AgentId, Note
 from scenarios.common.key_events import is_milestone
 from scenarios.common.note_fields import REASON
 from scenarios.pbft.protocol.messages import BATCH_NAME
-from scenarios.pbft.protocol.notes import OWN_REQUEST
+from scenarios.pbft.protocol.notes import OWN_REQUEST, TIMESTAMP
 
 # --- summaries of the group -----------------------------------------------------------------------
 
@@ -158,7 +158,7 @@ class TwoFaced(Note):
     tone = "bad"
 
     display = NoteDisplay(
-        Field("timestamp", "numbers the client's requests (t)"),
+        TIMESTAMP,
         label="conflicting-request",
         hidden=("first",),
         about=OWN_REQUEST,

@@ -13,6 +13,10 @@ from scenarios.pow.protocol.messages import PAYMENT_NAMES
 _WITHHELD = " and withholds it."
 _PAYMENT_NAME = "payment {transfer:.8}"
 _PAYMENT_DISPLAY = NoteDisplay(hidden=("transfer",), about=_PAYMENT_NAME)
+_OLD_TIP = Field("oldTip", "the tip before the switch", "left")
+_NEW_TIP = Field("newTip", "the tip after the switch", "joined")
+_PRIVATE_BLOCKS = Field("privateBlocks", "the length of the private branch", "blocks")
+_PUBLIC_BLOCKS = Field("publicBlocks", "the length of the public branch", "against")
 
 
 class CountedNote(Note):
@@ -83,11 +87,7 @@ class LeftBranch(Note):
     depth: int
     height: int
 
-    display = NoteDisplay(
-        Field("oldTip", "the tip before the switch", "left"),
-        Field("newTip", "the tip after the switch", "joined"),
-        label="switched-branch",
-    )
+    display = NoteDisplay(_OLD_TIP, _NEW_TIP, label="switched-branch")
 
 
 class RefusedBlock(Note):
@@ -244,10 +244,7 @@ class DoubleSpendWins(Note):
     event_text = "The private branch of {who} leads, {blocks} to {against} in blocks."
     tone = "bad"
 
-    display = NoteDisplay(
-        Field("privateBlocks", "the length of the private branch", "blocks"),
-        Field("publicBlocks", "the length of the public branch", "against"),
-    )
+    display = NoteDisplay(_PRIVATE_BLOCKS, _PUBLIC_BLOCKS)
 
 
 class DoubleSpendEnds(CountedNote):
@@ -262,11 +259,7 @@ class DoubleSpendEnds(CountedNote):
     tone = "good"
 
     display = NoteDisplay(
-        Field("privateBlocks", "the length of the private branch", "blocks"),
-        Field("publicBlocks", "the length of the public branch", "against"),
-        label="double-spend-abandoned",
-        hidden=("transfer",),
-        about=_PAYMENT_NAME,
+        _PRIVATE_BLOCKS, _PUBLIC_BLOCKS, label="double-spend-abandoned", hidden=("transfer",), about=_PAYMENT_NAME
     )
 
 
@@ -401,11 +394,7 @@ class Reorg(CountedNote):
     joined_name: str = ""
     key_event = "↶ reorg of {many} at {height}"
 
-    display = NoteDisplay(
-        Field("oldTip", "the tip before the switch", "left"),
-        Field("newTip", "the tip after the switch", "joined"),
-        hidden=("has_more_work", "reason", "left_name", "joined_name"),
-    )
+    display = NoteDisplay(_OLD_TIP, _NEW_TIP, hidden=("has_more_work", "reason", "left_name", "joined_name"))
 
     def get_event_text(self) -> str:
         reason = ", {reason}" if self.reason else ""
