@@ -7,6 +7,17 @@ from engine.declarations.decorators import Experiment
 from engine.declarations.tutorials import Question, Step
 from scenarios.pow.protocol.params import DEFAULT_FORK_CHOICE
 
+# A long, fast run that meets the assumptions of the attack formulas.
+ATTACK_MODEL = {
+    "mining": "sampled",
+    "relay": "direct",
+    "topology": "mesh",
+    "latency": 0.01,
+    "retarget": 0,
+    "transactions": 0,
+    "blocks": 1500,
+}
+
 FORK = Experiment(
     name="fork",
     title="A fork in the chain",
@@ -215,18 +226,7 @@ CONFIRMATIONS = Experiment(
         "predicts that two attempts in five succeed, or one in forty with six confirmations. Zoom Metrics and "
         "select frauds to compare the measured number with theory."
     ),
-    params={
-        "attacker": "double-spend",
-        "attacker_share": 0.2,
-        "confirmations": 1,
-        "mining": "sampled",
-        "relay": "direct",
-        "topology": "mesh",
-        "latency": 0.01,
-        "retarget": 0,
-        "transactions": 0,
-        "blocks": 1500,
-    },
+    params={"attacker": "double-spend", "attacker_share": 0.2, "confirmations": 1, **ATTACK_MODEL},
     keys=(
         "{flat-out} runs at max speed; “:double-spend miner-8 miner-1 6” makes the merchant wait for six confirmations"
     ),
@@ -301,18 +301,7 @@ SELFISH = Experiment(
         "in a tie, it earns more than half of all blocks in the long run. Below a threshold, 25% here, the strategy "
         "loses."
     ),
-    params={
-        "attacker": "selfish",
-        "attacker_share": 0.4,
-        "gamma": 0.5,
-        "mining": "sampled",
-        "relay": "direct",
-        "topology": "mesh",
-        "latency": 0.01,
-        "retarget": 0,
-        "transactions": 0,
-        "blocks": 1500,
-    },
+    params={"attacker": "selfish", "attacker_share": 0.4, "gamma": 0.5, **ATTACK_MODEL},
     keys="▒ marks private blocks; zoom Metrics and select attacker to compare its revenue with theory",
     seed=34,
     strict=True,
