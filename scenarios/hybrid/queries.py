@@ -62,12 +62,7 @@ def unfinalized_blocks(sim: Simulation, node: Miner, last: BlockRecord) -> Itera
     return node.tree.ancestors(last, max(0, last.height - HIGHEST_FINALIZED.value(sim)))
 
 
-def mining_times(sim: Simulation, node: Miner, last: BlockRecord) -> list[int]:
-    """Return when each of the `unfinalized_blocks` was mined (µs)."""
-    return [found_at(sim, record) for record in unfinalized_blocks(sim, node, last)]
-
-
 def open_arrivals(sim: Simulation) -> list[int]:
     """Return when each canonical block that no node has finalized was mined (µs)."""
     node = canonical_node(sim)
-    return mining_times(sim, node, node.tree.tip)
+    return [found_at(sim, record) for record in unfinalized_blocks(sim, node, node.tree.tip)]

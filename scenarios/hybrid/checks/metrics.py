@@ -14,6 +14,7 @@ from scenarios.pow.checks import payment_times
 from scenarios.pow.checks.metrics import PowMetrics
 from scenarios.pow.protocol.notes import Found
 from scenarios.pow.queries import counters
+from scenarios.pow.queries.forks import found_at
 
 
 class HybridMetrics(PowMetrics):
@@ -26,11 +27,11 @@ class HybridMetrics(PowMetrics):
     def time_finalized_blocks(self, sim: Simulation, noted: Noted[Finalised]) -> None:
         """Record the time from the mining of each block until the first node finalizes it, and that of its payments."""
         node = nodes(sim)[noted.agent]
-        blocks = queries.unfinalized_blocks(sim, node, node.final)
+        blocks = list(queries.unfinalized_blocks(sim, node, node.final))
         final = {(transfer.sender, transfer.nonce) for record in blocks for transfer in record.body.transfers}
         payment_times.record_confirmed(sim, lambda address, nonce: (address, nonce) in final)
-        for mined in queries.mining_times(sim, node, node.final):
-            queries.TIME_TO_FINALITY.add(sim, seconds(noted.time - mined))
+        for record in blocks:
+            queries.TIME_TO_FINALITY.add(sim, seconds(noted.time - found_at(sim, record)))
         queries.HIGHEST_FINALIZED.add(sim, max(0, node.final.height - queries.HIGHEST_FINALIZED.value(sim)))
 
     @hears(Logged)
