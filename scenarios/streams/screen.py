@@ -33,8 +33,8 @@ from scenarios.streams.protocol.log import PartitionLog
 from scenarios.streams.protocol.orchestrator import Orchestrator
 from scenarios.streams.protocol.schema_registry import FIRST_VERSION, Registry
 from scenarios.streams.queries import cluster, counters
-from scenarios.streams.queries.ownership import latest_owner_change
 from scenarios.streams.queries.run import StreamsRun
+from scenarios.streams.queries.tally import tally_of
 
 MAX_SHOWN_PARTITIONS = 200
 MAX_SHOWN_CONSUMERS = 24
@@ -200,7 +200,7 @@ def _input_strip(sim: StreamsRun, partition: str, owners: Mapping[str, Consumer]
     strip = replace(
         strip, processed=processed, owner=owner.id, owner_name=owner.name, owner_health=sim.health(owner.id)
     )
-    change = latest_owner_change(sim, partition)
+    change = tally_of(sim).owner_changes.get(partition)
     if change is not None and change.previous_owner != owner.id and sim.now - change.time < MOVE_SHOWN_FOR:
         return replace(strip, previous_owner=sim.names[change.previous_owner])
     return strip

@@ -32,6 +32,7 @@ from scenarios.streams.protocol.records import Record
 from scenarios.streams.protocol.schema_registry import Registry
 from scenarios.streams.queries import accounting, cluster, counters
 from scenarios.streams.queries.run import StreamsRun
+from scenarios.streams.queries.tally import tally_of
 
 OVERDUE_TICKS = 4  # in an endless run, a command that is older than this and not committed is overdue
 
@@ -86,10 +87,9 @@ class StreamsInvariants(Scenario):
     def in_sync_replicas_complete(self, sim: StreamsRun, noted: Noted[notes.Committed], memory: dict[Any, Any]) -> str:
         """every in-sync replica has all the records below the leader's high watermark"""
         states = cluster.controller(sim).metadata.partitions
-        leaders = cluster.latest_leaders(sim)
         for partition in noted.data.partitions:
             state = states[partition]
-            if leaders.get(self.config.partition_index[partition]) != (state.leader_epoch, state.leader):
+            if tally_of(sim).leaders.get(partition) != (state.leader_epoch, state.leader):
                 continue  # The elected leader has not taken over yet.
             log = cluster.replica_log(sim, state.leader, partition)
             for batch in log.read(log.high_watermark - 1, log.high_watermark, 1):

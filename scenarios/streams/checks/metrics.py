@@ -9,8 +9,8 @@ from scenarios.streams.checks import theory
 from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.config import Config
 from scenarios.streams.queries import accounting, cluster, counters
-from scenarios.streams.queries.ownership import OwnerChange, latest_owner_change, owner_changes
 from scenarios.streams.queries.run import StreamsRun
+from scenarios.streams.queries.tally import OwnerChange, tally_of
 
 
 class StreamsMetrics(Scenario):
@@ -81,14 +81,14 @@ class StreamsMetrics(Scenario):
 
     @hears(notes.Rebalanced)
     def count_moves(self, sim: StreamsRun, noted: Noted[notes.Rebalanced]) -> None:
+        changes = tally_of(sim).owner_changes
         for consumer, member in cluster.coordinator(sim).group.members.items():
             for partition in member.assigned:
-                latest = latest_owner_change(sim, partition)
+                latest = changes.get(partition)
                 if latest is not None and latest.owner == consumer:
                     continue
                 previous_owner = consumer if latest is None else latest.owner
-                change = OwnerChange(owner=consumer, previous_owner=previous_owner, time=noted.time)
-                owner_changes(sim)[self.config.partition_index[partition]] = tuple(change)
+                changes[partition] = OwnerChange(owner=consumer, previous_owner=previous_owner, time=noted.time)
                 if latest is not None:
                     counters.MOVED.add(sim)
         theory.record_group_size(sim, noted.data.members)

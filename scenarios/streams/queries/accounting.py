@@ -16,18 +16,11 @@ from scenarios.streams.protocol import notes
 from scenarios.streams.protocol.messages import Produce
 from scenarios.streams.protocol.records import Position
 from scenarios.streams.queries import counters
-from scenarios.streams.queries.cluster import (
-    config_of,
-    controller,
-    latest_leaders,
-    leader_log,
-    orchestrator,
-    replica_log,
-)
+from scenarios.streams.queries.cluster import config_of, controller, leader_log, orchestrator, replica_log
 from scenarios.streams.queries.run import StreamsRun
+from scenarios.streams.queries.tally import BatchKey, tally_of
 
-CHUNK = 1_024  # commands per row of a table of unfinished commands
-SEQUENCE_BITS = 48
+CHUNK = 1_024  # commands per bit mask in `Tally.unfinished`
 
 Stage = Literal["consumed", "answered"]
 """A command is consumed when a consumer has sent its result or dead letter, and answered when that is acknowledged."""
@@ -38,37 +31,32 @@ _CHUNKS = {stage: Count(f"{stage} chunks") for stage in get_args(Stage)}  # thos
 # The progress of commands
 
 
-def _unfinished(sim: StreamsRun, stage: Stage) -> dict[int, tuple[int, ...]]:
-    """Return a table with a bit mask for each chunk of commands. A chunk is deleted when all have reached `stage`."""
-    return sim.meters.tables.setdefault(f"not {stage}", {})
-
-
 def has_reached(sim: StreamsRun, command: int, stage: Stage) -> bool:
     """Return whether the command with this id has reached `stage` at any consumer."""
     chunk, bit = divmod(command, CHUNK)
-    return chunk < _CHUNKS[stage].value(sim) and not _unfinished(sim, stage).get(chunk, (0,))[0] >> bit & 1
+    return chunk < _CHUNKS[stage].value(sim) and not tally_of(sim).unfinished[stage].get(chunk, 0) >> bit & 1
 
 
 def first_unfinished(sim: StreamsRun, stage: Stage) -> int:
     """Return the lowest number of a command that has not reached `stage`. That command may not exist yet."""
-    table = _unfinished(sim, stage)
+    table = tally_of(sim).unfinished[stage]
     if not table:
         return _CHUNKS[stage].value(sim) * CHUNK
-    chunk, (mask,) = min(table.items())
+    chunk, mask = min(table.items())
     return chunk * CHUNK + (mask & -mask).bit_length() - 1
 
 
 def mark_reached(sim: StreamsRun, command: int, stage: Stage) -> bool:
     """Record that a command has reached `stage`. Return whether this is the first time."""
-    table, chunks = _unfinished(sim, stage), _CHUNKS[stage]
+    table, chunks = tally_of(sim).unfinished[stage], _CHUNKS[stage]
     chunk, bit = divmod(command, CHUNK)
     while chunks.value(sim) <= chunk:
-        table[chunks.add(sim) - 1] = ((1 << CHUNK) - 1,)
-    (mask,) = table.get(chunk, (0,))
+        table[chunks.add(sim) - 1] = (1 << CHUNK) - 1
+    mask = table.get(chunk, 0)
     if not mask >> bit & 1:
         return False
     if mask := mask ^ 1 << bit:
-        table[chunk] = (mask,)
+        table[chunk] = mask
     else:
         del table[chunk]
     return True
@@ -77,22 +65,11 @@ def mark_reached(sim: StreamsRun, command: int, stage: Stage) -> bool:
 # Acknowledged batches
 
 
-def _batch_key(producer: int, sequence: tuple[int, int]) -> int:
-    """Return a number that identifies a batch. Its records do not, because a command can have several results."""
-    epoch, number = sequence
-    return (producer << SEQUENCE_BITS | epoch) << SEQUENCE_BITS | number
-
-
-def _acknowledged(sim: StreamsRun, partition: str) -> dict[int, tuple[int, ...]]:
-    """Return a table of the acknowledged batches that are still retained: key → (end offset, size)."""
-    return sim.meters.tables.setdefault(f"acknowledged in {partition}", {})
-
-
 def record_acknowledgement(sim: StreamsRun, producer: int, request: Produce, end: Position) -> None:
     """Remember an acknowledged batch, and forget those that retention has deleted."""
     partition = request.partition
-    table = _acknowledged(sim, partition)
-    table[_batch_key(producer, request.sequence)] = end.offset, len(request.records)
+    table = tally_of(sim).acknowledged[partition]
+    table[producer, request.sequence] = end.offset, len(request.records)
     log = leader_log(sim, partition)
     # A leader that has been replaced may still acknowledge writes, and an acknowledgement can outlive its sender.
     if not log.contains(end) or (sim.lifecycle.left and _is_abandoned(sim, partition)):
@@ -104,10 +81,9 @@ def record_acknowledgement(sim: StreamsRun, producer: int, request: Produce, end
 
 def record_leader(sim: StreamsRun, broker: int, partition: str, epoch: int) -> None:
     """Make the log of `broker` the contents of `partition`, unless a later leader has already taken over."""
-    leaders = latest_leaders(sim)
-    index = config_of(sim).partition_index[partition]
-    if index not in leaders or epoch > leaders[index][0]:
-        leaders[index] = epoch, broker
+    leaders = tally_of(sim).leaders
+    if partition not in leaders or epoch > leaders[partition][0]:
+        leaders[partition] = epoch, broker
         _restore_returned_records(sim, partition)
         find_lost_records(sim, partition)
 
@@ -127,7 +103,7 @@ def record_offline(sim: StreamsRun, partitions: Iterable[str]) -> None:
 
 
 def _has_leader_left(sim: StreamsRun, partition: str) -> bool:
-    latest = latest_leaders(sim).get(config_of(sim).partition_index[partition])
+    latest = tally_of(sim).leaders.get(partition)
     return latest is not None and latest[1] in sim.lifecycle.left
 
 
@@ -137,28 +113,23 @@ def _is_abandoned(sim: StreamsRun, partition: str) -> bool:
     return _has_leader_left(sim, partition) and all(replica in sim.lifecycle.left for replica in isr)
 
 
-def _stored_batches(sim: StreamsRun, partition: str) -> set[int]:
+def _stored_batches(sim: StreamsRun, partition: str) -> set[BatchKey]:
     """Return the keys of the batches in the leader's log or, if the leader has left, in any remaining replica."""
     logs = [leader_log(sim, partition)]
     if _has_leader_left(sim, partition):
         replicas = controller(sim).metadata.partitions[partition].replicas
         logs = [replica_log(sim, replica, partition) for replica in replicas if replica not in sim.lifecycle.left]
-    return {_batch_key(batch.producer, batch.sequence) for log in logs for batch in log.batches}
-
-
-def _lost_batches(sim: StreamsRun, partition: str) -> dict[int, tuple[int, ...]]:
-    """Return a table of the acknowledged batches that are lost, in the format of `_acknowledged`."""
-    return sim.meters.tables.setdefault(f"lost batches in {partition}", {})
+    return {(batch.producer, batch.sequence) for log in logs for batch in log.batches}
 
 
 def _restore_returned_records(sim: StreamsRun, partition: str) -> None:
     """Stop counting batches as lost if the new leader has them. A second unclean election can bring them back."""
     start = leader_log(sim, partition).start.offset
-    lost = _lost_batches(sim, partition)
+    lost = tally_of(sim).lost[partition]
     stored = _stored_batches(sim, partition)
     for key, (end, size) in list(lost.items()):
         if key in stored:
-            _acknowledged(sim, partition)[key] = lost.pop(key)
+            tally_of(sim).acknowledged[partition][key] = lost.pop(key)
             _count_loss(sim, partition, -size)
         elif end <= start:
             del lost[key]
@@ -167,11 +138,11 @@ def _restore_returned_records(sim: StreamsRun, partition: str) -> None:
 def find_lost_records(sim: StreamsRun, partition: str) -> None:
     """Report the acknowledged batches that are no longer stored, although retention spares them."""
     start = leader_log(sim, partition).start.offset
-    table = _acknowledged(sim, partition)
+    table = tally_of(sim).acknowledged[partition]
     stored = _stored_batches(sim, partition)
     missing = [key for key, (end, _) in table.items() if end > start and key not in stored]
     batches = {key: table.pop(key) for key in missing}
-    _lost_batches(sim, partition).update(batches)
+    tally_of(sim).lost[partition].update(batches)
     _report_loss(sim, partition, sum([size for _, size in batches.values()]))
 
 
@@ -189,39 +160,32 @@ def _count_loss(sim: StreamsRun, partition: str, count: int) -> None:
 # Batches that were sent with acks=0
 
 
-def _unappended(sim: StreamsRun) -> dict[int, tuple[int, ...]]:
-    """Return a table of the batches that the leader has not appended: key → (partition index, size)."""
-    return sim.meters.tables.setdefault("unappended", {})
-
-
 def record_unacknowledged_send(sim: StreamsRun, producer: int, request: Produce) -> None:
     """Remember a batch until it is appended. At most once per tick, report the batches that never will be."""
-    config = config_of(sim)
-    table = _unappended(sim)
+    table = tally_of(sim).unappended
     if sim.now >= counters.NEXT_LOSS_CHECK.value(sim, 0):
-        counters.NEXT_LOSS_CHECK.set(sim, sim.now + config.tick)
+        counters.NEXT_LOSS_CHECK.set(sim, sim.now + config_of(sim).tick)
         for key in _dropped_batches(sim):
-            index, size = table.pop(key)
-            _report_loss(sim, config.partitions[index], size)
-    table[_batch_key(producer, request.sequence)] = config.partition_index[request.partition], len(request.records)
+            _report_loss(sim, *table.pop(key))
+    table[producer, request.sequence] = request.partition, len(request.records)
 
 
 def record_unacknowledged_append(sim: StreamsRun, broker: int, producer: int, request: Produce) -> None:
     """Treat a batch as acknowledged if the latest leader has appended it. A replaced leader's copy is lost."""
-    _, leader = latest_leaders(sim)[config_of(sim).partition_index[request.partition]]
-    table, key = _unappended(sim), _batch_key(producer, request.sequence)
+    _, leader = tally_of(sim).leaders[request.partition]
+    table, key = tally_of(sim).unappended, (producer, request.sequence)
     if broker == leader and key in table:
         del table[key]
         record_acknowledgement(sim, producer, request, leader_log(sim, request.partition).end)
 
 
-def _dropped_batches(sim: StreamsRun) -> list[int]:
+def _dropped_batches(sim: StreamsRun) -> list[BatchKey]:
     """Return the key of each batch that is neither appended, nor in flight, nor queued for a frozen broker."""
-    table = _unappended(sim)
+    table = tally_of(sim).unappended
     if not table:
         return []
     in_flight = {
-        _batch_key(event[SOURCE], event[MESSAGE].sequence)
+        (event[SOURCE], event[MESSAGE].sequence)
         for event in chain(sim.calendar, *sim.lifecycle.frozen_queues.values())
         if isinstance(event[MESSAGE], Produce)
     }
@@ -230,12 +194,12 @@ def _dropped_batches(sim: StreamsRun) -> list[int]:
 
 def has_unappended_batches(sim: StreamsRun) -> bool:
     """Return whether a batch that was sent with acks=0 may still reach its leader."""
-    return len(_dropped_batches(sim)) < len(_unappended(sim))
+    return len(_dropped_batches(sim)) < len(tally_of(sim).unappended)
 
 
 def lost_records(sim: StreamsRun) -> int:
     """Return the number of records that their producers take to be stored, and that are not."""
-    return counters.LOST.value(sim) + sum([_unappended(sim)[key][1] for key in _dropped_batches(sim)])
+    return counters.LOST.value(sim) + sum([tally_of(sim).unappended[key][1] for key in _dropped_batches(sim)])
 
 
 def lost_results(sim: StreamsRun) -> int:
@@ -243,8 +207,8 @@ def lost_results(sim: StreamsRun) -> int:
     config = config_of(sim)
     inputs = len(config.input_partitions)
     reported = sum([counters.LOST_IN.per(partition).value(sim) for partition in config.partitions[inputs:]])
-    dropped = [_unappended(sim)[key] for key in _dropped_batches(sim)]
-    return reported + sum([size for index, size in dropped if index >= inputs])
+    dropped = [tally_of(sim).unappended[key] for key in _dropped_batches(sim)]
+    return reported + sum([size for partition, size in dropped if not config.is_input(partition)])
 
 
 def open_arrivals(sim: StreamsRun) -> list[int]:

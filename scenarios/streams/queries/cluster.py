@@ -13,6 +13,7 @@ from scenarios.streams.protocol.log import PartitionLog
 from scenarios.streams.protocol.orchestrator import Orchestrator
 from scenarios.streams.protocol.schema_registry import Registry
 from scenarios.streams.queries.run import StreamsRun
+from scenarios.streams.queries.tally import tally_of
 
 _EMPTY_LOG = PartitionLog()
 
@@ -56,11 +57,6 @@ def owners(sim: StreamsRun) -> dict[str, Consumer]:
     return {partition: consumer for consumer in members(sim) for partition in consumer.partitions}
 
 
-def latest_leaders(sim: StreamsRun) -> dict[int, tuple[int, ...]]:
-    """Return a table that maps a partition's index to the highest leader epoch that was served, and its broker."""
-    return sim.meters.tables.setdefault("leaders", {})
-
-
 def replica_log(sim: StreamsRun, broker: int, partition: str) -> PartitionLog:
     """Return the copy of `partition` on `broker`, which is empty if the broker has not created it yet."""
     return one_of(Broker, sim, broker).logs.get(partition, _EMPTY_LOG)
@@ -68,7 +64,7 @@ def replica_log(sim: StreamsRun, broker: int, partition: str) -> PartitionLog:
 
 def leader_log(sim: StreamsRun, partition: str) -> PartitionLog:
     """Return the log of the latest leader of `partition`, even if that broker is down. It defines the contents."""
-    latest = latest_leaders(sim).get(config_of(sim).partition_index[partition])
+    latest = tally_of(sim).leaders.get(partition)
     return _EMPTY_LOG if latest is None else replica_log(sim, latest[1], partition)
 
 
