@@ -1,10 +1,8 @@
 """The stories of the faults that stop or slow some exchanges. Gossip keeps to its one rule under all of them."""
 
-from collections.abc import Sequence
-
 from engine.base.commands.values import MILLION
 from engine.base.duration import SECOND
-from engine.declarations.stories import Effect, Stage, Story, StoryStop, stage
+from engine.declarations.stories import Effect, Story, StoryStop, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.messages.traffic import message_of, recent_messages
 from scenarios.gossip.commentary.stories.rules import has_detour
@@ -80,8 +78,7 @@ class Partition(Spreading):
 class Slowdown(Spreading):
     """A fault of the links makes an update late. The story tells the first instance of that, and then the rule."""
 
-    def middle_stages(self) -> Sequence[Stage]:
-        return [Slowdown.instance, Slowdown.half]
+    usual_plan = ("publication", "instance", "half", "outcome")
 
     def first_instance(self, sim: GossipRun) -> StoryStop | None:
         """Return the stop about a message with the update that the fault has affected, once there is one."""

@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Sequence
 
-from engine.declarations.stories import Stage, Story, StoryStop, stage
+from engine.declarations.stories import Story, StoryStop, stage
 from engine.runtime.stories.change import FaultOrRepair
 from engine.views.stopped import running
 from scenarios.gossip.commentary.stories.spreading import (
@@ -81,6 +81,7 @@ class Heal(Repair):
     """An update crosses to the side that lacked it."""
 
     marked_meaning = "first across"
+    usual_plan = ("crossing", "outcome")
 
     @classmethod
     def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
@@ -94,9 +95,6 @@ class Heal(Repair):
         blocked = previous_update(sim)  # even if it is superseded
         update = blocked if blocked and must_cross(sim, blocked) else find_update(sim, must_cross)
         return cls(sim, update) if update else None
-
-    def middle_stages(self) -> Sequence[Stage]:
-        return [Heal.crossing]
 
     @stage("Wait for it to cross", "No exchange carried the update across")
     def crossing(self, sim: GossipRun) -> StoryStop | None:
@@ -112,12 +110,15 @@ class Restart(Repair):
     """An agent that has restarted or thawed catches up."""
 
     marked_meaning = "catch-up"
+    usual_plan = ("catch_up", "outcome")
 
     def __init__(self, sim: GossipRun, update: Tracked, resumed: Sequence[int], *, has_restarted: bool) -> None:
         super().__init__(sim, update)
         self.has_restarted = has_restarted
         self.resumed = tuple(resumed)
         self.behind = [agent for agent in resumed if agent not in update.receipts]
+        if not self.behind:
+            self.omit("catch_up")
 
     @classmethod
     def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
@@ -133,9 +134,6 @@ class Restart(Repair):
         name = self.subject.version.name
         rule = "An agent misses all exchanges while it is down." if self.has_restarted else FREEZE_RULE
         return StoryStop(f"{event} without update {name}. {rule}", f"{event} without {name}, having missed exchanges.")
-
-    def middle_stages(self) -> Sequence[Stage]:
-        return [Restart.catch_up] * bool(self.behind)
 
     @stage("Wait for it to catch up", "No agent that was stopped received the update")
     def catch_up(self, sim: GossipRun) -> StoryStop | None:

@@ -1,9 +1,10 @@
 """The stops that the stories share: an update is published, and reaches every agent that it can reach."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
+from typing import ClassVar
 
 from engine.base.duration import SECOND
-from engine.declarations.stories import Stage, Story, StoryStop, stage
+from engine.declarations.stories import Story, StoryStop, stage
 from scenarios.gossip.checks.faults import holders_of_false_text
 from scenarios.gossip.commentary.stories import wording
 from scenarios.gossip.commentary.stories.wording import Reason, who
@@ -48,11 +49,16 @@ class Spreading(SubjectStory):
 
     reason = Reason("any agent that has an update can pass it on", "any peer can pass it on")
     """Why the update reached all running agents."""
+    usual_plan: ClassVar[tuple[str, ...]] = ("publication", "outcome")
 
     def __init__(self, sim: GossipRun, update: Tracked | None = None, *, awaits_update: bool = False) -> None:
         super().__init__(sim, update, awaits_update=awaits_update)
         self.overwritten: dict[int, str] = {}
         """The text of each agent that has held another publisher's version with the same number, which loses."""
+        if not awaits_update:
+            self.omit("publication")
+            if update is None:
+                self.plan = []
         self.follow(sim)
 
     @classmethod
@@ -82,15 +88,6 @@ class Spreading(SubjectStory):
     def holders(self, sim: GossipRun) -> set[int]:
         """Return the live agents that have the update."""
         return live_ids(sim) & self.subject.receipts.keys()
-
-    def stages(self) -> Sequence[Stage]:
-        if self.update is None and not self.awaits_update:
-            return []
-        return [*[Spreading.publication] * self.awaits_update, *self.middle_stages(), Spreading.outcome]
-
-    def middle_stages(self) -> Sequence[Stage]:
-        """Return the stages between the publication and the outcome."""
-        return []
 
     def follow(self, sim: GossipRun) -> None:
         if self.update is None:
