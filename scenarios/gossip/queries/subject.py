@@ -30,6 +30,12 @@ class SubjectStory(Story):
         """The agent whose receipt a stop has reported."""
         self.keeps_view = True
 
+    @property
+    def subject(self) -> Tracked:
+        """The update, for the stops that come after its publication."""
+        assert self.update is not None
+        return self.update
+
     def record_publication(self, sim: GossipRun, version: Version) -> None:
         """Respond to the publication of `version`, before its publisher stores it."""
         update = self.update

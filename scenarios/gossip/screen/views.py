@@ -38,8 +38,9 @@ from scenarios.gossip.checks.faults import holders_of_false_text
 from scenarios.gossip.commentary.stories.normal_case import OneUpdate
 from scenarios.gossip.protocol import notes, precedence
 from scenarios.gossip.protocol.gossiper import Gossiper
-from scenarios.gossip.protocol.messages import Answer, DeathCertificate, Entry, Push
+from scenarios.gossip.protocol.messages import DeathCertificate, Entry
 from scenarios.gossip.queries import cluster, counters, propagation
+from scenarios.gossip.queries.reach import carries
 from scenarios.gossip.queries.run import GossipRun
 from scenarios.gossip.queries.subject import shown_story
 from scenarios.gossip.queries.tally import NO_SENDER, Receipts, Tracked, Version, tally_of
@@ -243,11 +244,9 @@ def _infecting(sim: GossipRun, tracked: Tracked, moving: Sequence[Passage]) -> f
     """Return the number of the first message in flight that brings the update to each agent that lacks it."""
     first: dict[int, int] = {}
     for passage in moving:
-        message = message_of(sim, passage)
-        if passage.fate != "moving" or passage.target in tracked.receipts or not isinstance(message, Push | Answer):
+        if passage.fate != "moving" or passage.target in tracked.receipts:
             continue
-        is_received = sim.is_up(passage.target)
-        if is_received and any(tracked.includes(Version(one.key, one.version, one.origin)) for one in message.entries):
+        if sim.is_up(passage.target) and carries(message_of(sim, passage), tracked):
             first.setdefault(passage.target, passage.number)
     return frozenset(first.values())
 

@@ -116,9 +116,7 @@ class Loss(Slowdown):
 
     @classmethod
     def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
-        if change.effect is not Effect.LOSS or not _has_faulty_links(sim) or not can_follow(sim):
-            return None
-        if has_detour(sim, change):
+        if change.effect is not Effect.LOSS or not _slows_updates(sim, change):
             return None
         update = find_update(sim, can_spread)
         is_nearly_done = update and sim.params.update_interval and 2 * len(update.receipts) >= cluster.live_count(sim)
@@ -155,9 +153,7 @@ class Delay(Slowdown):
 
     @classmethod
     def at_change(cls, sim: GossipRun, change: FaultOrRepair) -> Story | None:
-        if change.effect is not Effect.DELAY or not _has_faulty_links(sim) or not can_follow(sim):
-            return None
-        if has_detour(sim, change):
+        if change.effect is not Effect.DELAY or not _slows_updates(sim, change):
             return None
         return cls.following(sim, None if sim.params.update_interval else find_update(sim, can_spread))
 
@@ -182,6 +178,7 @@ class Delay(Slowdown):
         return Reason("each hop adds the delay of a message", "each hop adds a delay")
 
 
-def _has_faulty_links(sim: GossipRun) -> bool:
-    """Return whether the settings of any link have changed. A command for a single message changes none."""
-    return bool(sim.network.links) or sim.network.default_link != sim.network.configured
+def _slows_updates(sim: GossipRun, change: FaultOrRepair) -> bool:
+    """Return whether a story can follow an update over faulty links. A command for a single message changes no link."""
+    has_faulty_links = bool(sim.network.links) or sim.network.default_link != sim.network.configured
+    return has_faulty_links and can_follow(sim) and not has_detour(sim, change)

@@ -55,7 +55,7 @@ class Lie(SubjectStory):
         if note is None:
             return None
         self.update = copy_of(tracked[_version_of(note)])
-        accepted, name = f"{sim.names[note.agent]} accepted", self.update.version.name
+        accepted, name = f"{sim.names[note.agent]} accepted", self.subject.version.name
         addition = "".join(note.data.text.partition(LIE_SEPARATOR)[1:])
         return StoryStop(
             f"{accepted} {name} with “{addition}” added. Of two texts, agents keep {precedence.WINNING_TEXT}.",
@@ -66,15 +66,14 @@ class Lie(SubjectStory):
 
     @stage("Let the lie spread", "The false text did not reach every honest agent")
     def outcome(self, sim: GossipRun) -> StoryStop | None:
-        assert self.update is not None
-        misled = holders_of_false_text(sim, self.update.version.key) & self.update.receipts.keys()
+        misled = holders_of_false_text(sim, self.subject.version.key) & self.subject.receipts.keys()
         reachable = _honest(sim) & within_reach(sim, self.attackers)
-        is_replaced = self.update.is_superseded or self.rival is not None
+        is_replaced = self.subject.is_superseded or self.rival is not None
         is_late = sim.now - sim.fault_log.stories.stops[-1].time >= self.stage_timeout(sim) // 2
         has_spread = reachable <= misled or (is_replaced and 2 * len(misled & reachable) > len(reachable))
         if not (has_spread or is_late):
             return None
-        return _violation(sim, misled, f"a false {self.update.name}", "one-text-per-version")
+        return _violation(sim, misled, f"a false {self.subject.name}", "one-text-per-version")
 
 
 class Invention(SubjectStory):
@@ -89,8 +88,7 @@ class Invention(SubjectStory):
         return None
 
     def open(self, sim: GossipRun) -> StoryStop:
-        assert self.update is not None
-        event = f"{sim.names[self.update.version.origin]} invented an update"
+        event = f"{sim.names[self.subject.version.origin]} invented an update"
         return StoryStop(
             f"{event}. Updates are not signed, so an agent accepts whatever is new to it.",
             f"{event}, and updates are not signed.",
@@ -98,8 +96,7 @@ class Invention(SubjectStory):
 
     @stage("Let the invented update spread", "The invented update did not reach every honest agent")
     def outcome(self, sim: GossipRun) -> StoryStop | None:
-        assert self.update is not None
-        receipts, honest = self.update.receipts, _honest(sim)
+        receipts, honest = self.subject.receipts, _honest(sim)
         if not honest & within_reach(sim, receipts) <= receipts.keys():
             return None
         return _violation(sim, set(receipts), "the invented update", "nothing-from-nowhere")

@@ -69,12 +69,6 @@ class Spreading(SubjectStory):
         is_new = propagation.publication_time(update.receipts) == sim.now if update else sim.params.update_interval
         return cls(sim, update, awaits_update=bool(is_new))
 
-    @property
-    def subject(self) -> Tracked:
-        """The update, for the stops that come after its publication."""
-        assert self.update is not None
-        return self.update
-
     def name(self, sim: GossipRun) -> str:
         """Return a name such as `f1 v2`, or `a-16's f1 v2` if another version has the same number."""
         update = self.subject

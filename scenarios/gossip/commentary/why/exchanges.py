@@ -1,6 +1,7 @@
 """The rules by which updates spread, in words, and the messages that have carried an update."""
 
 from collections.abc import Collection
+from functools import partial
 
 from engine.base.duration import SECOND, brief_duration, format_moment
 from engine.base.plural import plural
@@ -10,8 +11,9 @@ from scenarios.common.reason_facts import is_disturbed
 from scenarios.gossip.protocol.messages import Answer, Checksum, Pull, Push
 from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster, propagation
+from scenarios.gossip.queries.reach import carries
 from scenarios.gossip.queries.run import GossipEvidence, GossipRun
-from scenarios.gossip.queries.tally import Tracked, Version
+from scenarios.gossip.queries.tally import Tracked
 
 CARRIERS = (Push, Answer)
 """The messages that carry updates."""
@@ -82,10 +84,7 @@ def lacking(sim: GossipRun, update: Tracked) -> list[int]:
 def deliveries(evidence: GossipEvidence, update: Tracked, to: Collection[int]) -> Fates:
     """Return the fates of the messages that have carried `update` `to` these agents."""
     since = propagation.publication_time(update.receipts)
-
-    def has_update(message: Push | Answer) -> bool:
-        return any(update.includes(Version(one.key, one.version, one.origin)) for one in message.entries)
-
+    has_update = partial(carries, update=update)
     fates = evidence.fates(CARRIERS, since=since, to=to, where=has_update, about=f"with {update.label}")
     return _with_used_label(fates)
 
