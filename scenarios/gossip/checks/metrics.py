@@ -139,7 +139,8 @@ class GossipMetrics(GossipObservers):
         update = propagation.latest_update(sim) if is_superseded else propagation.followed_update(sim)
         name = "an update" if update is None else update.brief_name
         labels = f"agents with {name}", f"with {name}"
-        return AgentMargin(labels, propagation.count_current(sim), cluster.live_count(sim))
+        count = propagation.count_up_to_date(sim) if is_superseded else propagation.count_informed(sim)
+        return AgentMargin(labels, count, cluster.live_count(sim))
 
     def metric_views(self, sim: GossipRun) -> tuple[MetricView, ...]:
         """Return the rows. If the main view does not follow the latest update, labels name the one they measure."""

@@ -7,6 +7,7 @@ from engine.declarations.scenario import LazyMetrics
 from scenarios.gossip.protocol.stopping import stop_rule
 from scenarios.gossip.queries import cluster
 from scenarios.gossip.queries.run import GossipRun
+from scenarios.gossip.queries.tally import tally_of
 
 MAX_RESIDUE = 0.02
 MAX_K = 10
@@ -17,7 +18,7 @@ def recommend(sim: GossipRun, observed: Observations) -> Iterator[Recommendation
     params = sim.params
     if params.protocol != "rumour" or params.k >= MAX_K or params.update_interval:
         return
-    if not cluster.received_keys(sim) or cluster.is_spreading(sim):
+    if not tally_of(sim).updates or cluster.is_spreading(sim):
         return
     residue = LazyMetrics(sim)["residue"]
     if residue > MAX_RESIDUE and sim.reachability().is_fully_connected:

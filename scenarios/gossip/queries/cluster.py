@@ -41,11 +41,6 @@ def published_updates(sim: GossipRun) -> dict[str, Update]:
     return {key: one for key in tally.published if (one := tally.update(key)).holders or not one.deleted_version}
 
 
-def received_keys(sim: GossipRun) -> list[str]:
-    """Return the keys of all updates that any agent has received, including fabricated ones, oldest first."""
-    return list(tally_of(sim).updates)
-
-
 def count_agents_distrusting(sim: GossipRun, agent: int) -> int:
     """Return how many other agents, including crashed ones, distrust `agent` or have yet to lift the distrust."""
     return tally_of(sim).distrusted_by.get(agent, 0)

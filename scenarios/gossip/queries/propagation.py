@@ -76,12 +76,6 @@ def count_up_to_date(sim: GossipRun) -> int:
     return _count_live(sim, latest_receipts(sim))
 
 
-def count_current(sim: GossipRun) -> int:
-    """Return how many live agents have the newest version of the followed update."""
-    tracked = followed(sim)
-    return count_up_to_date(sim) if tracked and tracked.is_superseded else count_informed(sim)
-
-
 def _count_live(sim: GossipRun, table: Receipts) -> int:
     return len(table) - sum([agent in table for agent in tally_of(sim).absent])
 

@@ -160,7 +160,8 @@ class Adoption(ProposerStory):
         if proposed is None:
             text = f"{self.name} learned the value of slot {self.slot} before a new ballot could propose one."
             brief = f"{self.name} learned slot {self.slot} without a new proposal."
-            return fitting_stop(text, brief, is_ending=True) if self._has_learned(sim) else None
+            has_learned = one_of(Proposer, sim, self.proposer).has_learned(self.slot)
+            return fitting_stop(text, brief, is_ending=True) if has_learned else None
         if proposed.data.value != self.chosen:
             text = f"The promises missed the chosen value of slot {self.slot}."
             return StoryStop(text, note=proposed, tone="bad", is_ending=True)
@@ -203,9 +204,6 @@ class Adoption(ProposerStory):
         """Return whether `note` is the proposer's, and of a higher ballot. After a thaw, it may finish an old one."""
         is_own = (note.agent, note.data.slot) == (self.proposer, self.slot)
         return is_own and Ballot(note.data.ballot, self.proposer) > self.accepted
-
-    def _has_learned(self, sim: PaxosRun) -> bool:
-        return one_of(Proposer, sim, self.proposer).has_learned(self.slot)
 
 
 STORIES = Stories(responses=(MissedChoice, Adoption), obstacles=obstacles)

@@ -8,7 +8,7 @@ from engine.views.messages.traffic import message_of, recent_messages
 from scenarios.gossip.commentary.stories.rules import has_detour
 from scenarios.gossip.commentary.stories.spreading import Spreading, can_follow, can_spread, find_update
 from scenarios.gossip.commentary.stories.wording import Reason, who
-from scenarios.gossip.commentary.why.exchanges import PULL_RULE, SILENCE_RULE, current_mode
+from scenarios.gossip.commentary.why.exchanges import PULL_RULE, SILENCE_RULE
 from scenarios.gossip.commentary.why.trust import expects_replies
 from scenarios.gossip.queries import cluster
 from scenarios.gossip.queries.reach import beyond_reach, carries, helpers, is_divided, running_ids
@@ -59,7 +59,7 @@ class Partition(Spreading):
         links = [(one, other) for one in agents for other in agents - {one} if self.change.separates(one, other)]
         if any(network.is_open(*link) for link in links):
             event = "Some links failed in one direction"
-            if current_mode(sim) == "pull":
+            if sim.current_params.mode == "pull":
                 return StoryStop(f"{event}. {PULL_RULE}", "Links failed one way, and a pull needs both directions.")
             return StoryStop(
                 f"{event}. A push can cross in the other direction, as it needs no reply.",

@@ -29,11 +29,6 @@ RECOUNT_RULE = "An agent counts a repeated message as another contact, so a rumo
 ACTIONS = {"push": "pushes its {} to", "pull": "pulls {} from", "push-pull": "exchanges {} with"}
 
 
-def current_mode(sim: GossipRun) -> str:
-    """Return the direction of the exchanges, which `switch` may have changed."""
-    return sim.current_params.mode
-
-
 def format_seconds(seconds: float) -> str:
     """Format a parameter that is given in `seconds`."""
     return brief_duration(round(seconds * SECOND))
@@ -47,7 +42,7 @@ def _format_cycle(sim: GossipRun) -> str:
 def exchange_rule(sim: GossipRun) -> str:
     """Return the rule by which agents spread updates."""
     params = sim.params
-    action = ACTIONS[current_mode(sim)].format("hot rumours" if params.protocol == "rumour" else "updates")
+    action = ACTIONS[sim.current_params.mode].format("hot rumours" if params.protocol == "rumour" else "updates")
     peers = "one random peer" if params.fanout == 1 else plural(params.fanout, "random peer")
     return f"Each agent {action} {peers} {_format_cycle(sim)}."
 

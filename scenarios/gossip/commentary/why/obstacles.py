@@ -61,7 +61,7 @@ def _cut_off(sim: GossipRun, cuts: Sequence[Cut], sources: Sequence[int], agents
     reach = reachability([agent.id for agent in running(sim, Gossiper)], sim.topology, cuts)
     by_group = {reach.group_of(source): source for source in sources}
     apart = [agent for agent in agents if reach.group_of(agent) not in by_group]
-    if exchanges.current_mode(sim) == "pull":
+    if sim.current_params.mode == "pull":
         return apart
     return [agent for agent in apart if not any(reach.reaches(source, agent) for source in by_group.values())]
 
@@ -79,7 +79,7 @@ def _describe_separation(
             describe_spans(evidence, sim.fault_log.spans.active(*STOP_KINDS)),
         )
     names = evidence.names(cut_off)
-    if exchanges.current_mode(sim) == "pull" and any(reach.reaches(source, cut_off[0]) for source in sources):
+    if sim.current_params.mode == "pull" and any(reach.reaches(source, cut_off[0]) for source in sources):
         return by_rule(exchanges.PULL_RULE, f"{published}, but the partition blocks the requests of {names}.")
     return by_rule(
         "An update spreads only from agents that have it.",

@@ -5,7 +5,7 @@ from engine.declarations.decorators import one_of
 from engine.tools.explanation.reasons.fates import DELIVERED
 from engine.tools.explanation.reasons.hooks import Points
 from engine.tools.explanation.reasons.statements import Statement, by_rule
-from scenarios.gossip.commentary.why.exchanges import SILENCE_RULE, current_mode, requests
+from scenarios.gossip.commentary.why.exchanges import SILENCE_RULE, requests
 from scenarios.gossip.protocol import notes
 from scenarios.gossip.protocol.gossiper import CONFLICT_PENALTY, Gossiper
 from scenarios.gossip.protocol.membership import BAD_REPUTATION, DISTRUST_TICKS, FALSE_POSITIVE_ODDS, reply_rate_of
@@ -64,7 +64,9 @@ def expects_replies(sim: GossipRun) -> bool:
     """Return whether agents send requests that always get a reply: the pulls and checksums of anti-entropy."""
     if sim.params.protocol == "rumour":
         return False
-    return current_mode(sim) != "push" or any(agent.ctx.protocol_version > 1 for agent in cluster.live_agents(sim))
+    return sim.current_params.mode != "push" or any(
+        agent.ctx.protocol_version > 1 for agent in cluster.live_agents(sim)
+    )
 
 
 def _explain_missed_replies(evidence: GossipEvidence, agent: int, peer: int, missed: int) -> Points:

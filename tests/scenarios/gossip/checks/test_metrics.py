@@ -158,7 +158,7 @@ def test_counters_match_a_scan_of_the_agents(timing: str, protocol: str, seed: i
 def check_counters(sim: Simulation) -> None:
     alive = live(sim)
     assert cluster.live_count(sim) == len(alive) == len(list(cluster.live_agents(sim)))
-    for key in cluster.received_keys(sim):
+    for key in tally_of(sim).updates:
         assert tally_of(sim).updates[key].holders == sum(key in one.learned for one in alive), key
         spreading = sum(key in one.hot or key in one.deferred for one in alive)
         assert tally_of(sim).updates[key].spreaders == (spreading if sim.params.protocol == "rumour" else 0), key
