@@ -1,6 +1,6 @@
 """Validates a document and compiles it to a `Definition`."""
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Mapping
 from functools import cached_property, lru_cache
 from typing import Any
 
@@ -51,23 +51,17 @@ class Definition:
     @cached_property
     def error_path(self) -> frozenset[str]:
         """The states that can be reached only through a Catch. In a saga, its Tasks are the compensations."""
-        normal = _reachable(self.start, lambda name: (*self.states[name].successors(), *self.states[name].branches()))
-        return frozenset(self.states.keys() - normal)
+        states = self.states
+        normal = model.reverse_postorder(
+            self.start, lambda name: (*states[name].successors(), *states[name].branches())
+        )
+        return frozenset(states).difference(normal)
 
 
 @lru_cache(maxsize=32)
 def definition_from_text(text: str, name: str) -> Definition:
     """Compile a definition in JSON. Raises DocumentError."""
     return Definition(parse_json(text, name), name)
-
-
-def _reachable(start: str, successors: Callable[[str], Iterable[str]]) -> set[str]:
-    seen, unvisited = {start}, [start]
-    while unvisited:
-        unseen = set(successors(unvisited.pop())) - seen
-        seen |= unseen
-        unvisited += unseen
-    return seen
 
 
 class _Compiler:
@@ -188,9 +182,7 @@ class _Branch:
 
     def _check_graph(self, start: str, location: Location) -> None:
         states, report = self.compiler.states, self.compiler.report
-        reached = _reachable(
-            start, lambda name: (*states[name].successors(), *(catcher.next for catcher in states[name].catchers))
-        )
+        reached = model.reverse_postorder(start, lambda name: [step.target for step in states[name].transitions()])
         for name in self.names.keys() - reached:
             report.error((*location, name), f"the state {name!r} is unreachable: no path leads to it from {start!r}")
         if all(any(states[name].successors()) for name in self.names):
