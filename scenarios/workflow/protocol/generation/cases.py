@@ -6,7 +6,8 @@ from typing import Any, NamedTuple
 from scenarios.workflow.protocol.asl.analysis.slots import INPUT, Slot, Source
 from scenarios.workflow.protocol.asl.errors import TASK_FAILED
 from scenarios.workflow.protocol.asl.scope import MISSING
-from scenarios.workflow.protocol.generation.samples import Edits, Form, as_text, form_with, forms_of, sample
+from scenarios.workflow.protocol.asl.values import as_text
+from scenarios.workflow.protocol.generation.samples import Edits, Form, form_with, forms_of, sample
 from scenarios.workflow.protocol.outcome import Outcome
 
 

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from scenarios.workflow.protocol.asl.analysis.slots import Slot
 from scenarios.workflow.protocol.asl.analysis.symbols import BASE64, JSON, TEXT, Encoding
 from scenarios.workflow.protocol.asl.scope import MISSING
-from scenarios.workflow.protocol.asl.values import to_text
+from scenarios.workflow.protocol.asl.values import as_text, to_text
 
 MAX_VALUES = 5_000  # in one sample; after that, arrays get no further items
 TRIAL_TAG = "0000"
@@ -107,8 +107,3 @@ def _encode(value: Any, encoding: Encoding) -> str:
     if encoding == BASE64:
         return base64.b64encode(as_text(value).encode()).decode()
     return encoding.separator.join(map(as_text, value)) if isinstance(value, list) else as_text(value)
-
-
-def as_text(value: Any) -> str:
-    """Return a string as it is, and any other value as JSON."""
-    return value if isinstance(value, str) else "" if value is MISSING else to_text(value)

@@ -18,7 +18,8 @@ from scenarios.workflow.protocol.asl.analysis.symbols import (
 )
 from scenarios.workflow.protocol.asl.aws.shapes import OBJECT
 from scenarios.workflow.protocol.asl.scope import MISSING
-from scenarios.workflow.protocol.generation.samples import Edits, Form, as_text, sample
+from scenarios.workflow.protocol.asl.values import as_text
+from scenarios.workflow.protocol.generation.samples import Edits, Form, sample
 
 MAX_STEPS = 1_000  # of one search for solutions
 MAX_ITEMS = 1_000  # of an array that a condition needs to be long
