@@ -11,7 +11,7 @@ from scenarios.workflow.protocol.asl.compiler import Definition
 from scenarios.workflow.protocol.asl.dry_run import DryRun
 from scenarios.workflow.protocol.asl.errors import TASK_FAILED, StatesError
 from scenarios.workflow.protocol.asl.execution import RUNNING, Execution, TaskRequest
-from scenarios.workflow.protocol.asl.resources import APPROVE, REJECTED
+from scenarios.workflow.protocol.asl.resources import REJECTED
 from scenarios.workflow.protocol.data import RunData
 from scenarios.workflow.protocol.outcome import Outcome
 from scenarios.workflow.protocol.params import WorkflowParams
@@ -36,11 +36,8 @@ class IdealExecution(DryRun):
         self._open_tasks = 0
         self.run(MAX_EVENTS)
 
-    def _is_vote(self, task: TaskRequest) -> bool:
-        return task.resource == APPROVE and task.state not in self._data.mocks.responses
-
     def ending_of(self, task: TaskRequest) -> history.HistoryEvent:
-        params, is_vote = self._params, self._is_vote(task)
+        params, is_vote = self._params, self._data.is_vote(task)
         end = self.now + round((params.task_time + (VOTE_HOPS if is_vote else TASK_HOPS) * params.latency) * SECOND)
         outcome = self._data.outcome(self._seed, task)
         if params.failure_rate == 1:
@@ -52,12 +49,12 @@ class IdealExecution(DryRun):
         return outcome.as_event(end, task.token)
 
     def task_scheduled(self, execution: Execution, task: TaskRequest) -> None:
-        self._open_tasks += not self._is_vote(task)
+        self._open_tasks += not self._data.is_vote(task)
         self.peak = max(self.peak, self._open_tasks)
         super().task_scheduled(execution, task)
 
     def task_closed(self, execution: Execution, task: TaskRequest) -> None:
-        self._open_tasks -= not self._is_vote(task)
+        self._open_tasks -= not self._data.is_vote(task)
 
     def retry_scheduled(self, execution: Execution, state: str, error: StatesError, delay: int) -> None:
         self.retries += 1

@@ -60,6 +60,10 @@ class RunData:
             return False
         return self.definition.states[state].task_resource not in ("", APPROVE)
 
+    def is_vote(self, task: TaskRequest) -> bool:
+        """Return whether `task` is decided by a vote. A mock takes the place of the vote."""
+        return task.resource == APPROVE and task.state not in self.mocks.responses
+
     def has_unknown_shape(self, state: str) -> bool:
         """Return whether it generates the result of an AWS action without knowing the fields of that action."""
         return self.generates(state) and shape_of(self.definition.states[state].task_resource) is None

@@ -27,7 +27,7 @@ from scenarios.workflow.protocol.asl.execution import (
 from scenarios.workflow.protocol.asl.interpreter import apply_event, replay
 from scenarios.workflow.protocol.asl.migration import migration_obstacle
 from scenarios.workflow.protocol.asl.model import Transition
-from scenarios.workflow.protocol.asl.resources import APPROVE, QUORUM, REJECTED
+from scenarios.workflow.protocol.asl.resources import QUORUM, REJECTED
 from scenarios.workflow.protocol.asl.values import describe, is_integer
 from scenarios.workflow.protocol.inputs.setup import Setup
 from scenarios.workflow.protocol.outcome import Outcome
@@ -283,22 +283,18 @@ class Orchestrator(Agent):
 
     # The interpreter's decisions
 
-    def is_vote(self, task: TaskRequest) -> bool:
-        """Return whether `task` is decided by a vote. A mock takes the place of the vote."""
-        return task.resource == APPROVE and task.state not in self.data.mocks.responses
-
     def state_entered(self, execution: Execution, state: str, arrival: Transition | None) -> None:
         previous, is_catch = (arrival.source, arrival.is_catch) if arrival else ("", False)
         self.ctx.note(notes.StateEntered(execution.number, state, previous, is_catch))
 
     def task_scheduled(self, execution: Execution, task: TaskRequest) -> None:
-        if self.is_vote(task):
+        if self.data.is_vote(task):
             self.ctx.set_timer(("open poll", task.token), 0)
         else:
             self.queue.add(task)
 
     def task_closed(self, execution: Execution, task: TaskRequest) -> None:
-        if self.is_vote(task):
+        if self.data.is_vote(task):
             self.close_poll(task.token)
         else:
             self.withdraw(task)
