@@ -48,11 +48,6 @@ def result_tables(sim: WorkflowRun) -> dict[str, list[dict[str, Any]]]:
     return {"executions": execution_records(sim), "unreached": unreached_records(sim)}
 
 
-def result_rows(sim: WorkflowRun) -> dict[str, list[tuple[str, str]]]:
-    """Return the rows of text that `run` prints instead of the records of `unreached`."""
-    return {"unreached": unreached_rows(sim)}
-
-
 def execution_records(sim: WorkflowRun) -> list[dict[str, Any]]:
     """Return the entries of `executions`, in the order in which they started.
 
@@ -112,8 +107,8 @@ def unreached_records(sim: WorkflowRun) -> list[dict[str, str]]:
     ]
 
 
-def unreached_rows(sim: WorkflowRun) -> list[tuple[str, str]]:
-    """Return the text of `unreached`, with a hint on how to reach more."""
+def result_rows(sim: WorkflowRun) -> dict[str, list[tuple[str, str]]]:
+    """Return the text that `run` prints instead of the records of `unreached`, with a hint on how to reach more."""
     states, transitions = unreached(sim)
     arrows = [f"{source} → {target}{' (Catch)' if is_catch else ''}" for source, target, is_catch in transitions]
     rows = []
@@ -127,4 +122,4 @@ def unreached_rows(sim: WorkflowRun) -> list[tuple[str, str]]:
             rows.append(("hint", f"-p executions={cases} runs all generated cases"))
     elif rows and sim.params.definition not in BUILT_IN:
         rows.append(("hint", "-p data=generated supplies the input and the task results that you have not set"))
-    return rows
+    return {"unreached": rows}

@@ -1,20 +1,11 @@
 """The states and the transitions of the current definition that no execution has reached."""
 
-from typing import NamedTuple
-
 from engine.declarations.counters import Count
 from scenarios.workflow.protocol import notes
 from scenarios.workflow.protocol.asl.model import Transition
 from scenarios.workflow.queries import counters
 from scenarios.workflow.queries.cluster import orchestrator_of
 from scenarios.workflow.queries.run import WorkflowRun
-
-
-class Unreached(NamedTuple):
-    """The states that were never entered and the transitions that were never taken, in the definition's order."""
-
-    states: list[str]
-    transitions: list[Transition]
 
 
 def _counter(source: str, target: str, is_catch: bool) -> Count:
@@ -37,10 +28,10 @@ def was_taken(sim: WorkflowRun, transition: Transition) -> bool:
     return _counter(*transition).value(sim) > 0
 
 
-def unreached(sim: WorkflowRun) -> Unreached:
-    """Return what no execution has reached so far."""
+def unreached(sim: WorkflowRun) -> tuple[list[str], list[Transition]]:
+    """Return the states that were never entered and the transitions that were never taken, in definition order."""
     states = orchestrator_of(sim).definition.states
-    return Unreached(
+    return (
         [name for name in states if not was_entered(sim, name)],
         [step for state in states.values() for step in state.transitions() if not was_taken(sim, step)],
     )
