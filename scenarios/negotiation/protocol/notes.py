@@ -1,14 +1,11 @@
 """The notes of processes, owners and bargainers, and their text in the Events pane."""
 
 from engine.base.viewdata.formatting import format_percent
-from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
 from scenarios.negotiation.protocol.amounts import Amounts, format_amounts
-
-
-def _format_amounts(amounts: Amounts, _: Formatter) -> str:
-    return format_amounts(amounts)
+from scenarios.negotiation.protocol.messages import show_amounts
 
 
 class AboutAmounts(Note):
@@ -16,7 +13,7 @@ class AboutAmounts(Note):
 
     amounts: Amounts
 
-    display = NoteDisplay(Field("amounts", "the amount of each resource", format=_format_amounts))
+    display = NoteDisplay(Field("amounts", "the amount of each resource", format=show_amounts))
 
     @property
     def what(self) -> str:
