@@ -1,11 +1,13 @@
 """The server side of A2A: the agent card, the task store and the event streams."""
 
+from collections.abc import Iterable
+
 from msgspec import Struct
 
 from engine.base.bounded import Recent
 from engine.base.duration import SECOND
 from engine.declarations.agent import Agent
-from engine.declarations.display import AgentDisplay, Field
+from engine.declarations.display import AgentDisplay, Field, Formatter
 from scenarios.interop.protocol import notes
 from scenarios.interop.protocol.messages import a2a
 from scenarios.interop.protocol.messages.envelopes import ErrorObject, RpcError
@@ -40,25 +42,19 @@ class TaskStore(Struct):
         return self.finished.get(task_id) if active is None else a2a.Task(task_id, active.context_id, a2a.WORKING)
 
 
+def _format_task_ids(tasks: Iterable[str], formatter: Formatter) -> str:
+    return formatter.text(list(tasks))
+
+
 class A2aServer(Agent):
     """Accepts tasks and streams their progress. A subclass does the work in `advance`, and then calls `finish`."""
 
     durable = ("store",)
     display = AgentDisplay(
         Field("skills", "the kinds of task on its agent card"),
-        Field(
-            "workingTasks",
-            "A2A tasks in progress",
-            "store.active",
-            lambda value, formatter: formatter.text(list(value)),
-        ),
+        Field("workingTasks", "A2A tasks in progress", "store.active", _format_task_ids),
         Field("tasksCreated", "the A2A tasks created so far", "store.created"),
-        Field(
-            "openStreams",
-            "tasks whose events it is streaming",
-            "streams",
-            lambda value, formatter: formatter.text(list(value)),
-        ),
+        Field("openStreams", "tasks whose events it is streaming", "streams", _format_task_ids),
         Field("deduplicates", "whether it recognizes a repeated messageId"),
         formats={"duration": "timeout"},
     )

@@ -28,24 +28,18 @@ def _format_pair(pair: Pair | None, _: Formatter) -> str:
     return "none" if pair is None else f"number {pair[0]}, vote {pair[1]}"
 
 
+def _format_parties(shares: dict[int, Pair], formatter: Formatter) -> str:
+    return formatter.text(list(shares), "agent")
+
+
 class Party(Principal):
     """A participant with a secret number and a secret vote. A party that joins later only looks on."""
 
     durable = (*Principal.durable, "secret", "dealt", "shares", "totals")
     display = AgentDisplay(
         Field("secretInput", "its private input, which it never sends", "secret", _format_pair),
-        Field(
-            "inputShares",
-            "parties whose secret it has a share of",
-            "shares",
-            lambda value, formatter: formatter.text(list(value), "agent"),
-        ),
-        Field(
-            "totalShares",
-            "parties whose share of the sum it has",
-            "totals",
-            lambda value, formatter: formatter.text(list(value), "agent"),
-        ),
+        Field("inputShares", "parties whose secret it has a share of", "shares", _format_parties),
+        Field("totalShares", "parties whose share of the sum it has", "totals", _format_parties),
         Field("result", "the reconstructed sums of all inputs", format=_format_pair),
         *Principal.display.fields,
     )
