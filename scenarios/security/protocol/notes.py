@@ -143,6 +143,7 @@ class Overheard(Note):
     source: AgentId
     packet: Packet
     body: Body
+    event_text = "The adversary decodes {text} from {source}."
     tone = "bad"
 
     display = NoteDisplay(hidden=("packet",))
@@ -150,9 +151,6 @@ class Overheard(Note):
     @property
     def text(self) -> str:
         return self.body.text
-
-    def get_event_text(self) -> str:
-        return "The adversary decodes {text} from {source}."
 
 
 class KeyStolen(Note):
