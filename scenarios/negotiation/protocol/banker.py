@@ -87,9 +87,4 @@ class Banker(Owner):
     def blockers(self, session: Session) -> list[tuple[str, Session]]:
         """Return the holders of what is missing for the request or, if it is unsafe, for the rest of the claim."""
         missing = excess(session.wanted, self.table.free) or excess(need(session), self.table.free)
-        return [
-            (resource, holder)
-            for resource in missing
-            for holder in self.table.holders(resource)
-            if holder is not session
-        ]
+        return self.table.other_holders(session, missing)

@@ -62,9 +62,5 @@ class FairShareOwner(Owner):
 
     def blockers(self, session: Session) -> list[tuple[str, Session]]:
         """Return the holders that have not yet accepted a smaller share."""
-        return [
-            (resource, holder)
-            for resource in session.wanted
-            for holder in self.table.holders(resource)
-            if holder is not session and holder.held != holder.terms
-        ]
+        holders = self.table.other_holders(session, session.wanted)
+        return [(resource, holder) for resource, holder in holders if holder.held != holder.terms]

@@ -53,12 +53,7 @@ class FirstComeOwner(Owner):
     def blockers(self, session: Session) -> list[tuple[str, Session]]:
         if session.needs_answer:
             return []
-        return [
-            (resource, holder)
-            for resource in session.wanted
-            for holder in self.table.holders(resource)
-            if holder is not session
-        ]
+        return self.table.other_holders(session, session.wanted)
 
     def on_probe(self, sender: int, probe: Probe) -> None:
         """Pass a probe from a waiting process on to the holders that it waits for."""

@@ -78,3 +78,7 @@ class AllocationTable:
     def holders(self, resource: str) -> list[Session]:
         """Return the sessions that hold some of `resource`, oldest first."""
         return [session for session in self.sessions.values() if session.held.get(resource)]
+
+    def other_holders(self, session: Session, wanted: Amounts) -> list[tuple[str, Session]]:
+        """Return each resource of `wanted` with each session that holds some of it, except `session`."""
+        return [(resource, holder) for resource in wanted for holder in self.holders(resource) if holder is not session]
