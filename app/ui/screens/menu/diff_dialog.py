@@ -46,9 +46,6 @@ class DiffDialog(Dialog):
             yield Static(markup=False)
 
     @on(OptionList.OptionSelected, "#diff-runs")
-    def _compare_with_chosen_run(self) -> None:
-        self.action_accept()
-
     def action_accept(self) -> None:
         """Replay both runs in a worker thread, and show their differences."""
         at = self.query_one("#diff-runs", OptionList).highlighted or 0

@@ -49,9 +49,6 @@ class OpenDialog(Dialog):
         self.query_one("#open-file", Input).value = self._files[event.option_index]
 
     @on(OptionList.OptionSelected, "#open-files")
-    def _open_chosen_file(self) -> None:
-        self.action_accept()
-
     def action_accept(self) -> None:
         """Open the recording or sweep folder. If that fails, show the error and keep the dialog open."""
         file = expand_home(self.query_one("#open-file", Input).value.strip())

@@ -19,7 +19,7 @@ class UnsavedTrafficDialog(Dialog):
     DESCRIPTION = "This run is not saved. A recording can hold prompts, tool arguments and other private data."
     ACCEPT = "Save"
     BINDINGS: ClassVar[list[BindingType]] = [
-        Binding("x", "discard", "Discard", id="quit.discard"),
+        Binding("x", "leave", "Discard", id="quit.discard"),
     ]
 
     def __init__(self, default_file: str, save: Callable[[str], None], leave: Callable[[], None]) -> None:
@@ -46,13 +46,10 @@ class UnsavedTrafficDialog(Dialog):
 
     def _leave_if_saved(self) -> None:
         if self._is_saved:
-            self._close_and_leave()
+            self.action_leave()
 
     @on(Button.Pressed, "#discard")
-    def action_discard(self) -> None:
-        self._close_and_leave()
-
-    def _close_and_leave(self) -> None:
+    def action_leave(self) -> None:
         if self.is_active:  # An earlier press may have closed the dialog.
             self.dismiss()
             self.app.call_later(self._leave)
