@@ -1,6 +1,7 @@
 """A pane that shows short items in columns: the tutorials or the parameter values of the selected entry."""
 
 from collections.abc import Sequence
+from itertools import batched
 from math import ceil
 from typing import NamedTuple
 
@@ -91,16 +92,16 @@ class _Rows(CachedDrawing):
             start += _column_width(column) + GAP
         return rows
 
-    def _fit_columns(self, width: int) -> list[list[GridItem]]:
+    def _fit_columns(self, width: int) -> list[tuple[GridItem, ...]]:
         """Return the items in as few rows as fit in `width` cells, dropping items if the row limit requires it."""
         items = list(self._items)
         for row_count in range(1, self._max_rows + 1):
-            if _total_width(columns := _split(items, row_count)) <= width:
+            if _total_width(columns := list(batched(items, row_count, strict=False))) <= width:
                 return columns
         for count in range(ceil(len(items) / self._max_rows) - 1, 0, -1):
             kept = items[: count * self._max_rows - 1]
             more = GridItem(None, (f"+{len(items) - len(kept)} more", "dim"), ("", "dim"))
-            if _total_width(columns := _split([*kept, more], self._max_rows)) <= width:
+            if _total_width(columns := list(batched([*kept, more], self._max_rows, strict=False))) <= width:
                 break
         return columns
 
@@ -108,10 +109,6 @@ class _Rows(CachedDrawing):
         """Return the name of the item at `offset`, or None."""
         names = (name for (y, columns), name in self._places.items() if y == offset.y and offset.x in columns)
         return next(names, None)
-
-
-def _split(items: list[GridItem], row_count: int) -> list[list[GridItem]]:
-    return [items[start : start + row_count] for start in range(0, len(items), row_count)]
 
 
 def _draw_column(column: Sequence[GridItem]) -> list[Line]:

@@ -67,22 +67,13 @@ class ExperimentSource:
         self._scenario = scenario
 
     def sections(self, query: str) -> list[Section]:
-        entries = [self._menu_entry(experiment) for experiment in _matching_experiments(self._scenario, query)]
+        experiments = _matching_experiments(self._scenario, query)
+        entries = [_experiment_entry(self._scenario, replace(one, steps=())) for one in experiments]
+        entries = [entry._replace(hints=(*entry.hints, ("menu.tutorials", "Tutorials"), BACK)) for entry in entries]
         return [Section(f"{find(self._scenario).title}: experiments", entries)]
 
     def empty_text(self, query: str) -> str:
         return f'No {find(self._scenario).title} experiments match "{query}".'
-
-    def _menu_entry(self, experiment: Experiment) -> MenuEntry:
-        return MenuEntry(
-            key=f"{self._scenario} {experiment.name}",
-            label=experiment.title,
-            launcher=ExperimentLauncher(self._scenario, replace(experiment, steps=())),
-            title=experiment.title,
-            subtitle=f"{self._scenario} · {experiment.name}",
-            summary=(experiment.watch,),
-            hints=(("menu.go-on", "Run experiment"), ("menu.tutorials", "Tutorials"), BACK),
-        )
 
 
 def _chapter_entry(number: int, progress: ChapterProgress) -> MenuEntry:
@@ -130,20 +121,25 @@ def _tutorial_entries(scenario: str, query: str, completed: Collection[str]) -> 
     for experiment in experiments:
         is_started = load_bookmark(scenario, experiment.name) is not None
         entries.append(
-            MenuEntry(
-                key=f"{scenario} {experiment.name}",
-                label=experiment.title,
-                launcher=ExperimentLauncher(scenario, experiment),
-                title=experiment.title,
-                subtitle=f"{scenario} · {experiment.name}",
-                summary=(experiment.watch,),
-                hints=(("menu.go-on", _start_label(scenario, experiment)),),
+            _experiment_entry(scenario, experiment)._replace(
                 prefix=(progress_mark(completed=experiment.name not in remaining, current=is_started),),
                 note=(plural(len(experiment.steps), "step") if experiment.steps else "experiment", "dim"),
                 is_suggested=not query and remaining[:1] == [experiment.name],
             )
         )
     return entries
+
+
+def _experiment_entry(scenario: str, experiment: Experiment) -> MenuEntry:
+    return MenuEntry(
+        key=f"{scenario} {experiment.name}",
+        label=experiment.title,
+        launcher=ExperimentLauncher(scenario, experiment),
+        title=experiment.title,
+        subtitle=f"{scenario} · {experiment.name}",
+        summary=(experiment.watch,),
+        hints=(("menu.go-on", _start_label(scenario, experiment)),),
+    )
 
 
 def _matching_experiments(scenario: str, query: str) -> list[Experiment]:
