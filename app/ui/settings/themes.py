@@ -106,20 +106,15 @@ def _ansi_theme() -> Theme:
     """Return the theme that uses only the terminal's own 16 colours."""
     base = BUILTIN_THEMES["ansi-dark"]
     inks = {"blue": "bright_blue", "violet": "magenta", "rose": "bright_magenta", "chosen": "bright_yellow"}
-    return Theme(
+    return replace(
+        base,
         name="swarmscope-16",
-        ansi=True,
         primary="ansi_cyan",
         secondary="ansi_magenta",
         accent="ansi_cyan",
         success="ansi_green",
         warning="ansi_yellow",
         error="ansi_red",
-        foreground=base.foreground,
-        background=base.background,
-        surface=base.surface,
-        panel=base.panel,
-        boost=base.boost,
         variables={
             **base.variables,
             **{f"ink-{kind}": f"ansi_{colour}" for kind, colour in inks.items()},
@@ -128,19 +123,11 @@ def _ansi_theme() -> Theme:
     )
 
 
-DEFAULT_THEME = Theme(
-    name="swarmscope",
-    primary=DARK["accent"],
+DEFAULT_THEME = replace(
+    create_theme("swarmscope", DARK, dark=True),
     secondary="#7a8ca5",
-    accent=DARK["accent"],
-    foreground=DARK["text"],
-    background=DARK["ground"],
     surface="#161b23",
     panel="#1d242e",
-    success=DARK["good"],
-    warning=DARK["warn"],
-    error=DARK["bad"],
-    dark=True,
     variables=_text_colours(DARK),
 )
 
