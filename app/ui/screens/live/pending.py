@@ -109,7 +109,7 @@ class PendingController:
             pass
         item = self._selection.item
         noun, _, number = ("" if item is None else item.key).partition(" ")
-        self._show_view()
+        self._layout.show_messages_view("pending")
         if not (noun in ("message", "timer") and number.isdecimal() and self._list.select(int(number))):
             self._list.select_new_message()
         self._selection.select_in_pane(self._messages)
@@ -135,7 +135,7 @@ class PendingController:
         elif self.is_manual:
             self._before_manual_mode = ScreenState(self._host, self._run, self._panes, self._layout, self._selection)
             self._pause()
-            self._show_view()
+            self._layout.show_messages_view("pending")
             self._list.select_new_message()
             self._selection.select_in_pane(self._messages)
 
@@ -160,7 +160,7 @@ class PendingController:
         """Pause the run, and select the message with this number in the view."""
         self._pause()
         self._undo_arrival(number)
-        self._show_view()
+        self._layout.show_messages_view("pending")
         if self._list.select(number):
             self._selection.select_in_pane(self._messages)
         elif find_pending(self._run.sim, number) is None:
@@ -180,9 +180,6 @@ class PendingController:
     def _pause(self) -> None:
         if not self._is_real_time:
             self._run.driver.paused = True
-
-    def _show_view(self) -> None:
-        self._layout.show_messages_view("pending")
 
     # Acting on the selection
 

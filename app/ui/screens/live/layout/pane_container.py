@@ -53,10 +53,6 @@ class PaneContainer(Container):
             pane.display = number in shown
         self._invalidate_layout()
 
-    def is_pane_shown(self, number: int) -> bool:
-        """Return whether the pane with this number is displayed."""
-        return self.panes[number].display
-
     @property
     def layout(self) -> Layout:
         return self._division_layout

@@ -65,7 +65,7 @@ class LivePanes:
 
     def is_shown(self, number: int) -> bool:
         """Return whether the layout includes the pane with this number."""
-        return self.container.is_pane_shown(number)
+        return self.container.panes[number].display
 
     def main_view_with_selection(self, key: str) -> MainViewPane:
         """Return the main view in which the item `key` is selected, or else the first one."""
