@@ -140,8 +140,7 @@ class QuitDialog(Dialog):
         if self._exports.progress:
             self.query_one("#quit-progress", Static).update(self._exports.describe())
         elif self._exports.failures > self._failures:  # the user has to see the error
-            if self.is_current:
-                self.dismiss()
+            self.dismiss()
         elif self._is_waiting:
             self.app.exit()
         else:

@@ -116,12 +116,6 @@ class Keystrokes:
         if self.is_done:
             self._task = asyncio.create_task(self._process_queue(), name="keystrokes")
 
-    def stop(self) -> None:
-        """Discard the queue and stop handling keys."""
-        self._waiting.clear()
-        if self._task is not None:
-            self._task.cancel()
-
     async def _process_queue(self) -> None:
         while self._waiting:
             event, screen = self._waiting.popleft()

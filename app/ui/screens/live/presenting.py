@@ -24,7 +24,6 @@ class PresentingController:
         self, host: ScreenHost, run: ShownRun, selection: SelectionController, suggestions: SuggestionController
     ) -> None:
         self._host = host
-        self._run = run
         self._driver = run.driver
         self._selection = selection
         self._stops = suggestions.walkthrough.stops

@@ -54,7 +54,7 @@ async def _serve(app: App[Any], live: RealTimeRun) -> None:
     """Serve `live`. The application owns this task, because the screen is replaced when the run starts over."""
     await live.serve()
     if live.error is not None:
-        app.notify(str(live.error), title="Run ended", severity="error", markup=False)  # seen if the user is asked
+        app.notify(str(live.error), title="Run ended", severity="error")  # seen if the user is asked
         app.exit()
         return
     for screen in app.screen_stack:
@@ -108,11 +108,9 @@ class RealTimeScreen(LiveScreen):
             notice = f"The history has reached its limit, so {recording.file} ends here. Save again to continue."
             app_services(self.app).play(self.session)
             if recording.is_active and not self._live.is_recorded:
-                self.app.call_after_refresh(self.app.notify, notice, timeout=30, markup=False)
+                self.app.call_after_refresh(self.app.notify, notice, timeout=30)
             if clause := self._live.recording_notice:
-                self.app.call_after_refresh(
-                    self.app.notify, f"History limit reached: {clause}.", timeout=30, markup=False
-                )
+                self.app.call_after_refresh(self.app.notify, f"History limit reached: {clause}.", timeout=30)
 
     def draw(self, *, everything: bool = False) -> None:
         super().draw(everything=everything)

@@ -44,7 +44,8 @@ async def test_the_next_key_is_delivered_although_the_previous_one_never_finishe
             await asyncio.wait_for(second_key.wait(), 60)
         finally:
             second_key.set()
-            queue.stop()
+            while not queue.is_done:
+                await asyncio.sleep(0)
     assert delivered == ["a", "b"]
 
 

@@ -286,7 +286,7 @@ class LifecycleController:
             self._report_write_error(str(error))
             return
         if notice:
-            self._host.app.notify(notice, title="Recording moved", severity="warning", timeout=15, markup=False)
+            self._host.app.notify(notice, title="Recording moved", severity="warning", timeout=15)
 
     def close(self) -> None:
         """Save the run and the tutorial's position, and finish the recording. It is safe to call this twice."""

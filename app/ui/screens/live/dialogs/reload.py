@@ -65,7 +65,7 @@ class ReloadDialog(Dialog):
             app.push_screen(ReloadReportDialog(report))
         else:
             text = "\n".join(map(clean, report.describe()))
-            app.notify(text, title=f"Reloaded {self._edited.name}", timeout=10, markup=False)
+            app.notify(text, title=f"Reloaded {self._edited.name}", timeout=10)
 
     def action_cancel(self) -> None:
         if self._was_playing:

@@ -83,11 +83,10 @@ class CallScreen(ModalScreen[None]):
 
     def _inform(self, text: str) -> None:
         self.app.clear_notifications()
-        self.notify(text, markup=False)
+        self.notify(text)
 
     def action_close(self) -> None:
-        if self.is_current:  # an earlier key may have closed it
-            self.dismiss()
+        self.dismiss()
 
     def action_help(self) -> None:
         self.app.push_screen(HelpScreen(CALL, unavailable=self._unavailable_actions(), pane=CallViewer))
