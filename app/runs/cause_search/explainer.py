@@ -30,8 +30,7 @@ class Explainer:
         self.sim = self._replay.sim
         scenario = self.sim.scenario
         start = max(0, symptom.index - (MAX_REQUEST_EVENTS if isinstance(scenario, RequestEvidence) else MAX_EVENTS))
-        self._replay.seek_start(history.branch, index=start)
-        self._replay.seek_step(index=start)
+        self._replay.seek(history.branch, index=start)
         extra_kinds = scenario.request_note_kinds if isinstance(scenario, RequestEvidence) else frozenset()
         self._log = RunLog(self.sim, symptom, extra_kinds)
         self._search = ViolationSearch(self._replay, self._log)

@@ -232,8 +232,7 @@ class RunReplay:
         history = self._history
         start = self._starts[recorded.number]
         events, now, given = start.position
-        history.seek_start(history.tree.branches[start.parent], index=events, now=now, given=given)
-        history.seek_step(index=events, now=now, given=given)
+        history.seek(history.tree.branches[start.parent], index=events, now=now, given=given)
         history.fork()
         self._matched = start.matched
         self._mismatch = start.mismatch

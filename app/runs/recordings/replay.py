@@ -48,8 +48,7 @@ def start_all_replays(
 
 def go_to(history: History, mark: DigestMark, number: int) -> None:
     """Move `history` to the moment of `mark` on branch `number`."""
-    history.seek_start(history.tree.branches[number], index=mark.events, now=mark.now)
-    history.seek_step(index=mark.events, now=mark.now)
+    history.seek(history.tree.branches[number], index=mark.events, now=mark.now)
 
 
 def _build_branch(tree: BranchTree, recorded: RecordedBranch) -> Branch:

@@ -123,8 +123,7 @@ def find_shared_prefix(
         is_one_run = left.tree is right.tree
         common = [fork_position(left.tree, left.branch, right.branch) if is_one_run else Position(0, 0, 0)] * 2
     for history, position in zip((left, right), common, strict=True):
-        history.seek_start(index=position.events, now=position.now, given=position.given)
-        history.seek_step(index=position.events, now=position.now, given=position.given)
+        history.seek(index=position.events, now=position.now, given=position.given)
     ends = [history.branch.events if until == NEVER else until for history in (left, right)]
     difference = find_divergence(left, right, ends, seconds)
     if difference is not None:

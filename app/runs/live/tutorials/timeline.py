@@ -108,9 +108,7 @@ class TutorialTimeline:
         for follower in self._runs.histories[1:]:
             own_branch = follower.tree.branches[branch.number]
             earlier = takewhile(lambda input: input.now < now or (input.now, input.timed) in applied, own_branch.given)
-            count = len(list(earlier))
-            follower.seek_start(own_branch, now=now, given=count)
-            follower.seek_step(now=now, given=count)
+            follower.seek(own_branch, now=now, given=len(list(earlier)))
         self._on_jump()
 
     def restart_from(self, moment: Moment) -> None:
