@@ -188,8 +188,8 @@ class TwoBranches(Runs):
 
     @property
     def is_at_end(self) -> bool:
-        """Whether both branches have reached their ends."""
-        return all(side.has_ended for side in self.sides)
+        """Whether both sides have reached ends that they cannot pass."""
+        return not self.can_advance and all(side.has_ended for side in self.sides)
 
     def follow(self) -> bool:
         sim, other = self.history.sim, self._behind

@@ -36,10 +36,6 @@ class RunAndControl(TwoBranches):
     def can_advance(self) -> bool:
         return True
 
-    @property
-    def is_at_end(self) -> bool:
-        return False
-
     def follow(self) -> bool:
         sim = self.history.sim
         self.control.seek(sim.fault_log.present(), sim.events, sim.fault_log.commands, math.inf)

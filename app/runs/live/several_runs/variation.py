@@ -168,10 +168,6 @@ class TwoVariations(TwoBranches):
     def can_advance(self) -> bool:
         return True
 
-    @property
-    def is_at_end(self) -> bool:
-        return False
-
 
 def start_variation(driver: Driver, varied: Variation) -> tuple[Driver, TwoVariations]:
     """Return a paused driver for the original and `varied`, at the time and speed of `driver`.
