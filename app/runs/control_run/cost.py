@@ -8,9 +8,9 @@ from app.runs.control_run.controls import ControlRuns, has_control_runs
 from app.runs.control_run.report import last_verdict, period_costs
 from app.runs.control_run.run import ControlRun
 from app.runs.rewinding.branches import BranchTree, Input
+from app.runs.rewinding.executed import executed_commands
 from app.runs.rewinding.history import History
 from engine.analysis.replay import repeat
-from engine.base.commands.grammar import parse_script
 from engine.base.errors import StateError
 from engine.base.muted_output import muted_output
 from engine.judge.cost_metrics import CatchUp
@@ -30,8 +30,7 @@ class FinishedRun:
         self.clock: Callable[[], float] = time.perf_counter
         self._tree = BranchTree()
         self.branch = self._tree.branches[1]
-        own_commands = {spec.name: spec for spec in sim.scenario.commands}
-        self.branch.given += map(Input.from_recording, parse_script("\n".join(sim.commands), own_commands))
+        self.branch.given += map(Input.from_recording, executed_commands(sim))
 
     def clone(self) -> History:
         """Return a history of the same run, at its start."""

@@ -73,7 +73,7 @@ class Trust:
         return load_file(Path(path), code), path  # Run the bytes that were hashed, even if the file has changed since.
 
     def _require_trust(self, recording: str, name: str) -> str:
-        if not _exists(name):
+        if not os.path.exists(name):  # noqa: PTH110 - may be any text
             raise RecordingError(
                 f"{recording} uses the scenario file {_printable_name(name)}, which does not exist; "
                 f"give its location with {self._command} … --scenario FILE"
@@ -111,14 +111,7 @@ def _resolve(name: str, recording: str) -> str:
     spellings = spellings_of_stored_path(name)
     folder = os.path.dirname(recording)  # noqa: PTH120 - may be any text
     beside = [os.path.normpath(os.path.join(folder, spelling)) for spelling in spellings]  # noqa: PTH118
-    return next(filter(_exists, [*beside, *spellings]), name)
-
-
-def _exists(name: str) -> bool:
-    try:
-        return os.path.exists(name)  # noqa: PTH110
-    except ValueError:  # a NUL in it
-        return False
+    return next(filter(os.path.exists, [*beside, *spellings]), name)
 
 
 def can_ask() -> bool:
