@@ -70,8 +70,6 @@ _SUPPORTED_OPTIONS = {
     "exercise": frozenset({"until"}),
 }
 _IMAGE_SUFFIXES = (".png", ".svg", ".gif", ".jpg", ".jpeg", ".webp", ".pdf")  # Programs open a file by these.
-_FLAGS = {"since": "--from"}  # Every other flag has the name of its field.
-_TIME_HINTS = dict.fromkeys(STILL_FORMATS, "a screenshot shows a single moment")
 
 
 class ExportError(SwarmscopeError):
@@ -112,7 +110,8 @@ class ExportRequest(NamedTuple):
                     f"{_flag_name(field)} {format_duration(moment)} is past the end of the recording, which is at "
                     f"{format_duration(end.now)}"
                 )
-        if self.since is not None and self.since > (end.now if self.until is None else self.until):
+        since, until = self.time_span(end)
+        if self.since is not None and since > until:
             raise ExportError("--from is later than --until; choose an earlier start time")
         if self.why is not None and self.since is not None:
             raise ExportError("--from does not apply to --why, because a trace has its own start; remove it")
@@ -120,7 +119,7 @@ class ExportRequest(NamedTuple):
             raise ExportError(f"--view applies to the Messages pane; remove it when using --pane {self.pane}")
         if self.every == 0:
             raise ExportError("--every must be greater than 0; use an interval such as --every 500ms")
-        if self.every is not None and (rows := self._count_csv_rows(end)) > MAX_ROWS:
+        if self.every is not None and (rows := (until - since) // self.every + 1) > MAX_ROWS:
             raise ExportError(
                 f"{rows:,} rows exceed the limit of {MAX_ROWS:,}; increase --every or shorten the time span"
             )
@@ -136,15 +135,10 @@ class ExportRequest(NamedTuple):
             other = f", or use --to {suffix[1:]}" if suffix in FORMATS.values() else ""
             raise ExportError(f"--to {self.format} cannot write a {suffix} file; end the name with {own}{other}")
 
-    def _count_csv_rows(self, end: DigestMark) -> int:
-        since, until = self.time_span(end)
-        return (until - since) // (self.every or 1) + 1
-
     def _unsupported_message(self, field: str) -> str:
         formats = ", ".join(name for name, supported in _SUPPORTED_OPTIONS.items() if field in supported)
-        reason = (
-            f": {_TIME_HINTS[self.format]}" if self.format in _TIME_HINTS and field in ("since", "until", "at") else ""
-        )
+        is_time_span_of_still = self.format in STILL_FORMATS and field in ("since", "until")
+        reason = ": a screenshot shows a single moment" if is_time_span_of_still else ""
         return f"{_flag_name(field)} does not apply to --to {self.format}{reason}; use it with {formats}"
 
     def time_span(self, end: DigestMark) -> tuple[int, int]:
@@ -154,7 +148,7 @@ class ExportRequest(NamedTuple):
 
 
 def _flag_name(field: str) -> str:
-    return _FLAGS.get(field, f"--{field}")
+    return "--from" if field == "since" else f"--{field}"
 
 
 def parse_size(text: str) -> tuple[int, int]:
