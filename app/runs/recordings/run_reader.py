@@ -59,7 +59,9 @@ class RunReader:
         elif word == "results":
             self._parse_results_heading(line)
         elif word in _RESULT_WORDS:
-            self._parse_result(word, rest)
+            if self._branch.new_results is None:
+                raise LineError(f"“{word}” must follow a “results” line")
+            self._branch.new_results.parse_line(word, rest)
         elif line == NOTHING_LATER:
             self._branch.later.clear()
         elif word == "later":
@@ -112,12 +114,6 @@ class RunReader:
         if match is None or now is None:
             raise LineError("expected a line such as “results 20000 3.2s”")
         self._branch.new_results = _ResultsBuilder(int(match[1]), now)
-
-    def _parse_result(self, word: str, rest: str) -> None:
-        results = self._branch.new_results
-        if results is None:
-            raise LineError(f"“{word}” must follow a “results” line")
-        results.parse_line(word, rest)
 
     def _parse_stop(self, number: int, line: str) -> None:
         timed = self._parse(number, line)

@@ -199,13 +199,11 @@ class TimedRepairs:
             scheduled = {} if due in outdated else old.get(due, {})
             additions = {one: value for one, value in repair.items() if one not in scheduled}
             for_all_links = {one.name for one in additions if one.target is None}  # which clears the single links
-            self._schedule(additions | {one: value for one, value in repair.items() if one.name in for_all_links}, due)
+            additions |= {one: value for one, value in repair.items() if one.name in for_all_links}
+            for command in self._commands_for(additions):
+                self._give(command, due)
         outcomes = {due: "now leaves out what this command changed" if new[due] else "is cancelled" for due in outdated}
         return [f"The repair at {brief_duration(due)} {outcome}." for due, outcome in outcomes.items()]
-
-    def _schedule(self, repair: Settings, due: int) -> None:
-        for command in self._commands_for(repair):
-            self._give(command, due)
 
     def _commands_for(self, repair: Settings) -> list[c.Command]:
         everyone = list(dict.fromkeys(sim.names[agent] for sim in self._sims for agent in sim.present()))

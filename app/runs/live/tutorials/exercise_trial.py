@@ -17,7 +17,6 @@ from app.runs.live.tutorials.watcher import StepResult
 from app.runs.rewinding.executed import executed_commands
 from engine.base.errors import CommandError, abbreviate
 from engine.declarations.decorators import Experiment
-from engine.declarations.tutorials import Step
 from engine.runtime.execution.conditions import read_condition
 from engine.runtime.execution.step_reports import unused_steps
 from engine.simulation import Simulation
@@ -89,15 +88,12 @@ def play_exercise(exercise: Exercise) -> Trial:
     for step, section in zip(tutorial.steps, exercise.steps, strict=True):
         _check_conditions(section, runner.sim)
         executed, notes = len(runner.sim.commands), runner.sim.trace.notes.total
-        runner = TutorialRunner(runner.runs, replace(tutorial, steps=(_done_for_student(step),)))
+        done_for_student = replace(step, is_automatic=bool(step.command))
+        runner = TutorialRunner(runner.runs, replace(tutorial, steps=(done_for_student,)))
         result = _play_step(runner, section, notes)
         runner.close()
         played.append(PlayedStep(result, tuple(runner.sim.commands[executed:]), runner.sim.events, runner.sim.now))
     return Trial(exercise, played, runner.sim)
-
-
-def _done_for_student(step: Step) -> Step:
-    return replace(step, is_automatic=bool(step.command))
 
 
 def _check_conditions(section: LineGroup, sim: Simulation) -> None:
