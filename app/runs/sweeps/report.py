@@ -280,9 +280,8 @@ def _chart_name(folder: Path, stem: str) -> str:
     name = stem
     for number in count(2):
         svg, png = folder / f"{name}.svg", folder / f"{name}.png"
-        if svg.is_file() and re.search(rb"Swarmscope: [\d,]+ runs", svg.read_bytes()):
-            break
-        if not (svg.exists() or png.exists()):
+        is_own_chart = svg.is_file() and re.search(rb"Swarmscope: [\d,]+ runs", svg.read_bytes())
+        if is_own_chart or not (svg.exists() or png.exists()):
             break
         name = f"{stem}-{number}"
     return name

@@ -4,6 +4,7 @@ input files are unchanged. Otherwise its rows are stale: they are shown only if 
 from collections.abc import Callable, Iterator
 from functools import partial
 from itertools import islice, product
+from operator import attrgetter
 from typing import NamedTuple
 
 import msgspec
@@ -270,12 +271,8 @@ def _imported_code(sweep: Sweep) -> dict[str, str]:
 
 
 def _has_same_runs(first: SweepSpec, second: SweepSpec) -> bool:
-    return (first.params, first.seeds, first.seed, first.latin) == (
-        second.params,
-        second.seeds,
-        second.seed,
-        second.latin,
-    )
+    runs_of = attrgetter("params", "seeds", "seed", "latin")
+    return bool(runs_of(first) == runs_of(second))
 
 
 def _has_same_script(sweep: Sweep, script: str) -> bool:

@@ -89,11 +89,9 @@ def _format_missing(count: int) -> str:
 
 
 def _format_interval(estimate: Estimate, is_share: bool) -> str:
-    return (
-        f"{_format_number(estimate.low, is_share)} to {_format_number(estimate.high, is_share)}"
-        if estimate.runs > 1
-        else NO_VALUE
-    )
+    if estimate.runs <= 1:
+        return NO_VALUE
+    return f"{_format_number(estimate.low, is_share)} to {_format_number(estimate.high, is_share)}"
 
 
 def _format_number(value: float | None, is_share: bool) -> str:
