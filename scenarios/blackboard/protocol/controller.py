@@ -56,9 +56,9 @@ class Controller(Subscriber):
     def on_timer(self, name: Any) -> None:
         match name:
             case "close window":
-                self.close_window()
+                self.schedule()
             case "stop waiting":
-                self.stop_waiting()
+                self.schedule()
             case "time out":
                 self.time_out()
             case _:
@@ -112,12 +112,6 @@ class Controller(Subscriber):
         if offer.position == self.agenda_position:
             self.agenda[sender] = offer.rating
             self.schedule()
-
-    def close_window(self) -> None:
-        self.schedule()
-
-    def stop_waiting(self) -> None:
-        self.schedule()
 
     def schedule(self) -> None:
         """Activate the best source, or report an empty agenda, once all offers are in or the time for them is up."""

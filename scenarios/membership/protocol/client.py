@@ -65,8 +65,8 @@ class Client(Agent):
                 self.look_up()
             case "call":
                 self.call()
-            case "call_timed_out", number:
-                self.call_timed_out(number)
+            case "call_timed_out", _:
+                self.ctx.note(notes.RequestFailed())
             case _:
                 raise unknown_timer(self, name)
 
@@ -112,6 +112,3 @@ class Client(Agent):
     def on_result(self, sender: int, result: Result) -> None:
         if self.ctx.cancel_timer(("call_timed_out", result.number)):
             self.ctx.note(notes.Served())
-
-    def call_timed_out(self, number: int) -> None:
-        self.ctx.note(notes.RequestFailed())
