@@ -27,6 +27,10 @@ def format_ids(ids: Iterable[Id], formatter: Formatter) -> str:
     return formatter.text([format_id(id, formatter) for id in ids])
 
 
+def format_receiver(agent: int, formatter: Formatter) -> str:
+    return "any" if agent == ANY_RECEIVER else formatter.agent(agent)
+
+
 ID = Field("id", "the correlation id, as original sender#sequence number", format=format_id)
 
 
@@ -50,7 +54,7 @@ class AppMessage(Message):
         Field(
             "to",
             "the final receiver; any: a free worker, or all subscribers",
-            format=lambda value, formatter: "any" if value == ANY_RECEIVER else formatter.agent(value),
+            format=format_receiver,
             summary=False,
         ),
         Field("parts", "the number of parts into which the order was split", when=lambda message: message.parts > 1),

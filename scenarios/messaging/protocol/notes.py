@@ -2,14 +2,10 @@
 
 from engine.base.plural import plural
 from engine.base.tone import Tone
-from engine.declarations.display import Field, Formatter, NoteDisplay
+from engine.declarations.display import Field, NoteDisplay
 from engine.declarations.notes import AgentId, Note, Quiet
 from scenarios.common.key_events import Recurring
-from scenarios.messaging.protocol.messages import ANY_RECEIVER, ID, AppMessage, Id, Question
-
-
-def _format_receiver(agent: int, formatter: Formatter) -> str:
-    return "any" if agent == ANY_RECEIVER else formatter.agent(agent)
+from scenarios.messaging.protocol.messages import ANY_RECEIVER, ID, AppMessage, Id, Question, format_receiver
 
 
 class Sent(Note):
@@ -18,7 +14,7 @@ class Sent(Note):
     id: Id
     to: int
 
-    display = NoteDisplay(ID, Field("to", "the receiver", format=_format_receiver))
+    display = NoteDisplay(ID, Field("to", "the receiver", format=format_receiver))
 
 
 class Transmission(Note):
@@ -139,7 +135,7 @@ class Expired(Note):
     display = NoteDisplay(
         ID,
         Field("nextHop", "the agent that it was being sent to", "to", "agent"),
-        Field("receiver", "the final receiver", format=_format_receiver),
+        Field("receiver", "the final receiver", format=format_receiver),
     )
 
 

@@ -140,21 +140,16 @@ def _translations(sim: MessagingRun, traffic: Traffic) -> Words:
     return _plain_list("Latest translations", [latest[translator] for translator in sorted(latest)])
 
 
-def _endpoints(sim: MessagingRun) -> list[Endpoint]:
-    """Return the endpoints that have not left, including those that are down."""
-    return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Endpoint)]
-
-
-def _brokers(sim: MessagingRun) -> list[Broker]:
-    """Return the brokers that have not left. One that is down keeps its queue."""
-    return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, Broker)]
+def _present[A: Agent](sim: MessagingRun, kind: type[A]) -> list[A]:
+    """Return the agents of the class `kind` that have not left. One that is down keeps its durable state."""
+    return [agent for agent in map(sim.agent, sim.present()) if isinstance(agent, kind)]
 
 
 def worker_pool(sim: MessagingRun) -> Pool:
     """Return the length of the brokers' queues and the tasks at each worker."""
-    brokers = _brokers(sim)
+    brokers = _present(sim, Broker)
     tiles = []
-    for worker in _endpoints(sim):
+    for worker in _present(sim, Endpoint):
         fill, text = len(worker.tasks) / sim.params.prefetch, plural(len(worker.tasks), "task")
         if stopped := stopped_label(sim, worker.id):
             fill, text = 0.0, stopped.text
@@ -199,7 +194,7 @@ def delivery_matrix(sim: MessagingRun, traffic: Traffic) -> Matrix:
         else:
             by_receiver[note.data.to] = max(cell, by_receiver.get(note.data.to, NOT_ADDRESSED))
     columns = {id: {id[0]: SENDER, **states[id]} for id in reversed(states)}
-    endpoints = _endpoints(sim)
+    endpoints = _present(sim, Endpoint)
     return Matrix(
         title="Subscribers and topics" if sim.params.pattern == "pubsub" else "Deliveries by agent",
         rows=tuple([f"{agent.name} {', '.join(agent.subscriptions)}".rstrip() for agent in endpoints]),
@@ -222,7 +217,7 @@ def headlines(sim: MessagingRun) -> Iterator[Headline]:
     )
     if stuck.total() >= MIN_STUCK_MESSAGES and not obstacle_of(sim):
         yield _stuck_headline(sim, stuck)
-    queued = sum([len(broker.queue) for broker in _brokers(sim)])
+    queued = sum([len(broker.queue) for broker in _present(sim, Broker)])
     workers = len(running(sim, Endpoint))
     if queued > BACKLOG_PER_WORKER * max(1, workers):
         yield Headline((f"{queued:,} tasks queued for {plural(workers, 'worker')}",), "warn", BACKLOG_RANK)
