@@ -2,22 +2,15 @@
 
 from collections import Counter
 from collections.abc import Collection, Mapping
-from typing import Any, NamedTuple
+from typing import Any
 
 from engine.declarations.theory import Theory
 from scenarios.knowledge.protocol.facts import SUBCLASS, TRANSITIVE, TYPE, Fact
 from scenarios.knowledge.queries.cluster import census
 from scenarios.knowledge.queries.run import KnowledgeRun
 
-
-class ClassChain(NamedTuple):
-    """Classes that are each a subclass of the next. `instances` has the number of instances of each, lowest first."""
-
-    instances: tuple[int, ...]
-
-    @property
-    def classes(self) -> int:
-        return len(self.instances)
+ClassChain = tuple[int, ...]
+"""Classes that are each a subclass of the next, as the number of instances of each, lowest first."""
 
 
 def find_chains(facts: Collection[Fact]) -> list[ClassChain] | None:
@@ -39,14 +32,14 @@ def find_chains(facts: Collection[Fact]) -> list[ClassChain] | None:
         classes = [name]
         while classes[-1] in parent:
             classes.append(parent[classes[-1]])
-        chains.append(ClassChain(tuple([instances[member] for member in classes])))
-    return chains if sum([chain.classes - 1 for chain in chains]) == len(links) else None
+        chains.append(tuple([instances[member] for member in classes]))
+    return chains if sum([len(chain) - 1 for chain in chains]) == len(links) else None
 
 
 def chain_inferences(chain: ClassChain) -> int:
     """Return the facts that follow from a chain of n classes: (n − 1)(n − 2)/2, and each instance's higher classes."""
-    n = chain.classes
-    return (n - 1) * (n - 2) // 2 + sum([count * (n - 1 - level) for level, count in enumerate(chain.instances)])
+    n = len(chain)
+    return (n - 1) * (n - 2) // 2 + sum([count * (n - 1 - level) for level, count in enumerate(chain)])
 
 
 def chain_rounds(classes: int, *, is_linear: bool) -> int:
@@ -63,5 +56,5 @@ def theories(sim: KnowledgeRun, measured: Mapping[str, Any]) -> dict[str, Theory
         return {"inferred": Theory(), "rounds": Theory()}
     rounds = Theory()
     if sim.params.dataset == "chain" and not sim.params.rate and not sim.disturbed:
-        rounds = Theory(chain_rounds(chains[0].classes, is_linear=sim.params.joins == "stated"))
+        rounds = Theory(chain_rounds(len(chains[0]), is_linear=sim.params.joins == "stated"))
     return {"inferred": Theory(sum(map(chain_inferences, chains))), "rounds": rounds}

@@ -4,7 +4,6 @@ from engine.declarations.decorators import one_of
 from scenarios.market.protocol.maker import Maker
 from scenarios.market.protocol.messages import HOST
 from scenarios.market.protocol.solvers import Aggregator, Solver
-from scenarios.market.protocol.trader import Trader
 from scenarios.market.queries.run import MarketRun
 
 
@@ -16,11 +15,6 @@ def maker_of(sim: MarketRun) -> Maker:
 def aggregator_of(sim: MarketRun) -> Aggregator:
     """Return the aggregator of a run in `solvers` mode."""
     return one_of(Aggregator, sim, HOST)
-
-
-def traders_of(sim: MarketRun) -> list[Trader]:
-    """Return all traders, including those that are down or have left."""
-    return [agent for agent in sim.agents if isinstance(agent, Trader)]
 
 
 def solvers_of(sim: MarketRun) -> list[Solver]:

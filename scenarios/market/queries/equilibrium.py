@@ -3,10 +3,11 @@
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from engine.declarations.decorators import one_of
 from engine.views.memoize import memoize
 from scenarios.market.protocol.messages import Side
 from scenarios.market.protocol.trader import Trader
-from scenarios.market.queries.cluster import maker_of, traders_of
+from scenarios.market.queries.cluster import maker_of
 from scenarios.market.queries.run import MarketRun
 
 
@@ -66,8 +67,8 @@ def schedules_of(sim: MarketRun) -> Schedules:
 
     A trader that is down counts, so its absence costs efficiency. One that has left counts only if it has traded.
     """
-    accounts = maker_of(sim).period.accounts
-    traders = [trader for trader in traders_of(sim) if trader.id not in sim.lifecycle.left or trader.id in accounts]
+    accounts, left = maker_of(sim).period.accounts, sim.lifecycle.left
+    traders = [one for one in sim.agents if isinstance(one, Trader) and (one.id not in left or one.id in accounts)]
     values = [trader.limit for trader in traders if trader.side == "bid"]
     return schedules(values, [trader.limit for trader in traders if trader.side == "ask"])
 
@@ -76,8 +77,7 @@ def period_surplus(sim: MarketRun) -> tuple[int, int]:
     """Return the surplus of the latest period so far, and the largest that is possible."""
     surplus = 0
     for agent, account in maker_of(sim).period.accounts.items():
-        trader = sim.agents[agent]
-        assert isinstance(trader, Trader)
+        trader = one_of(Trader, sim, agent)
         surplus += surplus_of(trader.side, trader.limit, account.goods, sim.params.max_price)
     equilibrium = schedules_of(sim).equilibrium
     return surplus, equilibrium.surplus if equilibrium else 0

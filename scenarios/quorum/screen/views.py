@@ -55,10 +55,6 @@ def _brief_clock(sim: QuorumRun, version: Version) -> str:
     return f"clock {','.join([str(version.clock.get(client, 0)) for client in range(first, first + count)])}"
 
 
-def _hint_count(node: Node) -> int:
-    return sum(map(len, node.hints.values()))
-
-
 # The main view
 
 
@@ -147,7 +143,7 @@ def node_style(sim: QuorumRun, agent: Agent) -> tuple[Tone, str]:
 
 
 def node_row(sim: QuorumRun, node: Node) -> AgentRow:
-    hints = _hint_count(node)
+    hints = sum(map(len, node.hints.values()))
     state, category = plural(len(node.data), "key"), noun_for(len(node.data), "key")
     cell = plural(hints, "hint") if hints else ""
     return row_of(sim, node, state, {"activity": cell}, tone="warn" if hints else "plain", category=category)

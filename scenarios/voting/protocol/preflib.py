@@ -106,7 +106,7 @@ def _parse(data: bytes, label: str) -> Ballots:
             f"{label} declares {header.voters:,} voters, but its ballots add up to {voters:,}; "
             "the file is truncated or was edited. Restore it, or correct the declared number"
         )
-    candidates = tuple(header.names.values()) or parser.named_candidates
+    candidates = tuple(header.names.values() or parser.candidates)
     warnings = _inconsistencies(header, len(candidates), parser.last_line, votes, label)
     return Ballots(candidates, tuple(votes), tuple(warnings))
 
@@ -183,15 +183,10 @@ class _OrderParser:
 
     def __init__(self, names: dict[str, str], label: str) -> None:
         self.last_line = 0
+        self.candidates: dict[str, None] = {}  # those that the orders so far have named
         self._names = names
         self._label = label
         self._tiers: dict[str, tuple[str, ...]] = {}
-        self._seen: dict[str, None] = {}
-
-    @property
-    def named_candidates(self) -> tuple[str, ...]:
-        """The candidates that the orders so far have named."""
-        return tuple(self._seen)
 
     def parse(self, line: _Line) -> tuple[Ranking, int]:
         """Return the ranking on a line, and its number of voters. Raises FileError."""
@@ -215,8 +210,8 @@ class _OrderParser:
         if self._names and (unknown := next((number for number in numbers if number not in self._names), None)):
             raise FileError(f"{self._label}, line {line.number}: alternative {abbreviate(unknown)} is not declared")
         tier = self._tiers[text] = tuple(sorted(self._names.get(number, number) for number in numbers))
-        self._seen |= dict.fromkeys(tier)
-        if len(self._seen) > MAX_CANDIDATES:
+        self.candidates |= dict.fromkeys(tier)
+        if len(self.candidates) > MAX_CANDIDATES:
             raise FileError(f"{self._label} has too many alternatives: the limit is {MAX_CANDIDATES}")
         return tier
 

@@ -167,11 +167,6 @@ def unanimity(profile: Profile) -> RuleResult:
     return _count_majority(profile, max(1, profile.eligible))
 
 
-def weighted_majority(profile: Profile) -> RuleResult:
-    """Require more than half of the total weight."""
-    return absolute_majority(profile)  # any two such groups have a voter in common (Gifford 1979)
-
-
 UNWEIGHTED: dict[str, Rule] = {
     "simple": simple_majority,
     "absolute": absolute_majority,
@@ -180,7 +175,8 @@ UNWEIGHTED: dict[str, Rule] = {
 }
 """The rules under which each voter has one vote, regardless of its weight."""
 
-MAJORITIES: dict[str, Rule] = {**UNWEIGHTED, "weighted": weighted_majority}
+# Any two groups that each have more than half of the total weight have a voter in common (Gifford 1979).
+MAJORITIES: dict[str, Rule] = {**UNWEIGHTED, "weighted": absolute_majority}
 PREFERENTIAL: dict[str, Rule] = {
     "plurality": plurality,
     "borda": borda,
