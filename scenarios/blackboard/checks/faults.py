@@ -27,8 +27,7 @@ class Wrong(Misbehaviour):
         """Return another value for `claim`. A digit that fits the cell is preferred, because it is noticed later."""
         if claim.kind == "observation":
             sim: BlackboardRun = world_of(source)
-            hypotheses = sim.params.hypotheses
-            return (claim.value + 1) % hypotheses
+            return (claim.value + 1) % sim.params.hypotheses
         if claim.kind not in ("digit", "guess"):
             return claim.value
         candidates = digits_in(grid_of(source.replica.entries).candidates[claim.cell])

@@ -23,12 +23,8 @@ def participating_generals(sim: GeneralsRun, *statuses: Status) -> list[General]
 
 def is_beyond_guarantee(sim: GeneralsRun) -> bool:
     """Return whether crashes and lost messages have raised the number of faulty generals above the tolerated one."""
-    tolerated: int = sim.params.tolerated_traitors
-    return (
-        len(participating_generals(sim, "traitor"))
-        <= tolerated
-        < len(participating_generals(sim, "traitor", "down", "omission"))
-    )
+    faulty = participating_generals(sim, "traitor", "down", "omission")
+    return len(participating_generals(sim, "traitor")) <= sim.params.tolerated_traitors < len(faulty)
 
 
 def checked_generals(sim: GeneralsRun) -> list[General]:

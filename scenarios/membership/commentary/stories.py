@@ -102,8 +102,7 @@ class Detection(Story):
         return cls(sim, member, _unreached(sim, member) or [one for one in _running(sim) if one != member])
 
     def stage_timeout(self, sim: MembershipRun) -> int:
-        period: int = sim.params.period_us
-        return super().stage_timeout(sim) + self.timeout + EXTRA_PERIODS * period
+        return super().stage_timeout(sim) + self.timeout + EXTRA_PERIODS * sim.params.period_us
 
     def follow(self, sim: MembershipRun) -> None:
         """Forget the notes about other members, which would fill the limit in a large group."""

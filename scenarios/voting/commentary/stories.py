@@ -29,8 +29,7 @@ def _absent_voters(sim: VotingRun) -> list[Voter]:
 
 def _two_polls(sim: VotingRun) -> int:
     """Return the time (µs) that a story may need to follow a poll, which may first have to open."""
-    polls: int = 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
-    return polls
+    return 2 * round((sim.params.deadline + sim.params.poll_gap) * SECOND)
 
 
 class NoQuorum(Story):
