@@ -96,9 +96,7 @@ def _read_triples(text: str, label: str) -> list[_Triple]:
     try:
         with _silenced():
             parser.loadBuf(text + "\n")
-    except FileError:
-        raise
-    except MemoryError:
+    except FileError, MemoryError:
         raise
     except Exception as error:  # on truncated input, the parser also raises IndexError, AssertionError and others
         line = text.rstrip().count("\n", 0, parser.startOfLine) + 1
