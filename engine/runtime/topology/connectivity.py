@@ -14,8 +14,6 @@ from engine.base.agent_names import Names, format_agents, format_one_way, format
 from engine.runtime.topology.graph import Topology
 from engine.runtime.topology.topology import Mesh
 
-__all__ = ["Cut", "Reachability", "reachability", "strong_components"]
-
 Blocked = Callable[[int, int], bool]
 Groups = list[list[int]]
 Successors = list[list[int]]

@@ -90,7 +90,6 @@ class Topology:
         self._links = self._base  # copied before the first change
         self._changed: set[int] = set()  # agents whose links are not those of the base
         self._positions: dict[int, int] = {}  # positions of agents that joined, for kinds that have positions
-        self._graph: Any = None
 
     # Hooks for subclasses
 
@@ -126,10 +125,6 @@ class Topology:
         """Return the neighbours of `agent`, ascending. Raise KeyError if there is no such agent."""
         return self._links[agent]
 
-    def degree(self, agent: int) -> int:
-        """Return the number of neighbours of `agent`. Raise KeyError if there is no such agent."""
-        return len(self._links[agent])
-
     def connected(self, a: int, b: int) -> bool:
         """Return whether `a` and `b` are linked; False if either does not exist."""
         mine, theirs = self._links.get(a, ()), self._links.get(b, ())
@@ -145,22 +140,6 @@ class Topology:
     @property
     def edge_count(self) -> int:
         return sum(map(len, self._links.values())) // 2
-
-    @property
-    def graph(self) -> Any:
-        """The topology as a read-only `networkx.Graph`, built on first use and after each change.
-
-        A mesh of more than 2,000 agents raises StateError, because it has too many links.
-        """
-        if self._graph is None:
-            # Importing networkx takes longer than a small run, so do it only on demand.
-            import networkx as nx
-
-            graph = nx.Graph()
-            graph.add_nodes_from(self._members)
-            graph.add_edges_from(self.edges())
-            self._graph = graph
-        return self._graph
 
     # Changes
 
@@ -200,7 +179,7 @@ class Topology:
     def load_state(self, state: dict[str, Any]) -> None:
         """Restore the changes from the `state` of a topology with the same kind, size and seed."""
         left = set(state["left"])
-        self._prepare_change(dict(self._base))
+        self._links = dict(self._base)
         for agent in left:
             self._links.pop(agent, None)
         self._links.update(state["links"])
@@ -211,11 +190,8 @@ class Topology:
 
     # Helpers for subclasses
 
-    def _prepare_change(self, links: Links | None = None) -> None:
-        self._graph = None
-        if links is not None:
-            self._links = links
-        elif self._links is self._base:
+    def _prepare_change(self) -> None:
+        if self._links is self._base:
             self._links = dict(self._base)
 
     def _set_members(self, members: list[int]) -> None:

@@ -10,7 +10,7 @@ from typing import Any
 
 from msgspec import Struct
 
-from engine.base.errors import ScenarioError, StateError
+from engine.base.errors import ScenarioError
 from engine.declarations.params import DEFAULT_DEGREE
 from engine.runtime.topology.graph import Links, MembersExceptOne, RandomSource, Topology, index_of_member
 
@@ -32,8 +32,6 @@ SMALL_WORLD_TRIES = 10_000
 """Graphs to draw until one is connected. With degree 2, few are."""
 GRID_WIDEST = 2.4
 """The largest ratio of width to height at which a grid is made a full rectangle."""
-LARGEST_COMPLETE_GRAPH = 2_000
-"""The largest mesh that is converted to a networkx graph (2 million links, about a gigabyte)."""
 
 
 class Star(Topology):
@@ -74,11 +72,6 @@ class Mesh(Topology):
             raise KeyError(agent)
         return MembersExceptOne(self._members, at)
 
-    def degree(self, agent: int) -> int:
-        if agent not in self:
-            raise KeyError(agent)
-        return len(self._members) - 1
-
     def connected(self, a: int, b: int) -> bool:
         return a != b and a in self and b in self
 
@@ -90,15 +83,6 @@ class Mesh(Topology):
     @property
     def edge_count(self) -> int:
         return self.size * (self.size - 1) // 2
-
-    @property
-    def graph(self) -> Any:
-        if self.size > LARGEST_COMPLETE_GRAPH:
-            raise StateError(
-                f"a mesh of {self.size:,} agents has {self.edge_count:,} links, too many to write out; "
-                f"up to {LARGEST_COMPLETE_GRAPH:,} agents can be, and neighbours() serves any number"
-            )
-        return super().graph
 
 
 class Ring(Topology):
@@ -394,11 +378,10 @@ def _grid_columns(n: int) -> int:
 
 
 class TopologySpec(Struct, frozen=True):
-    """A selectable topology, with its display `title`, a one-line description and the `minimum` number of agents."""
+    """A selectable topology, with its display `title` and the `minimum` number of agents."""
 
     name: str
     title: str
-    about: str
     minimum: int
     make: type[Topology]
 
@@ -406,26 +389,14 @@ class TopologySpec(Struct, frozen=True):
 TOPOLOGIES: dict[str, TopologySpec] = {
     spec.name: spec
     for spec in (
-        TopologySpec("star", "star", "one agent in the centre, linked with all others", 2, Star),
-        TopologySpec("mesh", "mesh", "every agent linked to every other", 1, Mesh),
-        TopologySpec("ring", "ring", "each agent linked with the one before and the one after", 3, Ring),
-        TopologySpec("tree", "tree", "each agent has a parent and up to two children", 2, BalancedTree),
-        TopologySpec("hybrid", "hybrid", "fully connected clusters whose heads form a ring", 6, Hybrid),
-        TopologySpec("grid", "grid", "rows and columns, each linked to its four neighbours", 4, Grid),
-        TopologySpec(
-            "small-world",
-            "small world",
-            "a ring with links to the nearest agents, one in ten rewired",
-            DEFAULT_DEGREE + 1,
-            SmallWorld,
-        ),
-        TopologySpec(
-            "random-regular",
-            "random regular graph",
-            "the same number of random links per agent",
-            DEFAULT_DEGREE + 1,
-            RandomRegular,
-        ),
+        TopologySpec("star", "star", 2, Star),
+        TopologySpec("mesh", "mesh", 1, Mesh),
+        TopologySpec("ring", "ring", 3, Ring),
+        TopologySpec("tree", "tree", 2, BalancedTree),
+        TopologySpec("hybrid", "hybrid", 6, Hybrid),
+        TopologySpec("grid", "grid", 4, Grid),
+        TopologySpec("small-world", "small world", DEFAULT_DEGREE + 1, SmallWorld),
+        TopologySpec("random-regular", "random regular graph", DEFAULT_DEGREE + 1, RandomRegular),
     )
 }
 """All topologies by name, in the order to offer them."""

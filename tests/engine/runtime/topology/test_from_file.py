@@ -69,7 +69,7 @@ def test_the_latency_command_overrides_the_file_until_it_is_reset() -> None:
 def test_agents_can_join_and_leave() -> None:
     sim = launch("gossip", {"topology": line_of(4)}, 1, "at 1s leave a-02\nat 2s join 1")
     sim.run(5)
-    assert sim.topology.connected(0, 2) and sim.topology.degree(4) == 2 and not sim.failures
+    assert sim.topology.connected(0, 2) and len(sim.topology.neighbours(4)) == 2 and not sim.failures
 
 
 def test_a_copy_of_the_run_does_not_read_the_file_again() -> None:

@@ -46,7 +46,6 @@ def assert_sound(topology: Topology) -> None:
         assert list(row) == sorted(set(row))
         assert agent not in row
         assert all(agent in links[other] for other in row)
-        assert topology.degree(agent) == len(row)
     pairs = sorted((a, b) for a, row in links.items() for b in row if a < b)
     assert list(topology.edges()) == pairs
     assert topology.edge_count == len(pairs)
@@ -55,8 +54,14 @@ def assert_sound(topology: Topology) -> None:
             assert topology.connected(a, b) == (b in links[a])
 
 
+def graph_of(topology: Topology) -> nx.Graph:
+    graph = nx.empty_graph(topology.members)
+    graph.add_edges_from(topology.edges())
+    return graph
+
+
 def is_connected(topology: Topology) -> bool:
-    return topology.size < 2 or nx.is_connected(topology.graph)
+    return topology.size < 2 or nx.is_connected(graph_of(topology))
 
 
 @pytest.mark.integration
@@ -80,7 +85,7 @@ def test_links_match_those_that_networkx_generates(n: int) -> None:
         "tree": nx.full_rary_tree(2, n),
     }
     for kind, graph in expected.items():
-        mine = make_topology(kind, n, 1).graph
+        mine = graph_of(make_topology(kind, n, 1))
         assert list(mine) == list(graph)
         assert nx.utils.graphs_equal(mine, graph)
 
@@ -89,7 +94,7 @@ def test_links_match_those_that_networkx_generates(n: int) -> None:
 def test_a_grid_is_as_square_as_possible(n: int, rows: int, columns: int) -> None:
     cells = nx.grid_2d_graph(rows, columns)
     numbered = nx.relabel_nodes(cells, {(row, column): row * columns + column for row, column in cells})
-    assert nx.utils.graphs_equal(make_topology("grid", n, 1).graph, numbered)
+    assert nx.utils.graphs_equal(graph_of(make_topology("grid", n, 1)), numbered)
 
 
 def test_a_grid_of_a_prime_number_has_a_shorter_last_row() -> None:
@@ -104,19 +109,19 @@ def test_a_grid_of_a_prime_number_has_a_shorter_last_row() -> None:
 @given(st.integers(5, 60), seeds)
 def test_random_topologies_match_networkx_for_the_same_seed(n: int, seed: int) -> None:
     small_world = nx.connected_watts_strogatz_graph(n, 4, 0.1, seed=seed)
-    assert nx.utils.graphs_equal(make_topology("small-world", n, seed).graph, small_world)
+    assert nx.utils.graphs_equal(graph_of(make_topology("small-world", n, seed)), small_world)
     regular = nx.random_regular_graph(4, n, seed=seed)
     if nx.is_connected(regular):
-        assert nx.utils.graphs_equal(make_topology("random-regular", n, seed).graph, regular)
+        assert nx.utils.graphs_equal(graph_of(make_topology("random-regular", n, seed)), regular)
 
 
 @pytest.mark.integration
 @OPTIONS
 @given(st.integers(5, 80), seeds)
 def test_each_topology_has_the_expected_degrees(n: int, seed: int) -> None:
-    assert {make_topology("random-regular", n, seed).degree(i) for i in range(n)} == {4}
+    assert {len(make_topology("random-regular", n, seed).neighbours(i)) for i in range(n)} == {4}
     assert make_topology("small-world", n, seed).edge_count == 2 * n
-    assert {make_topology("ring", n, seed).degree(i) for i in range(n)} == {2}
+    assert {len(make_topology("ring", n, seed).neighbours(i)) for i in range(n)} == {2}
     assert make_topology("tree", n, seed).edge_count == n - 1
 
 
@@ -159,10 +164,7 @@ def test_mesh_links_are_never_stored() -> None:
     assert (len(near), near[6], near[7], near[-1]) == (10**9 - 1, 6, 8, 10**9 - 1)
     assert 7 not in near
     assert 10**9 - 1 in near
-    assert mesh.degree(7) == 10**9 - 1
     assert mesh.edge_count == 10**9 * (10**9 - 1) // 2
-    with pytest.raises(StateError, match="too many to write out; up to 2,000 agents can be"):
-        _ = mesh.graph
 
 
 @pytest.mark.integration
@@ -279,7 +281,7 @@ def test_a_random_regular_graph_stays_regular_as_it_grows(n: int, seed: int, joi
     topology = make_topology("random-regular", n, seed)
     for i in range(joins):
         topology.join(n + i, Stream(seed, f"join/{i}"))
-    assert {topology.degree(agent) for agent in topology.members} == {4}
+    assert {len(topology.neighbours(agent)) for agent in topology.members} == {4}
 
 
 def test_a_small_world_keeps_its_density_through_joins_and_departures() -> None:
@@ -334,7 +336,7 @@ def test_a_random_regular_graph_is_redrawn_until_connected(monkeypatch: pytest.M
     joined = nx.circulant_graph(10, [1, 2])
     drawn = iter([apart, apart, joined])
     monkeypatch.setattr(nx, "random_regular_graph", lambda *_, **__: next(drawn))
-    assert nx.utils.graphs_equal(make_topology("random-regular", 10, 1).graph, joined)
+    assert nx.utils.graphs_equal(graph_of(make_topology("random-regular", 10, 1)), joined)
 
 
 @pytest.mark.integration
@@ -391,16 +393,13 @@ def test_only_new_agents_join_and_only_members_leave(kind: str) -> None:
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_neighbours_are_a_snapshot_and_the_graph_follows_changes(kind: str) -> None:
+def test_neighbours_are_a_snapshot(kind: str) -> None:
     topology = make(kind, 3)
-    near, graph = topology.neighbours(0), topology.graph
+    near = topology.neighbours(0)
     plain = tuple(near)
-    assert topology.graph is graph
     topology.leave(plain[0])
     topology.join(topology.started, Stream(1, "join"))
     assert tuple(near) == plain
-    assert list(topology.graph) == list(topology.members)
-    assert sorted(map(sorted, topology.graph.edges)) == sorted(map(list, topology.edges()))
 
 
 def test_random_topologies_are_stable_across_releases() -> None:
