@@ -9,11 +9,11 @@ from typing import Any, Generic, NamedTuple, TypeVar
 from msgspec import Struct
 from msgspec.structs import astuple
 
-from engine.declarations.describe import kind_of, summary_of
+from engine.declarations.describe import summary_of
 from engine.declarations.envelope import Envelope
 from engine.declarations.labels import note_display_of
 from engine.declarations.notes import Note, agent_id_fields, note_items
-from engine.runtime.events import KIND, MESSAGE, NOBODY, TARGET, Event, Kind
+from engine.runtime.events import KIND, NOBODY, TARGET, Event, Kind
 from engine.runtime.trace.ring import CAPACITY, MASK, Page, RingBuffer
 
 REMEMBERED_MATCHES = 32
@@ -289,10 +289,6 @@ class Trace:
             agent_id=note.agent,
             note=True,
         )
-
-    def message_kind(self, event: Event) -> str:
-        """Return the kind of the message that `event` carries."""
-        return kind_of(event[MESSAGE])
 
     def _agent_name(self, agent: int) -> str:
         return self._names[agent] if agent < len(self._names) else ""
