@@ -11,6 +11,7 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, Any, Literal
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from engine.base.errors import CommunicationError
 from engine.declarations.envelope import Envelope
@@ -132,9 +133,7 @@ class Messaging:
             return
         if waiting.retries:
             longer = round(waiting.timeout * waiting.backoff)
-            ctx.requests.waiting[correlation] = UnansweredRequest(
-                waiting.purpose, waiting.to, waiting.body, longer, waiting.retries - 1, waiting.backoff
-            )
+            ctx.requests.waiting[correlation] = replace(waiting, timeout=longer, retries=waiting.retries - 1)
             self._send(ctx, waiting.to, Envelope(waiting.purpose, waiting.body, correlation))
             ctx.set_timer(Retry(correlation), longer)
             return
@@ -211,13 +210,7 @@ class Messaging:
             case "flood":
                 if ctx.requests.record_if_new(envelope.origin, envelope.correlation):
                     if envelope.hops > 0:
-                        onward = Envelope(
-                            "flood",
-                            body,
-                            envelope.correlation,
-                            origin=envelope.origin,
-                            hops=envelope.hops - 1,
-                        )
+                        onward = replace(envelope, hops=envelope.hops - 1)
                         for to in ctx.neighbours:
                             if to not in (source, envelope.origin):
                                 self._send(ctx, to, onward)
