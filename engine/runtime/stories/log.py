@@ -6,7 +6,7 @@ except that it listens for cues for a while after each change. See `engine/decla
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -137,7 +137,7 @@ class StoryLog:
         """Respond to the faults that have started or ended without a command, and test the next stage if it is due."""
         self.notice_faults()
         if self.next_time <= self._sim.now:
-            with self._ending_on_error():
+            with ending_on_error(self._sim, self._end):
                 self._continue()
 
     def notice_faults(self) -> None:
@@ -159,7 +159,7 @@ class StoryLog:
         is_repair = any(span.end and span.end.command for span in ended)
         if started or is_repair:
             is_asked_for = is_repair or has_reached_crash_point or any(span.start.command for span in started)
-            with self._ending_on_error():
+            with ending_on_error(self._sim, self._end):
                 self._respond(self._stories, started, ended, is_asked_for=is_asked_for)
         elif sim.lifecycle.crash_points.waiting:
             self._schedule(intervals=1)
@@ -288,15 +288,6 @@ class StoryLog:
     def _end(self) -> None:
         self.latest, self._cued, self._listens_until, self.next_time = None, {}, 0, NEVER
 
-    @contextmanager
-    def _ending_on_error(self) -> Iterator[None]:
-        """End the story if the block raises. Like sampling, a story must not affect the run."""
-        try:
-            yield
-        except SCENARIO_ERRORS as error:
-            self._sim.sample_error = self._sim.sample_error or error
-            self._end()
-
     def state(self) -> dict[str, Any]:
         """Return the log for a checkpoint."""
         return {name: value for name, value in vars(self).items() if name not in ("_sim", "_stories", "_responses")}
@@ -304,6 +295,16 @@ class StoryLog:
     def load(self, state: dict[str, Any]) -> None:
         """Restore the log from a checkpoint."""
         vars(self).update(state)
+
+
+@contextmanager
+def ending_on_error(sim: Simulation, end: Callable[[], None]) -> Iterator[None]:
+    """Call `end` to end the story if the block raises. Like sampling, a story must not affect the run."""
+    try:
+        yield
+    except SCENARIO_ERRORS as error:
+        sim.sample_error = sim.sample_error or error
+        end()
 
 
 def give_notes(story: Story, notes: Iterable[Noted[Any]]) -> None:

@@ -8,17 +8,15 @@ from __future__ import annotations
 
 import pickle
 from bisect import bisect_right
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Sequence
 from operator import attrgetter, itemgetter
 from typing import TYPE_CHECKING, Any
 
 from engine.base.duration import NEVER, format_span
-from engine.declarations.exceptions import SCENARIO_ERRORS
 from engine.declarations.normal_case import NormalCaseStory, normal_case_of
 from engine.declarations.responses import StopAt
 from engine.declarations.stories import Stage, StoryStop, screen_time
-from engine.runtime.stories.log import CHECK_INTERVAL_S, ToldStop, give_notes
+from engine.runtime.stories.log import CHECK_INTERVAL_S, ToldStop, ending_on_error, give_notes
 from engine.runtime.stories.response_story import is_about, items_of
 from engine.runtime.trace.trace import Noted
 
@@ -41,13 +39,13 @@ class NormalCaseLog:
         sim, log = self._sim, self._sim.fault_log
         if not log.stories.has_stories or log.spans.active() or sim.holds.is_active:
             return False
-        with self._ending_on_error():
+        with ending_on_error(self._sim, self.end):
             return normal_case_of(sim) is not None
         return False
 
     def can_follow(self, agent: int) -> bool:
         """Return whether the normal case can follow the work of `agent`."""
-        with self._ending_on_error():
+        with ending_on_error(self._sim, self.end):
             return bool((declared := normal_case_of(self._sim)) and declared.follows(self._sim, agent))
         return False
 
@@ -60,7 +58,7 @@ class NormalCaseLog:
         sim, normal_case = self._sim, normal_case_of(self._sim)
         assert normal_case is not None
         kind = normal_case.story if isinstance(normal_case.story, type) else DeclaredStory
-        with self._ending_on_error():
+        with ending_on_error(self._sim, self.end):
             self._telling = Telling(sim, kind(sim, self.agent))
 
     def end(self) -> None:
@@ -98,17 +96,8 @@ class NormalCaseLog:
     def update(self) -> None:
         """Test the next stage."""
         assert self._telling is not None
-        with self._ending_on_error():
+        with ending_on_error(self._sim, self.end):
             self._telling.test_stage()
-
-    @contextmanager
-    def _ending_on_error(self) -> Iterator[None]:
-        """End the story if the block raises. Like sampling, a story must not affect the run."""
-        try:
-            yield
-        except SCENARIO_ERRORS as error:
-            self._sim.sample_error = self._sim.sample_error or error
-            self.end()
 
 
 class Telling:
