@@ -5,6 +5,7 @@ from enum import Enum, auto
 from typing import Any, NamedTuple
 
 from engine.runtime.events import KIND, MESSAGE, SENT, SOURCE, TARGET, TIME, Kind
+from engine.runtime.execution.matching import ARRIVING
 from engine.runtime.observers.fault_kinds import FaultKind
 from engine.runtime.observers.fault_spans import FaultSpan
 from engine.runtime.topology.latency import quantiles
@@ -109,11 +110,7 @@ def _outcome(sim: Simulation, message: SentMessage, fault: FaultSpan | None, *, 
     if message.arrival is not None:
         return MessageOutcome.LATE if is_slow and message.fate in ("delayed", "held") else MessageOutcome.ARRIVED
     if message.fate == "in flight":
-        return (
-            MessageOutcome.SLOW
-            if is_slow and event[KIND] in (Kind.DELIVER, Kind.ENVELOPE)
-            else MessageOutcome.IN_FLIGHT
-        )
+        return MessageOutcome.SLOW if is_slow and event[KIND] in ARRIVING else MessageOutcome.IN_FLIGHT
     match event[KIND]:
         case Kind.CUT:
             return MessageOutcome.CUT
