@@ -55,9 +55,7 @@ class Controller(Subscriber):
 
     def on_timer(self, name: Any) -> None:
         match name:
-            case "close window":
-                self.schedule()
-            case "stop waiting":
+            case "close window" | "stop waiting":
                 self.schedule()
             case "time out":
                 self.time_out()
