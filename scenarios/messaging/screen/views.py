@@ -242,7 +242,7 @@ def _stuck_headline(sim: MessagingRun, stuck: Counter[int]) -> Headline:
     if 2 * count > stuck.total():
         share = "all" if len(stuck) == 1 else f"{count:,}"
         target = f", {share} to {sim.name_of(receiver)}"
-    dead_letters = counters.GIVEN_UPS.value(sim)
+    dead_letters = counters.DEAD_LETTERS.value(sim)
     dead = f"; {plural(dead_letters, 'dead letter')}" if dead_letters else ""
     texts = dict.fromkeys((f"{brief}{target}{dead}", f"{brief}{target}", brief, shortest))
     return Headline(tuple(texts), "warn", UNACKED_RANK)
