@@ -1,7 +1,5 @@
 """Tests of the runs with other seeds behind a zoomed metric: their seeds, their commands and the run's rank."""
 
-import math
-
 import pytest
 
 from app.runs.live.background import other_seeds
@@ -25,8 +23,7 @@ def history(script: str = "", until: int = 3 * SECOND) -> History:
 
 def made(run: History) -> OtherSeedRuns:
     others = OtherSeedRuns(run, Clock())
-    while others.work(math.inf):
-        pass
+    others.finish()
     return others
 
 
