@@ -122,6 +122,7 @@ def test_roles_and_modes_survive_a_checkpoint_and_a_restart() -> None:
         ({"durable": "number"}, r"Node.durable is 'number'; it must be a tuple of names"),
         ({"durable": ("number", 3)}, "it must be a tuple of names"),
         ({"durable": ("number",)}, "Node names 'number' as durable, but has no such attribute; set it in __init__"),
+        ({"durable": ("count",), "renamed_attributes": {"count": "number"}}, "use its current name, 'number'"),
         ({"durable": ("role",)}, "Node names 'role' as durable, which the engine keeps anyway"),
         (
             {"durable": ("nubmer",), "__init__": lambda self: setattr(self, "number", 1)},
