@@ -23,8 +23,8 @@ def timeout_advice(round_trip: int) -> str:
     return f"a round trip takes {brief_duration(round_trip)}: rerun with election_timeout={suggestion}"
 
 
-class RaftParams(NetworkParams, frozen=True, kw_only=True):
-    """The client workload, the cluster size, the timeouts and the protocol extensions."""
+class StoreParams(NetworkParams, frozen=True, kw_only=True):
+    """The client workload."""
 
     clients: Annotated[int, param("number of clients", low=1, high=1_000)] = 2
     requests: Annotated[
@@ -40,6 +40,11 @@ class RaftParams(NetworkParams, frozen=True, kw_only=True):
     ] = 4.0
     keys: Annotated[int, param("number of keys that clients read and write", low=1, high=100_000)] = 3
     write_share: Annotated[float, param("share of requests that are writes", low=0.0, high=1.0)] = 0.5
+
+
+class RaftParams(StoreParams, frozen=True, kw_only=True):
+    """The cluster size, the timeouts and the protocol extensions."""
+
     servers: Annotated[int, param("initial number of voting servers", low=1, high=1_000)] = 5
     election_timeout: Annotated[
         str, param("range of the random time that a follower waits for the leader before an election", unit="s")
