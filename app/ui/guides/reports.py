@@ -30,8 +30,11 @@ def _report_start(faults: Sequence[Fault]) -> str:
         return f"The links are set to “{LINK_COMMANDS[first.kind](first.value)}”" if first.target is None else ""
     if first.kind in DOWN_KINDS:
         return f"{_name_agents(faults)} {first.traits.adjective}"
-    verb = "is" if len(agent_names(faults)) == 1 else "are"
-    return f"{_name_agents(faults)} {verb} {first.traits.adjective}" if first.traits.adjective else ""
+    return _agents_are(faults, first.traits.adjective) if first.traits.adjective else ""
+
+
+def _agents_are(faults: Sequence[Fault], adjective: str) -> str:
+    return f"{_name_agents(faults)} {'is' if len(agent_names(faults)) == 1 else 'are'} {adjective}"
 
 
 def _name_agents(faults: Sequence[Fault]) -> str:
