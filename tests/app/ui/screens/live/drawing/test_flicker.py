@@ -57,7 +57,7 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
     main_view, rule = within(screen.panes.main_view, lines)[1:], "".join(within(screen.panes.messages, lines)[:1])
     has_legend = not isinstance(screen.panes.main_view.body._view.parts[0], SpaceTime | Spread)  # their labels move
     has_rows = isinstance(screen.panes.main_view.body._view.parts[0], Lifelines | Journeys)
-    rank = screen.renderer.headline.rank
+    rank = screen.renderer.status_text.live.rank  # a stop has its own row, and the run waits at it
     head = main_view[0].partition(" │ ")[0]  # of its first chart
     stops = [stop.time for stop in screen.sim.fault_log.stories.stops]  # A new stop may show another picture.
     figures = [metric.name for metric in screen.panes.metrics.charts._order]
