@@ -76,6 +76,9 @@ def cases_of(kind):
             match node:
                 case ast.match_case(pattern=ast.MatchValue(value=text)) | ast.Compare(comparators=[text]):
                     yield constant_of(text, namespace), 0
+                case ast.match_case(pattern=ast.MatchOr(patterns=options)):
+                    values = [one.value for one in options if isinstance(one, ast.MatchValue)]
+                    yield from ((constant_of(text, namespace), 0) for text in values)
                 case ast.MatchSequence(patterns=[ast.MatchValue(value=text), *_] as items):
                     yield constant_of(text, namespace), len(items)
 
