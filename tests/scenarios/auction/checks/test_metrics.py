@@ -17,7 +17,7 @@ from scenarios.auction.protocol.params import AuctionParams
 from scenarios.auction.queries import cluster
 from scenarios.auction.scenario import Auction
 from scenarios.launch import launch
-from swarmscope import simulate
+from swarmscope import fault_cost, simulate
 
 DOCUMENTED = [
     "tasks_announced",
@@ -279,6 +279,17 @@ def test_the_recent_wait_covers_the_tasks_that_started_in_the_window_and_those_t
             assert float(waits[0]) == pytest.approx(sim.metrics()["wait_mean"], abs=0.02)
     ages = [13.1 - time / SECOND for time in cluster.open_arrivals(sim)]
     assert float(waits[1]) == pytest.approx(sum(ages) / len(ages), abs=0.01)
+
+
+@pytest.mark.integration
+def test_an_abandoned_task_waits_until_it_starts_again() -> None:
+    sim = simulate("auction", preset="demo", seed=29467, script="at 4s crash m-1", until=17)
+    abandoned = next(task for task in cluster.arrived_tasks(sim) if task.id == "t-02")
+    assert abandoned.released in cluster.open_arrivals(sim)
+    assert not fault_cost(sim)["verdicts"][0]["text"].startswith("Recovered")
+    sim.run(until=40)
+    assert abandoned.released not in cluster.open_arrivals(sim)
+    assert fault_cost(sim)["verdicts"][0]["text"].endswith("the worst wait to start was 16 s")
 
 
 @pytest.mark.integration
