@@ -54,3 +54,4 @@ def test_the_attribute_of_a_part_is_listed_under_the_roles_that_have_the_part():
     manager = next(agent for agent in sim.agents if agent.role == "manager")
     names = listed.keys() & vars(parts_of_agent(manager)["leadership"])
     assert names and {listed[name].partition(":")[0] for name in names} == {"manager, standby"}
+    assert listed["term"] == "manager, standby: numbers the periods of leadership"
