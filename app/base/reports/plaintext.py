@@ -1,6 +1,7 @@
 """Writes text and JSON without control characters, so that users' data cannot send commands to a terminal."""
 
 import json
+import math
 import sys
 from contextlib import suppress
 from typing import Any
@@ -41,3 +42,15 @@ def to_json(data: Any, *, ascii_only: bool = False, indent: int | None = None) -
     """
     text = json.dumps(data, indent=indent, allow_nan=False, ensure_ascii=ascii_only)
     return escape_unprintable(text, keep="\n")
+
+
+def replace_non_finite(value: Any) -> Any:
+    """Return `value` with NaN and infinity replaced by None, because JSON does not allow them."""
+    match value:
+        case float():
+            return value if math.isfinite(value) else None
+        case dict():
+            return {key: replace_non_finite(item) for key, item in value.items()}
+        case list() | tuple():
+            return [replace_non_finite(item) for item in value]
+    return value
