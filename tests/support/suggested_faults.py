@@ -58,7 +58,10 @@ class Demo:
             self.driver.apply(command)
 
     def add_innocent(self, fault):
-        """Inject `fault`, or duplication if this demo has no such innocent fault. A brief partition harms PBFT."""
+        """Inject `fault`, or duplication if this demo has no such innocent fault.
+
+        A brief partition harms PBFT. Reordering slows the auction, because a round waits for its latest bid.
+        """
         self.history.take_checkpoint()
         self.innocent.add(self.sim.events + 1)
         if fault == "brief partition" and self.name != "pbft":
@@ -68,7 +71,8 @@ class Demo:
         elif fault == "idle attacker" and self.name in IDLE_ATTACKERS:
             self.apply(IDLE_ATTACKERS[self.name])
         else:
-            self.apply(fault if "%" in fault else INNOCENT[0])
+            is_innocent = "%" in fault and (self.name, fault) != ("auction", "reorder 5%")
+            self.apply(fault if is_innocent else INNOCENT[0])
 
     def status_line(self):
         """Return the status line while the run plays, and the verdict of the latest faults."""
