@@ -96,6 +96,7 @@ class Walkthrough:
         self._turns: list[StoryTurn] = []
         self._remarks: list[str] = []
         self._remark_position = 0, 0
+        self._remark_branch = driver.history.branch
         self._endings: dict[Hashable, Ending] = {}
         self._faults: Sequence[FaultToTry] = ()
         self._faults_key: object = None  # finding the faults of a large run is too slow for every frame
@@ -123,7 +124,7 @@ class Walkthrough:
         sim = self._driver.sim
         is_recent = 0 <= sim.now - self._remark_position[1] <= virtual_duration(self._kind, MAX_UNREPORTED_SKIP_S)
         is_shown = (sim.events, sim.now) == self._remark_position or (is_recent and not self._driver.paused)
-        return self._remarks if is_shown else []
+        return self._remarks if is_shown and self._driver.history.branch is self._remark_branch else []
 
     @property
     def effect(self) -> tuple[FaultToTry, Verdict] | None:
@@ -460,6 +461,7 @@ class Walkthrough:
     def _set_remarks(self, *sentences: str) -> None:
         self._remarks = [f"{sentence}." for sentence in sentences if sentence]
         self._remark_position = self._driver.sim.events, self._driver.sim.now
+        self._remark_branch = self._driver.history.branch
 
     def _adds_work(self, command: str) -> bool:
         return all(isinstance(one.command, ScenarioCommand) for one in read_script(command, self._kind))

@@ -121,6 +121,15 @@ async def test_the_key_says_that_it_has_added_work(suggest):
             assert "Added work." in offer_row + footer and not toasts(screen.app)
 
 
+async def test_a_remark_is_taken_back_with_its_fault(suggest):
+    suggest(FaultToTry("Split", "rumour a-01 hello\npartition", "It splits."))
+    async with open_live_screen() as (screen, pilot):
+        await press(pilot, "N")
+        assert "Added work." in screen_text(screen.app)
+        await press(pilot, "backspace", "space")
+        assert "Added work." not in screen_text(screen.app)
+
+
 async def test_a_scenario_without_a_guide_gets_the_default_faults_and_their_repairs(suggest):
     suggest()
     async with open_live_screen(size=NARROW) as (screen, pilot):
