@@ -158,3 +158,9 @@ def test_only_the_part_above_the_control_is_marked():
 def test_a_chart_without_an_excess_has_no_legend():
     for normal in ((), CHART.own):
         assert texts(draw_level_chart(replace(CHART, normal=normal), 39, 6))[0].strip() == "requests waiting: 4 now"
+
+
+def test_a_label_that_must_be_cut_off_is_the_shortest_one():
+    labels = ("replicas up (need 3), now", "up (need 3), now", "usable (need 3), now")
+    view = replace(STALLED, rows=(ScoreRow(labels, "3 of 4", keeps_place=True),), chart=None)
+    assert words(view, 20, 3)[-1] == "up (n… 3 of 4"
