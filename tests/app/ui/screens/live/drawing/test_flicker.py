@@ -59,12 +59,14 @@ def fixed_positions(screen: LiveScreen) -> dict[str, object]:
     has_rows = isinstance(screen.panes.main_view.body._view.parts[0], Lifelines | Journeys)
     rank = screen.renderer.status_text.live.rank  # a stop has its own row, and the run waits at it
     head = main_view[0].partition(" │ ")[0]  # of its first chart
-    stops = [stop.time for stop in screen.sim.fault_log.stories.stops]  # A new stop may show another picture.
+    # A new stop may show another picture, and takes over the news that it tells.
+    stops = [stop.time for stop in screen.sim.fault_log.stories.stops]
+    weight = "answer to a command" if rank in ANSWER_RANKS else bool(rank)  # which cannot wait
     figures = [metric.name for metric in screen.panes.metrics.charts._order]
     tasks = [(found[1], found.start(), y) for y, line in enumerate(main_view) for found in re.finditer(TASK, line)]
     return {
         "header": places("✓|seed", lines[:1]),
-        "weight of the headline": "answer to a command" if rank in ANSWER_RANKS else bool(rank),  # which cannot wait
+        f"weight of the headline after the stops at {stops}": weight,
         "panes": [pane.region for pane in screen.panes.by_number.values()],
         "keys": places("Crash|Heal|Quit", lines[-1:]),
         "rules and axes of the stage": [
