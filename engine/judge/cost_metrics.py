@@ -5,7 +5,7 @@ from enum import StrEnum
 from typing import Any
 
 COST_METRICS = {
-    "outage": ("s", "longest time without completed work"),
+    "outage": ("s", "longest unusual pause in completed work"),
     "caught_up_after": ("s", "time to catch up with the run without the fault"),
     "behind": ("units", "work missing, against the run without the fault"),
 }

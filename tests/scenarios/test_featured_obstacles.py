@@ -72,7 +72,7 @@ def test_no_new_work_is_completed_behind_an_obstacle_to_all_work(name, script, e
         ("pbft", {}, "at 2s partition r1 > *; at 3s crash r0", 6, 8, Reach.ALL, "No backup hears primary r1"),
         ("pbft", {}, "at 2s partition c-1 | *", 2, 8, Reach.SOME, "c-1 can reach no replica"),
         ("pbft", {}, "at 2s partition c-1 | r0", 2, 8, Reach.SLOWS, "miss the primary"),
-        ("auction", {}, "at 6s crash c-02", 6, 30, Reach.SLOWS, "waits for c-02 until its deadline"),
+        ("auction", {}, "at 6s crash c-02", 6, 30, Reach.SLOWS, "waits for c-02 until the bid deadline"),
         ("auction", {}, "at 6s latency 600ms", 6, 7, Reach.SOME, "round trip of 1.2 s exceeds the 0.85 s"),
         ("auction", {}, "at 6s crash m-1", 9, 12, Reach.SOME, "s-1 holds back"),
         ("pow", {}, "at 20s partition 50% | 50%", 20, 80, Reach.SOME, "No block can cross"),

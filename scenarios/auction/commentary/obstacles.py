@@ -98,7 +98,7 @@ def _late_bids_texts(leader: Manager, round_trip: int) -> tuple[str, ...]:
 def _waiting_rounds_texts(sim: AuctionRun, leader: Manager, absent: list[int]) -> tuple[str, ...]:
     names, window = abbreviate_list([sim.names[one] for one in absent], 2), format_span(leader.bidding.bid_window)
     return (
-        f"Each round waits for {names} until its deadline of {window}",
+        f"Each round waits for {names} until the bid deadline of {window}",
         f"Each round waits {window} for {names}",
         "Rounds wait for their deadline",
     )

@@ -157,7 +157,7 @@ class Degraded(Note):
     display = NoteDisplay(Field("queued", "the tasks in the queue", "waiting"), label="saturated")
 
     def get_event_text(self) -> str:
-        backlog = f"{plural(self.waiting, 'task')} queued for {plural(self.workers, 'worker')}"
+        backlog = f"{plural(self.waiting, 'task')} queued for a pool of {self.workers:,}"
         return f"{{who}} is saturated and will shed low-priority tasks: {backlog}."
 
 

@@ -130,7 +130,7 @@ class LostTask(TaskStory):
                 delivered,
             )
         return StoryStop(
-            f"{done} for {paid.data.amount:.2f}. The task's leases never overlapped, because the first had ended.",
+            f"{done} for {paid.data.amount:.2f}. Its lease began only after the first one had ended.",
             f"{done}, after the first task lease had ended.",
             delivered,
             "good",

@@ -230,7 +230,7 @@ def test_a_fork_is_not_blamed_on_a_fault_that_only_changed_the_miners_luck():
 
 @pytest.mark.parametrize(
     ("script", "words"),
-    [(LOST_REPORTS, "completes t-0"), (LOST_REPORTS, "t-06 awarded"), ("", "awarded")],
+    [(LOST_REPORTS, "the result of t-0"), (LOST_REPORTS, "t-06 awarded"), ("", "awarded")],
     ids=["good news", "a usual highlight", "no fault"],
 )
 def test_a_routine_event_has_no_search(script, words):

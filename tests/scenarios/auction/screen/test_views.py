@@ -274,7 +274,7 @@ def test_the_agents_pane_shows_the_leader() -> None:
 @pytest.mark.parametrize(
     ("params", "script", "sentences"),
     [
-        ({}, "", [" beat c-", ", which sets the price.", "completes t-"]),
+        ({}, "", [" beat c-", ", which sets the price.", "produces the result of t-"]),
         ({"rule": "first-price"}, "", ["'s own bid."]),
         ({"rule": "english", "capacity": 10}, "", [": last remaining bidder; price = "]),
         ({"mode": "single-item"}, "", ["which sets the price", "sold to"]),
