@@ -284,12 +284,20 @@ def test_the_recent_wait_covers_the_tasks_that_started_in_the_window_and_those_t
 @pytest.mark.integration
 def test_an_abandoned_task_waits_until_it_starts_again() -> None:
     sim = simulate("auction", preset="demo", seed=29467, script="at 4s crash m-1", until=17)
-    abandoned = next(task for task in cluster.arrived_tasks(sim) if task.id == "t-02")
-    assert abandoned.released in cluster.open_arrivals(sim)
+    abandoned = next(note for note in sim.trace.notes if note.kind == "gave-up" and note.data.task == "t-02")
+    assert abandoned.time in cluster.open_arrivals(sim)
     assert not fault_cost(sim)["verdicts"][0]["text"].startswith("Recovered")
     sim.run(until=40)
-    assert abandoned.released not in cluster.open_arrivals(sim)
-    assert fault_cost(sim)["verdicts"][0]["text"].endswith("the worst wait to start was 16 s")
+    _, again = [note for note in sim.trace.notes if note.kind == "began" and note.data.task == "t-02"]
+    assert abandoned.time not in cluster.open_arrivals(sim)
+    worst = f"the worst wait to start was {(again.time - abandoned.time) / SECOND:.0f} s"
+    assert fault_cost(sim)["verdicts"][0]["text"].endswith(worst)
+
+
+@pytest.mark.integration
+def test_the_task_of_a_crashed_contractor_waits_from_the_crash() -> None:
+    sim = simulate("auction", preset="demo", seed=29467, script="at 3s crash c-01", until=3.02)
+    assert cluster.open_arrivals(sim).count(3 * SECOND) == 1
 
 
 @pytest.mark.integration

@@ -93,7 +93,8 @@ def test_the_records_of_old_tasks_are_discarded_and_the_totals_kept() -> None:
 
 def test_the_tally_forgets_each_step_of_an_old_task_but_no_task_of_a_command() -> None:
     def tally(*tasks: str) -> TaskTally:
-        return TaskTally(set(tasks), set(tasks), {(task, 3) for task in tasks}, set(tasks))
+        paid, runners, lost_at = {(task, 3) for task in tasks}, dict.fromkeys(tasks, 3), dict.fromkeys(tasks, SECOND)
+        return TaskTally(set(tasks), set(tasks), paid, set(tasks), runners, lost_at)
 
     records = tally("t-06", "t-07", "x-01")
     records.discard_older(7)
