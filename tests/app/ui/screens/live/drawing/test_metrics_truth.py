@@ -125,7 +125,9 @@ def auction_values(replay):
     first_ends = {note.data.task: note for note in reversed(replay.notes) if type(note.data).__name__ == "Ended"}
     done = [note for note in first_ends.values() if note.data.became == "done" and note.time >= replay.start]
     waits = [wait for time, wait in replay.values["wait at start"] if time >= replay.start]
-    assert len(waits) == len(replay.recent("Began"))
+    first_starts = {note.data.task: note.time for note in reversed(replay.notes) if note.kind == "began"}
+    # A task waits for a second start only if its first execution was lost.
+    assert sum([time >= replay.start for time in first_starts.values()]) <= len(waits) <= len(replay.recent("Began"))
     ages = replay.ages(work_of(replay.sim).open_arrivals)
     return {"completion_rate": replay.rate(done), "wait_mean": mean_latency(math.fsum(waits), len(waits), ages)}
 
